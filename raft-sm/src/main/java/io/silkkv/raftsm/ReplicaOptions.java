@@ -14,13 +14,17 @@ import io.silkkv.raftsm.history.HistoryOptions;
  * @param unflushedLogBytes applied log after which a memtable is flushed however small it is: it
  *     bounds what a restart replays and what cannot be purged
  * @param history how many changes of watched shards a node keeps
+ * @param diskReaders threads of a node that read ahead for the entries which it has received
  */
 public record ReplicaOptions(
     SessionOptions sessions,
     ProposalOptions proposals,
     long sessionBytes,
     long unflushedLogBytes,
-    HistoryOptions history) {
+    HistoryOptions history,
+    int diskReaders) {
+  private static final int DEFAULT_DISK_READERS = 4;
+
   /** 128 MiB of sessions, 256 MiB of un-flushed log. */
   public static final ReplicaOptions DEFAULT =
       new ReplicaOptions(SessionOptions.DEFAULT, ProposalOptions.DEFAULT, 128L << 20, 256L << 20);
@@ -29,9 +33,20 @@ public record ReplicaOptions(
    * @throws IllegalArgumentException when the limit is not positive
    */
   public ReplicaOptions {
-    if (unflushedLogBytes < 1 || sessionBytes < 1) {
-      throw new IllegalArgumentException("unflushedLogBytes and sessionBytes must be positive");
+    if (unflushedLogBytes < 1 || sessionBytes < 1 || diskReaders < 1) {
+      throw new IllegalArgumentException(
+          "unflushedLogBytes, sessionBytes and diskReaders must be positive");
     }
+  }
+
+  /** With four disk readers. */
+  public ReplicaOptions(
+      SessionOptions sessions,
+      ProposalOptions proposals,
+      long sessionBytes,
+      long unflushedLogBytes,
+      HistoryOptions history) {
+    this(sessions, proposals, sessionBytes, unflushedLogBytes, history, DEFAULT_DISK_READERS);
   }
 
   /** With the default history. */

@@ -114,7 +114,7 @@ public final class ReplicaServer implements AutoCloseable {
     this.logLimits = new LogLimits(Runtime.getRuntime().maxMemory(), around.logRoom());
     this.sessionBytes = new FairShare(options.replicas().sessionBytes());
 
-    this.threads = new ReplicaThreads(options.peerId(), platform);
+    this.threads = new ReplicaThreads(options.peerId(), platform, options.replicas().diskReaders());
 
     this.history =
         new NodeHistory(

@@ -61,7 +61,7 @@ class CheckpointLeaderChangeTest {
 
   @TempDir Path directory;
   private final ReplicaThreads threads =
-      new ReplicaThreads("n1", Platform.system(System::nanoTime));
+      new ReplicaThreads("n1", Platform.system(System::nanoTime), 1);
   private final List<String> fatals = new CopyOnWriteArrayList<>();
   private final AtomicLong callId = new AtomicLong();
 

@@ -134,7 +134,8 @@ public final class Options {
         volumes.sizes().unflushedLogBytes(volumes.logs().root()),
         new HistoryOptions(
             Duration.ofMillis(config.get(Setting.WATCH_HISTORY_MILLIS)),
-            config.get(Setting.WATCH_HISTORY_BYTES)));
+            config.get(Setting.WATCH_HISTORY_BYTES)),
+        config.get(Setting.REQUESTS_DISK_READ_WORKERS));
   }
 
   /**

@@ -23,7 +23,7 @@ final class UpdateResolver {
    */
   static final long TOUCHED_BYTES = 4 << 20;
 
-  private static final int LONGEST_NUMBER = Long.toString(Long.MIN_VALUE).length();
+  static final int LONGEST_NUMBER = Long.toString(Long.MIN_VALUE).length();
 
   private final PendingWrites entry;
   private final PendingWrites own;

@@ -41,6 +41,7 @@ public final class GroupState implements AutoCloseable {
   private final GroupListener listener;
   private final Snapshots snapshots;
   private final Replays replays;
+  private final ReadAhead readAhead;
   private final Chore replaying;
   private final Chore snapshotting;
   private final AtomicLong installs = new AtomicLong();
@@ -89,6 +90,7 @@ public final class GroupState implements AutoCloseable {
       LongSupplier unflushedEntries,
       Executor replays,
       Executor snapshots,
+      ReadAhead.Readers readers,
       LongSupplier nanoTime) {}
 
   /**
@@ -102,7 +104,10 @@ public final class GroupState implements AutoCloseable {
     this.roster = start.roster();
     this.passed = passed;
     this.snapshots = new Snapshots(start, stores, setup);
-    this.replays = new Replays(stores, earlyChildren, snapshots, log, this::settledIndex, listener);
+    this.replays =
+        new Replays(
+            stores, earlyChildren, snapshots, log, this::settledIndex, listener, setup.readers());
+    this.readAhead = new ReadAhead(stores, log, setup.readers());
     this.applier = replays.applier(roster, () -> snapshots.newest().roster(), false);
     this.replaying = new Chore(setup.replays());
     this.snapshotting = new Chore(setup.snapshots());
@@ -118,6 +123,20 @@ public final class GroupState implements AutoCloseable {
         store.earlyChild().deleteMark();
       }
     }
+  }
+
+  /**
+   * Caches what an entry will look up, which this node has not proposed and prefetched; see {@link
+   * ReadAhead}. For the one thread that applies, right before {@link #apply}.
+   *
+   * @param committed the index of the last committed entry
+   * @return the same entry
+   */
+  public LogEntry readAhead(LogEntry entry, long index, LongSupplier committed) {
+    if (!closed && index == roster.index() + 1) {
+      readAhead.before(entry, index, roster, committed);
+    }
+    return entry;
   }
 
   /**

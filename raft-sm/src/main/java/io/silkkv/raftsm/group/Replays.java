@@ -29,6 +29,7 @@ final class Replays {
   private final LogTail log;
   private final LongSupplier appliedIndex;
   private final GroupListener listener;
+  private final ReadAhead.Readers readers;
 
   /** At most one for each store. */
   private final Map<Long, Gap> gaps = new ConcurrentHashMap<>();
@@ -48,13 +49,15 @@ final class Replays {
       Snapshots snapshots,
       LogTail log,
       LongSupplier appliedIndex,
-      GroupListener listener) {
+      GroupListener listener,
+      ReadAhead.Readers readers) {
     this.stores = stores;
     this.earlyChildren = earlyChildren;
     this.snapshots = snapshots;
     this.log = log;
     this.appliedIndex = appliedIndex;
     this.listener = listener;
+    this.readers = readers;
   }
 
   /** An applier whose misses are made up for, from a roster that it has passed. */
@@ -132,6 +135,7 @@ final class Replays {
   @CanIgnoreReturnValue
   private long run(Roster from) throws IOException {
     Roster roster = from.copy();
+    var readAhead = new ReadAhead(stores, log, readers);
     long entries = 0;
     while (roster.index() < appliedIndex.getAsLong()) {
       Roster durable = snapshots.durable();
@@ -151,6 +155,7 @@ final class Replays {
         LOG.warn("group {}: entry {} cannot be read again", roster.group(), index, gone);
         break;
       }
+      readAhead.before(entry.content(), index, roster, appliedIndex);
       var unused =
           applier(roster, () -> from, true)
               .apply(entry.content(), new Position(entry.term(), index), 0);

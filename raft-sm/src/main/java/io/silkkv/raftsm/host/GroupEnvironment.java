@@ -4,6 +4,7 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaOptions;
 import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.group.ReadAhead;
 import io.silkkv.raftsm.repair.PeerCopies;
 import io.silkkv.raftsm.shard.ShardStores;
 import java.time.Duration;
@@ -41,6 +42,7 @@ public record GroupEnvironment(
         logLimits::entries,
         threads.apply(ReplicaThreads.Work.LOG_REPLAY),
         threads.apply(ReplicaThreads.Work.SNAPSHOT),
+        new ReadAhead.Readers(threads.apply(ReplicaThreads.Work.READ_AHEAD), options.diskReaders()),
         nanoTime);
   }
 }

@@ -31,6 +31,8 @@ public final class ReplicaThreads implements AutoCloseable {
     PREPARE(2),
     LOG_RECLAIM(1),
     SNAPSHOT(1),
+    /** Has a thread for each disk reader of the node. */
+    READ_AHEAD(0),
     EXPIRY(Math.max(1, Runtime.getRuntime().availableProcessors() / 8)),
     PROPOSE(proposers(Runtime.getRuntime().availableProcessors()));
 
@@ -46,10 +48,11 @@ public final class ReplicaThreads implements AutoCloseable {
   /** Holds a few tasks per group. */
   private final ScheduledExecutorService timer;
 
-  public ReplicaThreads(String peerId, Platform platform) {
+  public ReplicaThreads(String peerId, Platform platform, int diskReaders) {
     for (Work work : Work.values()) {
       String name = work.name().toLowerCase(Locale.ROOT).replace('_', '-');
-      pools.put(work, platform.pool(peerId + "-" + name, work.threads, QUEUED_TASKS));
+      int threads = work == Work.READ_AHEAD ? diskReaders : work.threads;
+      pools.put(work, platform.pool(peerId + "-" + name, threads, QUEUED_TASKS));
     }
     timer = platform.timer(peerId + "-propose-timer");
   }

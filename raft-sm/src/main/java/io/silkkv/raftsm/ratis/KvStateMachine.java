@@ -430,7 +430,11 @@ public final class KvStateMachine extends BaseStateMachine {
       List<@Nullable CommandResult> results = apply(proposal::entry, at, bytes.size());
       proposal.complete(results, clock.applied(at.index(), proposal.appendedNanos()));
     } else {
-      apply(() -> EntryCodec.decode(number, LogBytes.of(bytes)), at, bytes.size());
+      Supplier<LogEntry> entry = () -> EntryCodec.decode(number, LogBytes.of(bytes));
+      apply(
+          () -> group().state().readAhead(entry.get(), at.index(), this::committedIndex),
+          at,
+          bytes.size());
     }
     group().replayed().applied(at.index(), bytes.size());
     return CompletableFuture.completedFuture(Message.EMPTY);

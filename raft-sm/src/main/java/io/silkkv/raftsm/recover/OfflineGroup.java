@@ -7,6 +7,7 @@ import io.silkkv.raftsm.group.GroupListener;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
+import io.silkkv.raftsm.group.ReadAhead;
 import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.group.StartingRoster;
 import io.silkkv.raftsm.ratis.log.LogCheck;
@@ -76,7 +77,12 @@ final class OfflineGroup implements GroupListener, LogTail {
             this,
             this,
             new GroupState.Setup(
-                Long.MAX_VALUE, () -> Long.MAX_VALUE, Runnable::run, snapshot -> {}, () -> 0));
+                Long.MAX_VALUE,
+                () -> Long.MAX_VALUE,
+                Runnable::run,
+                snapshot -> {},
+                ReadAhead.Readers.NONE,
+                () -> 0));
   }
 
   /** Those behind the snapshot. Each proves where a release in another group was committed. */

@@ -13,6 +13,7 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.apply.CommandApplier;
 import io.silkkv.raftsm.apply.IngestApplier;
+import io.silkkv.raftsm.apply.Lookup;
 import io.silkkv.raftsm.apply.RunningClock;
 import io.silkkv.raftsm.apply.ShardClock;
 import io.silkkv.raftsm.apply.ShardState;
@@ -510,6 +511,11 @@ public final class ReplicaStore implements AutoCloseable {
   /** A view, which entries change meanwhile. */
   public Collection<Intent> intents() {
     return intents.all();
+  }
+
+  /** What applying a command would read. For any thread. */
+  public List<Lookup> lookupsOf(Command command) {
+    return Lookup.of(command, reference, intents::get);
   }
 
   /**

@@ -105,7 +105,12 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
               index -> kept(group, index),
               this,
               new GroupState.Setup(
-                  LOG_LIMIT, () -> entryLimit, Runnable::run, Runnable::run, nanos::get)));
+                  LOG_LIMIT,
+                  () -> entryLimit,
+                  Runnable::run,
+                  Runnable::run,
+                  new ReadAhead.Readers(Runnable::run, 2),
+                  nanos::get)));
       preparations.put(
           group, new Preparations(group(group), stores, member, this, steps::add, nanos::get));
     }

@@ -8,6 +8,7 @@ import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.group.GroupListener;
 import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.group.ReadAhead;
 import io.silkkv.raftsm.group.RosterFiles;
 import io.silkkv.raftsm.group.StartingRoster;
 import java.io.IOException;
@@ -83,6 +84,11 @@ public final class Stores {
         },
         DEAF,
         new GroupState.Setup(
-            1L << 30, () -> Long.MAX_VALUE, Runnable::run, Runnable::run, () -> 0));
+            1L << 30,
+            () -> Long.MAX_VALUE,
+            Runnable::run,
+            Runnable::run,
+            ReadAhead.Readers.NONE,
+            () -> 0));
   }
 }

@@ -580,7 +580,11 @@ final class ModelGroup
     ModelLog.Entry entry = log.get(index);
     int bytes = entry.data() == null ? 0 : entry.data().length;
     hosted.replayed().begin(log::lastIndex);
-    var results = hosted.apply(() -> content(entry), new Position(entry.term(), index), bytes);
+    var results =
+        hosted.apply(
+            () -> hosted.state().readAhead(content(entry), index, this::committedIndex),
+            new Position(entry.term(), index),
+            bytes);
     hosted.replayed().applied(index, bytes);
     applied = index;
     if (entry.voters() != null) {

@@ -109,7 +109,11 @@ final class EventRules {
     String previous = reported.detail(RecordedEvents.PREVIOUS);
     long group = reported.event().getShardId();
     String what = "the lead of group " + group + " to " + reported.detail("leader");
-    boolean unfit = hasReported(previous, "node_slow") || hasReported(previous, "abdicated");
+    // The calls of a node that stood still waited for it, wherever the lead went meanwhile.
+    boolean unfit =
+        past.stoodStill(symptoms)
+            || hasReported(previous, "node_slow")
+            || hasReported(previous, "abdicated");
     if (hasReported(previous, "transfer_started")) {
       double score = unfit || !isDuring(reported) ? POSSIBLE : DECISIVE;
       return Optional.of(new Suspect(Cause.LEADER_CHANGE, previous, score, "it handed " + what));

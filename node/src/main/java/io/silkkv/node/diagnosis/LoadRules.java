@@ -122,11 +122,12 @@ final class LoadRules {
             : slow.getShed() > 0 && slow.getCpuUsed() >= SATURATED * slow.getCpuLimit();
     // On a shared machine, a node that serves many times its calls may get no more CPU for them.
     Optional<Rise> rise = rise(symptoms);
-    boolean burst =
-        rise.filter(each -> each.calls() >= BURST * rateBefore).isPresent()
-            && Intervals.standstill(slow) == 0;
+    boolean burst = rise.filter(each -> each.calls() >= BURST * rateBefore).isPresent();
     // Before its start a node served nothing, so any load would seem to have risen.
-    if (hasJustStarted(slow) || !(burst || (overloaded && slow.hasCpuUsed() && isBusy(symptoms)))) {
+    // After a pause it sheds the calls that have expired meanwhile.
+    if (hasJustStarted(slow)
+        || past.stoodStill(symptoms)
+        || !(burst || (overloaded && slow.hasCpuUsed() && isBusy(symptoms)))) {
       return Optional.empty();
     }
     // A slow disk or link makes queues too, but sheds calls only if they are very slow.

@@ -108,6 +108,14 @@ final class Past {
         && (!then.hasUptimeMillis() || then.getEndMillis() - then.getUptimeMillis() < millis);
   }
 
+  /** Whether the node did so during its symptoms, or just before. */
+  boolean stoodStill(Symptoms symptoms) {
+    Interval slow = symptoms.interval();
+    long from = Intervals.start(slow) - Intervals.PERIOD.toMillis() / 2;
+    return during(symptoms.node(), from, slow.getEndMillis() - 1).stream()
+        .anyMatch(each -> Intervals.standstill(each) > 0);
+  }
+
   /** In order. */
   List<Reported> events(long fromMillis, long toMillis) {
     return events.subMap(fromMillis, true, toMillis, true).values().stream()

@@ -2,10 +2,12 @@ package io.silkkv.node.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.TextFormat;
 import io.silkkv.v1.Cause;
 import io.silkkv.v1.Curve;
 import io.silkkv.v1.Event;
 import io.silkkv.v1.Interval;
+import io.silkkv.v1.Recording;
 import io.silkkv.v1.Vitals;
 import io.silkkv.v1.WhyReport;
 import java.time.Instant;
@@ -131,6 +133,28 @@ class InquiryTest extends MadeUpCluster {
     has("a", INCIDENT, slowIn("cpu"));
 
     assertThat(firstCause()).isEqualTo("COLD_START a");
+  }
+
+  @Test
+  void aPauseRanksAboveTheTransfersThatItSetsOff() throws Exception {
+    String paused =
+        "intervals {end_millis: 5000 millis: 5000 cpu_wait: 0.8 longest_cpu_wait: 4 "
+            + slowIn("cpu")
+            + "}";
+    String handing =
+        "events {unix_millis: 3000 kind: 'transfer_started'}"
+            + "events {unix_millis: 3100 kind: 'leader_changed' shard_id: 2"
+            + " details {name: 'leader' value: 'c'} details {name: 'previous' value: 'b'}}";
+    Past past =
+        new Past(
+            Map.of(
+                "a",
+                TextFormat.parse(paused, Recording.class),
+                "b",
+                TextFormat.parse(handing, Recording.class)));
+
+    assertThat(Diagnosis.slowPeriods(past, List.of()).get(0).getCauses(0).getCause())
+        .isEqualTo(Cause.LACK_OF_CPU);
   }
 
   @Test

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.silkkv.engine.io.AtomicFile;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.io.PrivateDirectories;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.node.runtime.Mount;
 import io.silkkv.router.Moves;
@@ -92,6 +93,13 @@ public final class DataDirectory implements MeasuredDirectory {
     FOUND,
     /** By a new peer of a cluster that exists. */
     JOIN
+  }
+
+  /**
+   * Creates a directory with the mode of a node's own, for a command that lays out nodes' files.
+   */
+  public static void createPrivate(Path directory) throws IOException {
+    PrivateDirectories.create(directory);
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.silkkv.ops.local;
 
-import io.silkkv.engine.io.PrivateDirectories;
 import io.silkkv.node.boot.Volume;
+import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.ops.base.AtomicText;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -121,7 +121,7 @@ public final class ClusterDirectory implements AutoCloseable {
 
   private FileChannel openLockFile() {
     try {
-      PrivateDirectories.create(root);
+      DataDirectory.createPrivate(root);
       return FileChannel.open(
           root.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     } catch (IOException e) {
@@ -233,7 +233,7 @@ public final class ClusterDirectory implements AutoCloseable {
   /** Writes a node's configuration. */
   public void writeNodeConfig(ClusterSpec spec, String nodeId, boolean bootstrap)
       throws IOException {
-    PrivateDirectories.create(logDirectory(nodeId));
+    DataDirectory.createPrivate(logDirectory(nodeId));
     String members =
         spec.nodeIds().stream()
             .map(

@@ -1,7 +1,7 @@
 package io.silkkv.ops.local;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.engine.io.PrivateDirectories;
+import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import java.io.File;
@@ -95,7 +95,7 @@ public final class NodeProcess {
       throw new IllegalStateException("node " + id + " runs already");
     }
     Path log = logFile();
-    PrivateDirectories.create(log.getParent());
+    DataDirectory.createPrivate(log.getParent());
     if (Files.exists(log) && Files.size(log) > LOG_BYTES_MAX) {
       Files.move(log, log.resolveSibling("node.log.1"), StandardCopyOption.REPLACE_EXISTING);
     }

@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,20 +48,24 @@ final class Contender {
   private final LockOptions options;
   private final byte[] key;
   private final byte[] reservationKey;
-  private final long beganNanos = System.nanoTime();
+  private final LongSupplier nanoTime;
+  private final long beganNanos;
 
   private @Nullable String ticket;
 
   /** The lock's value at the last poll, and since when it has been seen. */
   private Optional<String> holder = Optional.empty();
 
-  private long holderSinceNanos = beganNanos;
+  private long holderSinceNanos;
   private boolean overtaken;
 
   /** Whether the next turn was this contender's at the last poll. */
   private boolean next;
 
-  Contender(KvClient client, String key, Duration ttl) {
+  Contender(KvClient client, String key, Duration ttl, LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.beganNanos = nanoTime.getAsLong();
+    this.holderSinceNanos = beganNanos;
     this.client = client.reading(ReadMode.LEADER);
     this.options = LockOptions.key(key).ttl(ttl);
     this.key = key.getBytes(UTF_8);
@@ -68,6 +73,7 @@ final class Contender {
   }
 
   /** Like {@link KvClient#tryLock(LockOptions, Duration)}. It tries at least once. */
+  @SuppressForbidden(reason = "the caller has asked to block, and pauses between its polls")
   Optional<KvLock> take(long waitNanos) throws InterruptedException {
     try {
       while (true) {
@@ -130,7 +136,7 @@ final class Contender {
     if (!seen.equals(holder)) {
       overtaken |= ticket != null;
       holder = seen;
-      holderSinceNanos = System.nanoTime();
+      holderSinceNanos = nanoTime.getAsLong();
     }
   }
 
@@ -156,12 +162,12 @@ final class Contender {
 
   /** The next in turn polls most often, because the lock lies idle until it notices the release. */
   private long pauseNanos() {
-    long wanted = next ? (System.nanoTime() - holderSinceNanos) / 8 : waitedNanos() / 2;
+    long wanted = next ? (nanoTime.getAsLong() - holderSinceNanos) / 8 : waitedNanos() / 2;
     long longest = overtaken ? LONGEST_OVERTAKEN_PAUSE_NANOS : LONGEST_PAUSE_NANOS;
     return Math.max(SHORTEST_PAUSE_NANOS, Math.min(wanted, longest));
   }
 
   private long waitedNanos() {
-    return System.nanoTime() - beganNanos;
+    return nanoTime.getAsLong() - beganNanos;
   }
 }

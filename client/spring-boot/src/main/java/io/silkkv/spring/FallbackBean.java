@@ -1,6 +1,7 @@
 package io.silkkv.spring;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
@@ -82,9 +83,13 @@ final class FallbackBean implements BeanFactoryPostProcessor, PriorityOrdered {
     if (!missed.isEmpty()) {
       LOG.warn(
           String.format(
+              Locale.ROOT,
               "The conditions of %s did not see %s, which waited for another starter's %s;"
                   + " set %s=true.",
-              missed, name, type.getSimpleName(), PREFERRED));
+              missed,
+              name,
+              type.getSimpleName(),
+              PREFERRED));
     }
   }
 

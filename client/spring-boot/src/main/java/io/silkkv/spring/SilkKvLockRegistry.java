@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.LongSupplier;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -35,6 +36,7 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
   private final KvClient client;
   private final String prefix;
   private final Duration ttl;
+  private final LongSupplier nanoTime;
 
   /** Only what is held takes memory. An entry is changed by its owner alone. */
   private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
@@ -65,12 +67,14 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
    * @param prefix of the keys, which the locks' names follow
    * @param ttl how long a lock outlasts a dead holder; see {@link LockOptions#ttl}
    */
+  @SuppressForbidden(reason = "the one place where the starter reads the real clock")
   public SilkKvLockRegistry(KvClient client, String prefix, Duration ttl) {
     // A bad TTL is refused now, and not at the first lock.
     var unused = LockOptions.key(prefix).ttl(ttl);
     this.client = client;
     this.prefix = prefix;
     this.ttl = ttl;
+    this.nanoTime = System::nanoTime;
   }
 
   /** The lock with a name, which is the key's {@code toString()}. */
@@ -170,15 +174,15 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
     }
 
     private boolean take(long waitNanos) throws InterruptedException {
-      long began = System.nanoTime();
+      long began = nanoTime.getAsLong();
       LocalQueues.Turn turn = queues.await(name, waitNanos).orElse(null);
       if (turn == null) {
         return false;
       }
       Optional<KvLock> taken = Optional.empty();
       try {
-        long left = waitNanos - (System.nanoTime() - began);
-        taken = new Contender(client, prefix + name, ttl).take(left);
+        long left = waitNanos - (nanoTime.getAsLong() - began);
+        taken = new Contender(client, prefix + name, ttl, nanoTime).take(left);
         taken.ifPresent(lock -> keep(lock, turn));
         return taken.isPresent();
       } catch (KvException failure) {
@@ -204,7 +208,7 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
 
     /** A leader election swallows each failure, and tries again many times a second. */
     private void warn(KvException failure) {
-      long now = System.nanoTime();
+      long now = nanoTime.getAsLong();
       long warned =
           warnedNanos.compute(
               failure.reason(),

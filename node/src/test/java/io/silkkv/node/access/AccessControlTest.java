@@ -204,13 +204,13 @@ class AccessControlTest {
     for (String caller : CALLERS) {
       var admin =
           AdminGrpc.newBlockingStub(nodes.channel(caller, 0))
-              .withInterceptors(Addressee.relayedTo("n2"));
+              .withInterceptors(Addressee.relayedTo("n1"));
       assertRelayed(
           "GetNodeStatus",
           caller,
           () ->
               assertThat(admin.getNodeStatus(GetNodeStatusRequest.getDefaultInstance()).getNodeId())
-                  .isEqualTo("n2"));
+                  .isEqualTo("n1"));
       assertRelayed("Flush", caller, () -> admin.flush(FlushRequest.getDefaultInstance()));
     }
   }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -95,7 +96,7 @@ public final class NodeProcess {
       throw new IllegalStateException("node " + id + " runs already");
     }
     Path log = logFile();
-    DataDirectory.createPrivate(log.getParent());
+    DataDirectory.createPrivate(Objects.requireNonNull(log.getParent()));
     if (Files.exists(log) && Files.size(log) > LOG_BYTES_MAX) {
       Files.move(log, log.resolveSibling("node.log.1"), StandardCopyOption.REPLACE_EXISTING);
     }

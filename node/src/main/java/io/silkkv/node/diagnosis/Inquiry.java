@@ -344,7 +344,9 @@ public final class Inquiry {
             notes.add(
                 "node "
                     + node
-                    + " does not answer ("
+                    + " does not answer at "
+                    + members.addresses().getOrDefault(node, "its address")
+                    + " ("
                     + CallFailures.describe(failure)
                     + "), so its recording is missing"));
     gaps.forEach((node, gap) -> notes.add("node " + node + ": " + gap));

@@ -5,13 +5,17 @@ import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The nodes of a cluster, as of now.
  *
  * @param groups the nodes of the voters, for the groups that serve clients
+ * @param addresses by node
  */
-public record Members(List<String> nodes, List<List<String>> groups) {
+public record Members(
+    List<String> nodes, List<List<String>> groups, Map<String, String> addresses) {
   public static Members of(ShardMap map) {
     return new Members(
         map.nodes().stream().map(NodeInfo::nodeId).toList(),
@@ -24,7 +28,8 @@ public record Members(List<String> nodes, List<List<String>> groups) {
                         .sorted()
                         .toList())
             .distinct()
-            .toList());
+            .toList(),
+        map.nodes().stream().collect(Collectors.toMap(NodeInfo::nodeId, NodeInfo::address)));
   }
 
   /** The groups that have no majority without these nodes. */

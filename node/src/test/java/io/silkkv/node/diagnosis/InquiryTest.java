@@ -222,7 +222,7 @@ class InquiryTest extends MadeUpCluster {
     assertThat(why(HOUR, true).getNotesList())
         .singleElement()
         .asString()
-        .contains("node b does not answer");
+        .contains("node b does not answer at kv_b:7400");
     assertThat(why(HOUR, true).getPeriods(0).getCauses(0).getEvidence())
         .contains("round trips 200 ms");
   }

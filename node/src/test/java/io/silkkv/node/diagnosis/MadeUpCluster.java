@@ -44,7 +44,7 @@ abstract class MadeUpCluster {
   /** Those that cannot be asked. */
   final Set<String> down = new HashSet<>();
 
-  Members members = new Members(NODES, List.of(NODES));
+  Members members = new Members(NODES, List.of(NODES), Map.of("b", "kv_b:7400"));
 
   private final Map<String, Map<Long, Interval>> unusual = new HashMap<>();
   private final Map<String, RangeSet<Long>> unrecorded = new HashMap<>();

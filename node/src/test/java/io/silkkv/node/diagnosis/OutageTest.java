@@ -8,6 +8,7 @@ import io.silkkv.v1.SlowPeriod;
 import io.silkkv.v1.TimeSpan;
 import io.silkkv.v1.WhyReport;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -99,7 +100,9 @@ class OutageTest extends MadeUpCluster {
 
   @Test
   void twoOfFiveNodesMatterIfTheyShareAGroup() {
-    members = new Members(List.of("a", "b", "c", "d", "e"), List.of(NODES, List.of("c", "d", "e")));
+    members =
+        new Members(
+            List.of("a", "b", "c", "d", "e"), List.of(NODES, List.of("c", "d", "e")), Map.of());
     wasDown("a", INCIDENT, INCIDENT + 10_000);
     wasDown("d", INCIDENT, INCIDENT + 10_000);
     assertThat(why(HOUR, true).getPeriodsList()).isEmpty();

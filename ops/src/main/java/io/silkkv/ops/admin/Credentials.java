@@ -54,7 +54,8 @@ public record Credentials(
     return equals(PLAINTEXT) ? Optional.empty() : Optional.of(ClientTls.load(ca, cert, key));
   }
 
-  ChannelCredentials forChannels() {
+  /** For gRPC channels. */
+  public ChannelCredentials forChannels() {
     ChannelCredentials transport =
         tls().map(ClientTls::credentials).orElseGet(InsecureChannelCredentials::create);
     return token == null

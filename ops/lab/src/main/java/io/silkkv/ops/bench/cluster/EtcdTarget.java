@@ -15,7 +15,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
-import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.bench.load.AsyncLoadTarget;
 import io.silkkv.ops.bench.load.EntrySink;
 import java.time.Duration;
@@ -52,7 +52,7 @@ final class EtcdTarget implements ClusterTarget {
   private final EtcdRoutes routes;
 
   /** Has the channels for probes. jetcd would open a connection for each. */
-  private final AdminClient probes;
+  private final PlainChannels probes;
 
   /**
    * @param writeRepeated runs before a put is sent again, which etcd may then apply twice
@@ -61,7 +61,7 @@ final class EtcdTarget implements ClusterTarget {
       throws InterruptedException {
     this.endpoints = List.copyOf(endpoints);
     this.writeRepeated = writeRepeated;
-    this.probes = new AdminClient(endpoints, STATUS_LIMIT);
+    this.probes = new PlainChannels(Credentials.PLAINTEXT);
     int leader = endpoints.indexOf(ClusterTarget.awaitLeader(this::leader, nanoClock));
     this.clients = endpoints.stream().map(EtcdTarget::connect).toList();
     this.routes = new EtcdRoutes(endpoints.size(), leader, this::status, nanoClock);

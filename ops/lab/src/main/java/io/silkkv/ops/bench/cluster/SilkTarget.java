@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
+import io.grpc.StatusRuntimeException;
 import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
@@ -8,17 +9,19 @@ import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ReadMode;
 import io.silkkv.client.ScanOptions;
-import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.admin.Credentials;
-import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.load.EntrySink;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.GetShardMapRequest;
+import io.silkkv.v1.GetShardMapResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** SilkKV through its Java client, with the client's defaults but the deadline and its use. */
@@ -27,7 +30,8 @@ final class SilkTarget implements ClusterTarget {
   private final Use use;
   private final KvClient client;
   private final AsyncKvClient async;
-  private final AdminClient admin;
+  private final List<String> endpoints;
+  private final PlainChannels probes;
   private final Duration deadline;
 
   private final ScanThreads scans;
@@ -74,7 +78,8 @@ final class SilkTarget implements ClusterTarget {
     }
     this.client = builder.build().reading(use.reads());
     this.async = client.async();
-    this.admin = new AdminClient(endpoints, Duration.ofSeconds(1), credentials);
+    this.endpoints = endpoints;
+    this.probes = new PlainChannels(credentials);
     this.deadline = deadline;
 
     this.scans = new ScanThreads(inFlight);
@@ -120,15 +125,28 @@ final class SilkTarget implements ClusterTarget {
 
   @Override
   public Optional<String> leader() {
-    ClusterMap map;
+    return endpoints.stream().flatMap(endpoint -> addressIfLeader(endpoint).stream()).findFirst();
+  }
+
+  /** The map's address of the node at an endpoint, if it says that it leads the first shard. */
+  private Optional<String> addressIfLeader(String endpoint) {
+    GetShardMapResponse answer;
     try {
-      map = admin.map();
-    } catch (OpsException noAnswerYet) {
+      answer =
+          AdminGrpc.newBlockingStub(probes.channel(endpoint))
+              .withDeadlineAfter(1, TimeUnit.SECONDS)
+              .getShardMap(GetShardMapRequest.getDefaultInstance());
+    } catch (StatusRuntimeException noAnswerYet) {
       return Optional.empty();
     }
-
-    return Optional.ofNullable(map.leaders().get(map.shards().shards().get(0).shardId()))
-        .map(leader -> map.shards().node(leader).address());
+    ShardMap map = ShardMap.fromProto(answer.getMap());
+    return answer.getLeadersList().stream()
+        .filter(leader -> leader.getShardId() == map.shards().get(0).shardId())
+        .filter(
+            leader ->
+                !leader.getNodeId().isEmpty() && leader.getNodeId().equals(answer.getNodeId()))
+        .map(leader -> map.node(leader.getNodeId()).address())
+        .findFirst();
   }
 
   @Override
@@ -153,6 +171,6 @@ final class SilkTarget implements ClusterTarget {
   public void close() {
     scans.close();
     client.close();
-    admin.close();
+    probes.close();
   }
 }

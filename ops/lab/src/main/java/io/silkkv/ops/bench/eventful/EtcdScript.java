@@ -8,11 +8,12 @@ import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
-import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.cluster.ClusterSystem;
 import io.silkkv.ops.bench.cluster.EtcdSystem;
+import io.silkkv.ops.bench.cluster.PlainChannels;
 import io.silkkv.ops.bench.frame.Bench;
 import java.io.IOException;
 import java.net.URI;
@@ -145,7 +146,7 @@ final class EtcdScript implements Script {
             .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
             .setFullMethodName("etcdserverpb.Maintenance/Snapshot")
             .build();
-    try (AdminClient channels = new AdminClient(etcd.endpoints(), Duration.ofMinutes(1))) {
+    try (PlainChannels channels = new PlainChannels(Credentials.PLAINTEXT)) {
       ClientCalls.blockingServerStreamingCall(
               channels.channel(etcd.client(member)),
               method,

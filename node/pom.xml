@@ -132,7 +132,7 @@
             <configuration>
               <includes>
                 <include>io/silkkv/node/sim/**</include>
-                <include>io/silkkv/node/admission/CallContexts*</include>
+                <include>io/silkkv/node/transport/CallContexts*</include>
                 <include>io/silkkv/node/config/Configs*</include>
                 <include>io/silkkv/node/watch/Model*</include>
               </includes>

@@ -57,7 +57,7 @@ public final class Account {
   }
 
   /** Whether it has more than its share, and memory was short since this was last asked. */
-  synchronized boolean crowdsOthers() {
+  public synchronized boolean crowdsOthers() {
     long before = shortagesSeen;
     shortagesSeen = pool.shortages();
     return shortagesSeen != before && held > pool.fairShare();
@@ -66,7 +66,7 @@ public final class Account {
   /**
    * Whether it has more than its share of a pool that is beyond its limit by over {@code slack}.
    */
-  synchronized boolean overdraws(long slack) {
+  public synchronized boolean overdraws(long slack) {
     return held >= MemoryPool.UNIT_BYTES
         && pool.used() - pool.limit() > slack
         && held > pool.fairShare();

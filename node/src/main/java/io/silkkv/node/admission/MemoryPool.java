@@ -77,7 +77,7 @@ public final class MemoryPool {
   }
 
   /** When over half of the pool is used, some account holds more than this. */
-  long fairShare() {
+  public long fairShare() {
     return limit / 2 / Math.max(1, holders.get());
   }
 

@@ -3,7 +3,6 @@ package io.silkkv.node.boot;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
@@ -11,12 +10,11 @@ import io.silkkv.node.runtime.LocalMount;
 import io.silkkv.node.runtime.Mount;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.storage.Identity;
+import io.silkkv.node.transport.Dialer;
 import io.silkkv.router.CallFailures;
-import io.silkkv.router.Limits;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.names.NodeResolver;
 import io.silkkv.router.tls.ClientTls;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.AdminGrpc;
@@ -202,13 +200,7 @@ public final class SeedDiscovery {
 
   /** A channel for each attempt, so that the name is resolved anew and no backoff delays it. */
   private static ShardMap ask(NodeAddress seed, NodeTls tls) {
-    ManagedChannel channel =
-        NodeResolver.in(
-                NettyChannelBuilder.forTarget(
-                    NodeResolver.target(seed.toString()), tls.credentials()))
-            .proxyDetector(target -> null)
-            .maxInboundMessageSize(Limits.MESSAGE_BYTES)
-            .build();
+    ManagedChannel channel = Dialer.to(seed.toString(), tls.credentials()).build();
     try {
       return ShardMap.fromProto(
           AdminGrpc.newBlockingStub(channel)

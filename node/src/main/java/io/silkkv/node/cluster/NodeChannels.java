@@ -5,17 +5,13 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.silkkv.node.admission.Connections;
 import io.silkkv.node.runtime.EventLoops;
-import io.silkkv.node.runtime.GrpcThreads;
 import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.router.Limits;
+import io.silkkv.node.transport.Dialer;
+import io.silkkv.node.transport.GrpcThreads;
 import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.names.Addressee;
-import io.silkkv.router.names.NodeResolver;
 import io.silkkv.router.tls.NodeTls;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeChannels implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeChannels.class);
-  private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
   private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -175,22 +170,7 @@ public final class NodeChannels implements AutoCloseable {
   /** Opens real channels, by address. */
   public static Connector over(GrpcThreads threads, ChannelCredentials credentials) {
     return (address, calls) ->
-        NodeResolver.in(NettyChannelBuilder.forTarget(NodeResolver.target(address), credentials))
-            .intercept(calls)
-            .userAgent(Connections.NODE_AGENT)
-            // The JVM's https.proxyHost is for the web, not for traffic inside a cluster.
-            .proxyDetector(target -> null)
-            .eventLoopGroup(threads.loops())
-            .channelType(threads.channelType())
-            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-            // Replies are handled on the loop that read them; see GrpcThreads.
-            .directExecutor()
-            // A peer that stopped without closing its connections is noticed within these.
-            .keepAliveTime(10, TimeUnit.SECONDS)
-            .keepAliveTimeout(3, TimeUnit.SECONDS)
-            .maxInboundMessageSize(Limits.MESSAGE_BYTES)
-            .disableRetry()
-            .build();
+        Dialer.toPeer(address, credentials, threads).intercept(calls).build();
   }
 
   /** Ends all connections at once. */

@@ -1,7 +1,7 @@
 package io.silkkv.node.health;
 
-import io.silkkv.node.request.Foreground;
-import io.silkkv.node.request.Overload;
+import io.silkkv.node.admission.Foreground;
+import io.silkkv.node.admission.Overload;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.v1.HealthStatus;

@@ -1,7 +1,7 @@
 package io.silkkv.node.member;
 
+import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.cluster.StatusSource;
-import io.silkkv.node.request.Foreground;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;

@@ -1,7 +1,7 @@
 package io.silkkv.node.recorder;
 
+import io.silkkv.node.admission.Overload.Shed;
 import io.silkkv.node.diagnosis.Figure;
-import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.node.rpc.CallCounters;
 import io.silkkv.node.rpc.CallKind;
 import io.silkkv.node.rpc.LatencyHistogram;

@@ -2,7 +2,7 @@ package io.silkkv.node.rpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.node.admission.Account;
-import io.silkkv.node.request.Foreground;
+import io.silkkv.node.admission.Foreground;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;

@@ -2,11 +2,11 @@ package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.node.access.Caller;
+import io.silkkv.node.admission.Foreground;
+import io.silkkv.node.admission.Overload;
+import io.silkkv.node.admission.Overload.Shed;
 import io.silkkv.node.figures.ClientLoads;
 import io.silkkv.node.latency.SlowCall;
-import io.silkkv.node.request.Foreground;
-import io.silkkv.node.request.Overload;
-import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.router.Routing;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;

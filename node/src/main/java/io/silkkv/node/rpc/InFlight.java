@@ -1,6 +1,6 @@
 package io.silkkv.node.rpc;
 
-import io.silkkv.node.request.Overload.Shed;
+import io.silkkv.node.admission.Overload.Shed;
 import io.silkkv.v1.ErrorDetail;
 import java.util.ArrayList;
 import java.util.Comparator;

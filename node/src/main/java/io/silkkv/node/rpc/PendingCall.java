@@ -2,8 +2,8 @@ package io.silkkv.node.rpc;
 
 import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.MemoryPool;
+import io.silkkv.node.admission.Overload.Shed;
 import io.silkkv.node.latency.Timeline;
-import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.raftsm.Caller;
 import io.silkkv.raftsm.command.StepCodec;
 import io.silkkv.v1.Applied;

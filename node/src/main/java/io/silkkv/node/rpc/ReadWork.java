@@ -2,8 +2,8 @@ package io.silkkv.node.rpc;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.node.admission.Overload.Shed;
 import io.silkkv.node.latency.Stage;
-import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.node.request.QueuedRequest;
 import io.silkkv.node.request.QueuedRequest.Next;
 import io.silkkv.node.request.RequestClass;

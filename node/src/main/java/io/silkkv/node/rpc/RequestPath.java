@@ -1,7 +1,7 @@
 package io.silkkv.node.rpc;
 
-import io.silkkv.node.request.Overload;
-import io.silkkv.node.request.Overload.Shed;
+import io.silkkv.node.admission.Overload;
+import io.silkkv.node.admission.Overload.Shed;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Shard;

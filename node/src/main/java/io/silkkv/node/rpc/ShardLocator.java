@@ -1,8 +1,8 @@
 package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.node.admission.Overload.Shed;
 import io.silkkv.node.latency.Stage;
-import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Routing;

@@ -1,6 +1,5 @@
 package io.silkkv.node.tls;
 
-import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -48,11 +47,6 @@ public final class TlsWatch implements MeterBinder {
     TlsWatch watch = new TlsWatch(tls);
     if (tls.mode() != TlsMode.OFF) {
       LOG.info("tls.mode is {}; certificates expire: {}", tls.mode(), tls.expiries());
-      if (!OpenSsl.isAvailable()) {
-        LOG.warn(
-            "BoringSSL did not load, so TLS is slower: {}",
-            String.valueOf(OpenSsl.unavailabilityCause()));
-      }
       tls.onRefusal(watch::refused);
       loop.blocking("certificates", Duration.ofMillis(reloadMillis), watch::reload);
       loop.every("refused peers", Duration.ofMinutes(1), watch.logged::clear);

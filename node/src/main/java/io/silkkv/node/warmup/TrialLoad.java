@@ -2,10 +2,11 @@ package io.silkkv.node.warmup;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.node.transport.Dialer;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Mutation;
@@ -89,12 +90,7 @@ final class TrialLoad implements AutoCloseable {
   }
 
   private void connect(String address) {
-    ManagedChannel channel =
-        NettyChannelBuilder.forTarget("dns:///" + address)
-            .usePlaintext()
-            .proxyDetector(target -> null)
-            .directExecutor()
-            .build();
+    ManagedChannel channel = Dialer.to(address, NodeTls.OFF.credentials()).directExecutor().build();
     channels.add(channel);
     streams.add(KvGrpc.newStub(channel).stream(new Replies(replies)));
   }

@@ -4,7 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.access.Caller;
 import io.silkkv.node.admission.Account;
-import io.silkkv.node.admission.InboundCall;
+import io.silkkv.node.transport.InboundCall;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;

@@ -2,7 +2,7 @@ package io.silkkv.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.node.request.Foreground;
+import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.silkkv.node.admission.Account;
+import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.admission.MemoryPool;
-import io.silkkv.node.request.Foreground;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.router.ShardMap;

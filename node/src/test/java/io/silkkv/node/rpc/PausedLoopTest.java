@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.silkkv.node.request.Overload.Shed;
+import io.silkkv.node.admission.Overload.Shed;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.Reason;

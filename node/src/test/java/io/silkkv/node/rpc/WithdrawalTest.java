@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.MemoryPool;
-import io.silkkv.node.request.Overload.Shed;
+import io.silkkv.node.admission.Overload.Shed;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.ErrorDetail;

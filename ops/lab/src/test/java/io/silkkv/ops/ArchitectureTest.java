@@ -124,6 +124,17 @@ class ArchitectureTest {
           .allowEmptyShould(true);
 
   @ArchTest
+  static final ArchRule onlyOnePackageOfANodeImportsNetty =
+      noClasses()
+          .that()
+          .resideInAPackage(NODE)
+          .and()
+          .resideOutsideOfPackage("io.silkkv.node.transport")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.grpc.netty..");
+
+  @ArchTest
   static final ArchRule onlyOnePackageTreeImportsRatis =
       noClasses()
           .that()

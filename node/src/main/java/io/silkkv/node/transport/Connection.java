@@ -1,0 +1,265 @@
+package io.silkkv.node.transport;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
+import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.silkkv.node.admission.Account;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.Link;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.StreamRequest;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection to the client port: its place among the connections, and its accounts.
+ *
+ * <p>A slow client is left alone while memory suffices. When others are refused, a connection with
+ * more than its share is evicted if it has stalled: a message in either direction is unfinished for
+ * a whole round of a second, or its open calls alone exceed the share.
+ *
+ * <p>Confined to the channel's event loop, but for {@link #overdraft}, {@link #evict} and the
+ * accounts.
+ */
+final class Connection extends ChannelInboundHandlerAdapter implements BusySigns.Client {
+  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+  private static final long ROUND_MILLIS = 1_000;
+
+  /** After this wait, a client may have closed its socket, which takes a system call to see. */
+  private static final long GIVE_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** Idle rounds after which a spare connection is closed; a JVM needs some for its first call. */
+  private static final int SPARE_ROUNDS = 3;
+
+  private static final String KV_PATH = "/" + KvGrpc.SERVICE_NAME + "/";
+  private static final AsciiString USER_AGENT = AsciiString.of("user-agent");
+
+  private final Connections all;
+  private final Channel channel;
+  private final Account calls;
+  private final Account receive;
+  private final OutboundFrames outbound;
+  private final SocketWait socketWait = new SocketWait();
+  private final AtomicBoolean evicted = new AtomicBoolean();
+  private final AtomicBoolean overdraftPending = new AtomicBoolean();
+  private @Nullable InboundFrames inbound;
+  private @Nullable CancelledCalls cancelled;
+
+  /** Whether it has neither a client's place nor shown that it comes from a node. */
+  private boolean spare;
+
+  /** Whether the latest call of a spare connection is an operator's, which may take long. */
+  private boolean operator;
+
+  private int idleRounds;
+
+  Connection(Connections all, Channel channel) {
+    this.all = all;
+    this.channel = channel;
+    this.calls = new Account(all.calls(), this::overdraft);
+    this.receive = new Account(all.receive(), this::evict);
+    this.outbound = new OutboundFrames(calls);
+    this.spare = !all.seat(channel, Link.SHORT);
+  }
+
+  Account calls() {
+    return calls;
+  }
+
+  Account receive() {
+    return receive;
+  }
+
+  SocketWait socketWait() {
+    return socketWait;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    channel.config().setRecvByteBufAllocator(new ReadBuffers(this::isLate, all::open));
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    Future<?> rounds =
+        context
+            .executor()
+            .scheduleWithFixedDelay(
+                this::endRound, ROUND_MILLIS, ROUND_MILLIS, TimeUnit.MILLISECONDS);
+    BusySigns signs = all.of(channel.eventLoop()).signs();
+    signs.add(this);
+    var unused =
+        channel
+            .closeFuture()
+            .addListener(closed -> rounds.cancel(false))
+            .addListener(closed -> signs.remove(this));
+    context.fireChannelActive();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object bytes) {
+    // gRPC has added its handler by now, and has not seen a byte yet.
+    if (cancelled == null) {
+      Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
+      inbound = InboundFrames.watch(http2, this);
+      cancelled = CancelledCalls.watch(http2, this::isLate);
+      channel.pipeline().addLast(outbound);
+    }
+    EventLoop loop = channel.eventLoop();
+    long now = loop.ticker().nanoTime();
+    Connections.LoopState state = all.of(loop);
+    long lag = state.lag().nanos(now);
+    if (bytes instanceof ByteBuf buffer) {
+      socketWait.read(now, buffer.writerIndex(), !buffer.isWritable(), lag);
+    }
+    // The loop's timers wait for the end of a turn, which may take seconds.
+    state.signs().tick(now, lag);
+    if (socketWait.nanos() >= GIVE_UP_NANOS && Connections.isGivenUp(channel)) {
+      ReferenceCountUtil.release(bytes);
+      close();
+      return;
+    }
+    context.fireChannelRead(bytes);
+    cancelled.endRead();
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    context.fireChannelReadComplete();
+    if (isLate() && channel.eventLoop() instanceof InterleavingLoop loop) {
+      loop.runWaitingTasks();
+    }
+  }
+
+  private boolean isLate() {
+    return socketWait.nanos() >= LoopLag.PERIOD_NANOS;
+  }
+
+  @Override
+  public boolean wasReadSince(long nanos) {
+    return socketWait.wasReadSince(nanos);
+  }
+
+  @Override
+  public void tellBusy(long forNanos, long lagNanos) {
+    if (inbound != null) {
+      inbound.tellBusy(forNanos, lagNanos);
+    }
+  }
+
+  /** Learns from the headers of a call who has connected. */
+  void identify(Http2Headers headers) {
+    if (spare) {
+      idleRounds = 0;
+      operator = !startsWith(headers.path(), KV_PATH);
+      spare =
+          !startsWith(headers.get(USER_AGENT), Connections.NODE_AGENT)
+              && !all.seat(channel, Link.SHORT);
+    }
+  }
+
+  /** Why a {@code Kv} request may not use the connection; null if it may. */
+  @Nullable ErrorDetail checkPlace(Object request) {
+    spare = spare && !all.seat(channel, linkOf(request));
+    if (!spare) {
+      return null;
+    }
+    return KvErrors.overloaded(
+        "this node has "
+            + all.limits().connections()
+            + " connections, its limit (clients.max-connections); close clients that are not in"
+            + " use, or share one between threads");
+  }
+
+  private static Link linkOf(Object request) {
+    return request instanceof StreamRequest message && message.getCallsCount() > 0
+        ? Link.of(message.getCalls(0))
+        : Link.SHORT;
+  }
+
+  private static boolean startsWith(@Nullable CharSequence text, String prefix) {
+    return text != null && text.toString().startsWith(prefix);
+  }
+
+  private void endRound() {
+    int openCalls = inbound == null ? 0 : inbound.openCalls();
+    boolean unread = outbound.endRound();
+    boolean unfinished = inbound != null && inbound.endRound();
+    boolean hoards = openCalls * InboundCall.OPEN_BYTES > all.receive().fairShare();
+    boolean crowdsCalls = calls.crowdsOthers();
+    boolean crowdsReceive = receive.crowdsOthers();
+    if (((unread || unfinished) && (crowdsCalls || crowdsReceive)) || (hoards && crowdsReceive)) {
+      evict();
+    } else if (spare && (openCalls == 0 || !operator) && ++idleRounds >= SPARE_ROUNDS) {
+      turnAway();
+    }
+  }
+
+  /** Closes the connection behind what was written to it. */
+  void turnAwaySoon() {
+    channel.eventLoop().execute(this::turnAway);
+  }
+
+  private void turnAway() {
+    if (channel.isOpen()) {
+      all.countRefused();
+      close();
+    }
+  }
+
+  /**
+   * Ends a connection that piles up replies which cannot be refused. A reply counts twice on its
+   * way to the socket, so a small overdraft is judged after the loop's pending tasks.
+   */
+  private void overdraft() {
+    long limit = all.calls().limit();
+    if (calls.overdraws(limit / 2)) {
+      evict();
+    } else if (overdraftPending.compareAndSet(false, true)) {
+      channel
+          .eventLoop()
+          .execute(
+              () -> {
+                overdraftPending.set(false);
+                if (calls.overdraws(limit / 8)) {
+                  evict();
+                }
+              });
+    }
+  }
+
+  boolean isEvicted() {
+    return evicted.get();
+  }
+
+  /** Closes the connection to free its memory. For any thread. */
+  void evict() {
+    if (evicted.compareAndSet(false, true)) {
+      all.countEvicted();
+      LOG.warn(
+          "Closing the connection of {}: it does not read its replies or finish its requests, and"
+              + " other clients need the memory",
+          channel.remoteAddress());
+      channel.eventLoop().execute(this::close);
+    }
+  }
+
+  /** From this handler on: gRPC's would wait for the open calls. */
+  private void close() {
+    ChannelHandlerContext context = channel.pipeline().context(this);
+    if (context != null) {
+      var unused = context.close();
+    }
+  }
+}

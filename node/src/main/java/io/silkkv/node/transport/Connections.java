@@ -1,0 +1,190 @@
+package io.silkkv.node.transport;
+
+import io.grpc.BindableService;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
+import io.silkkv.node.admission.ClientLimits;
+import io.silkkv.node.admission.MemoryPool;
+import io.silkkv.router.Link;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The connections of the client port, and the memory that they share.
+ *
+ * <p>Other nodes and operators use the same port, and only a call tells who has connected. So some
+ * spare connections are accepted beyond the limit. A client's {@code Kv} call on one is answered
+ * OVERLOADED, and the connection is closed. A client opens its connection for {@link Link#BULK}
+ * late, so half of the spare ones may stay as such. Beyond the spare ones, a socket is closed at
+ * once.
+ *
+ * <p>Thread-safe.
+ */
+public final class Connections {
+  /** How the gRPC user agent of a node begins. */
+  public static final String NODE_AGENT = "silkkv-node";
+
+  /** Linux' number for the state of a socket that neither side has closed. */
+  private static final int TCP_ESTABLISHED = 1;
+
+  /** Even a loop with slow turns must accept sockets as fast as impatient clients open them. */
+  private static final int ACCEPTS_PER_TURN = 256;
+
+  private final ClientLimits limits;
+  private final MemoryPool calls;
+  private final MemoryPool receive;
+  private final Semaphore sockets;
+  private final Semaphore clients;
+  private final Semaphore lateBulk;
+  private final LongAdder refused = new LongAdder();
+  private final LongAdder evicted = new LongAdder();
+  private final Map<EventLoop, LoopState> loops = new ConcurrentHashMap<>();
+
+  public Connections(ClientLimits limits) {
+    this.limits = limits;
+    this.calls = new MemoryPool("clients.call-bytes", limits.callBytes());
+    this.receive = new MemoryPool("clients.receive-bytes", limits.receiveBytes());
+    this.sockets = new Semaphore(limits.connections() + limits.spareConnections());
+    this.lateBulk = new Semaphore(limits.spareConnections() / 2);
+    this.clients = new Semaphore(limits.connections());
+  }
+
+  /** Makes a server that listens with a kind of channel keep the limits for its services. */
+  public void guard(
+      NettyServerBuilder server,
+      Class<? extends ServerChannel> channelType,
+      List<BindableService> services) {
+    ChannelFactory<? extends ServerChannel> channels = new ReflectiveChannelFactory<>(channelType);
+    server.channelFactory(
+        () -> {
+          ServerChannel listening = channels.newChannel();
+          listening.pipeline().addLast(new Acceptor());
+          return listening;
+        });
+    server.withOption(
+        ChannelOption.RECVBUF_ALLOCATOR,
+        new ServerChannelRecvByteBufAllocator()
+            // Else epoll takes each accept for a short read, and stops after the first.
+            .respectMaybeMoreData(false)
+            .maxMessagesPerRead(ACCEPTS_PER_TURN));
+    server.addStreamTracerFactory(InboundCall.INTO_CONTEXT);
+    services.forEach(service -> server.addService(GuardedMethod.allOf(service.bindService())));
+  }
+
+  public ClientLimits limits() {
+    return limits;
+  }
+
+  /** Memory of requests in flight and of replies. */
+  public MemoryPool calls() {
+    return calls;
+  }
+
+  /** Memory of open gRPC calls and of messages that are not decoded yet. */
+  public MemoryPool receive() {
+    return receive;
+  }
+
+  /** Open connections, the spare ones included. */
+  public int open() {
+    return limits.connections() + limits.spareConnections() - sockets.availablePermits();
+  }
+
+  /** Connections that were closed because there were too many. */
+  public long refused() {
+    return refused.sum();
+  }
+
+  /** Connections that were closed because they held memory that others needed. */
+  public long evicted() {
+    return evicted.sum();
+  }
+
+  /** Gives an open connection a client's place until it closes; false when none is free. */
+  boolean seat(Channel channel, Link link) {
+    return take(clients, channel) || (link == Link.BULK && take(lateBulk, channel));
+  }
+
+  private static boolean take(Semaphore places, Channel channel) {
+    if (!places.tryAcquire()) {
+      return false;
+    }
+    var unused = channel.closeFuture().addListener(closed -> places.release());
+    return true;
+  }
+
+  /** Only for that loop. Its timer runs from the first call on, and ends with the loop. */
+  LoopState of(EventLoop loop) {
+    return loops.computeIfAbsent(
+        loop,
+        first -> {
+          var state = new LoopState(new LoopLag(loop.ticker().nanoTime()), new BusySigns());
+          keepTime(loop, state);
+          return state;
+        });
+  }
+
+  private static void keepTime(EventLoop loop, LoopState state) {
+    long now = loop.ticker().nanoTime();
+    state.signs().tick(now, state.lag().nanos(now));
+    long pause = state.lag().fired(now);
+    if (!loop.isShuttingDown()) {
+      var unused = loop.schedule(() -> keepTime(loop, state), pause, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  /**
+   * Clients that wait too long connect again. A node that worked on the sockets that they left
+   * behind would never get to the one that a client still waits on.
+   */
+  static boolean isGivenUp(Channel channel) {
+    return channel instanceof EpollSocketChannel socket
+        && (!socket.isOpen() || socket.tcpInfo().state() != TCP_ESTABLISHED);
+  }
+
+  void countRefused() {
+    refused.increment();
+  }
+
+  void countEvicted() {
+    evicted.increment();
+  }
+
+  /** What the connections of one event loop share. Confined to that loop. */
+  record LoopState(LoopLag lag, BusySigns signs) {}
+
+  /** Sees each accepted socket before gRPC does. */
+  private final class Acceptor extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+      Channel channel = (Channel) accepted;
+      if (isGivenUp(channel)) {
+        drop(channel);
+      } else if (take(sockets, channel)) {
+        channel.pipeline().addLast(new Connection(Connections.this, channel));
+        context.fireChannelRead(channel);
+      } else {
+        countRefused();
+        drop(channel);
+      }
+    }
+
+    private static void drop(Channel channel) {
+      // It has no event loop yet, which close() needs.
+      channel.unsafe().closeForcibly();
+    }
+  }
+}

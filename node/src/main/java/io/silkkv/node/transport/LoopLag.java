@@ -1,0 +1,42 @@
+package io.silkkv.node.transport;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How long the sockets of an event loop may have gone unread, because the loop was busy or the
+ * process stood still. A timer on the loop tells by how late it is. Pure: times come with each
+ * call. Confined to the loop.
+ */
+final class LoopLag {
+  /** Of the timer. Shorter lags are not seen. */
+  static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** Long enough for the loop to read its sockets in between. */
+  private static final long NEXT_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  static final long PUNCTUAL_NANOS = PERIOD_NANOS / 10;
+
+  private long dueNanos;
+
+  /** When the timer was due the last time, if it was late; else when it is due next. */
+  private long behindNanos;
+
+  LoopLag(long nowNanos) {
+    this.dueNanos = nowNanos;
+    this.behindNanos = nowNanos;
+  }
+
+  /** The timer has fired. Returns the time until it is to fire again. */
+  long fired(long nowNanos) {
+    // What arrived during a long turn is read only in the next one.
+    boolean late = nowNanos - dueNanos > PUNCTUAL_NANOS;
+    long pause = late ? NEXT_TURN_NANOS : PERIOD_NANOS;
+    behindNanos = late ? dueNanos : nowNanos + pause;
+    dueNanos = nowNanos + pause;
+    return pause;
+  }
+
+  long nanos(long nowNanos) {
+    return Math.max(0, nowNanos - behindNanos);
+  }
+}

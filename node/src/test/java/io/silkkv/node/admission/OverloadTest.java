@@ -1,0 +1,95 @@
+package io.silkkv.node.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.node.admission.Overload.Shed;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class OverloadTest {
+  private final Overload overload = new Overload(0);
+  private long now;
+
+  private void periods(int count, Runnable call) {
+    for (int period = 0; period < count; period++) {
+      for (int i = 0; i < 100; i++) {
+        call.run();
+      }
+      now += Duration.ofMillis(500).toNanos();
+      overload.tick(now);
+    }
+  }
+
+  private void prompt() {
+    overload.served(0);
+  }
+
+  private void heldUp() {
+    overload.served(Duration.ofSeconds(1).toNanos());
+  }
+
+  @Test
+  void twoSecondsOfLongWaitsBeginItAndTwoWithoutEndIt() {
+    periods(3, this::heldUp);
+    assertThat(overload.isOverloaded()).isFalse();
+    periods(1, this::heldUp);
+    periods(3, this::prompt);
+    assertThat(overload.isOverloaded()).isTrue();
+
+    periods(1, () -> {});
+
+    assertThat(overload.isOverloaded()).isFalse();
+  }
+
+  @Test
+  void aCallGivesWayEarlyOnlyInAnOverloadAndToNewerCalls() {
+    assertThat(overload.isStale(900, 800, true)).isFalse();
+    assertThat(overload.isStale(900, 801, false)).isTrue();
+
+    periods(4, () -> overload.failed(Duration.ofSeconds(1).toNanos()));
+
+    assertThat(overload.isStale(900, 301, true)).isTrue();
+    assertThat(overload.isStale(900, 800, false)).isFalse();
+  }
+
+  @Test
+  void staleCallsAreToComeBackAsTheNodeHasTimeForThem() {
+    assertThat(overload.retryMillis(1_000, now)).isZero();
+
+    periods(6, this::heldUp);
+
+    assertThat(overload.retryMillis(200, now)).isEqualTo(1_000);
+    assertThat(overload.retryMillis(200, now)).isEqualTo(2_000);
+    assertThat(overload.retryMillis(2_000, now)).isEqualTo(5_000);
+  }
+
+  @Test
+  void aPeriodBetweenTwoBatchesDoesNotSendCallersAwayForGood() {
+    for (int batch = 0; batch < 6; batch++) {
+      periods(1, this::heldUp);
+      periods(1, () -> {});
+    }
+
+    assertThat(overload.retryMillis(50, now)).isBetween(400L, 700L);
+  }
+
+  @Test
+  void repeatedStallsAreNone() {
+    for (int stall = 0; stall < 10; stall++) {
+      periods(2, this::heldUp);
+      periods(1, this::prompt);
+      assertThat(overload.isOverloaded()).isFalse();
+    }
+  }
+
+  @Test
+  void shedBackgroundCallsAreCountedButDoNotKeepItUp() {
+    periods(4, () -> overload.count(Shed.WAITING, true));
+    assertThat(overload.isOverloaded()).isTrue();
+
+    periods(4, () -> overload.count(Shed.BACKGROUND, false));
+
+    assertThat(overload.isOverloaded()).isFalse();
+    assertThat(overload.shed(Shed.BACKGROUND)).isEqualTo(400);
+  }
+}

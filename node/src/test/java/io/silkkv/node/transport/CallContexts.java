@@ -1,0 +1,29 @@
+package io.silkkv.node.transport;
+
+import io.grpc.Context;
+import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import io.silkkv.node.admission.ClientLimits;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * What services expect around a call, for calls that come over no socket. Each caller has a
+ * connection of its own, since connections take turns in queues.
+ */
+public final class CallContexts implements Function<String, Context> {
+  private final Connections all = new Connections(new ClientLimits(32, 1L << 30, 1L << 30));
+  private final Map<String, Connection> byCaller = new HashMap<>();
+
+  @Override
+  public Context apply(String caller) {
+    Connection connection =
+        byCaller.computeIfAbsent(caller, first -> new Connection(all, new EmbeddedChannel()));
+    Context before = Context.ROOT.attach();
+    try {
+      return new InboundCall(connection).context();
+    } finally {
+      Context.ROOT.detach(before);
+    }
+  }
+}

@@ -53,6 +53,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} entries behind in group {{ $labels.group }}"
           runbook: docs/runbooks.md#replicalag
+      - alert: ApplyLag
+        expr: silkkv_group_apply_lag_seconds > 3
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} applies the log of group {{ $labels.group }} {{ $value }} s late"
+          runbook: docs/runbooks.md#applylag
       - alert: ShardsLacking
         expr: silkkv_group_shards_lacking > 0
         for: 30m

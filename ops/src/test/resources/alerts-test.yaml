@@ -11,7 +11,16 @@ tests:
       - {series: 'silkkv_node_cut_links{instance="n2"}', values: 1 1 1 0+0x5}
       - {series: 'silkkv_group_stalled_seconds{instance="n1", group="2"}', values: 5+15x8}
       - {series: 'silkkv_group_stalled_seconds{instance="n2", group="3"}', values: 0+0x7 5}
+      - {series: 'silkkv_group_apply_lag_seconds{instance="n1", group="2"}', values: 4+1x8}
+      - {series: 'silkkv_group_apply_lag_seconds{instance="n2", group="2"}', values: 0.5+0x6 9 9}
     alert_rule_test:
+      - alertname: ApplyLag
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {instance: n1, group: "2", severity: warning}
+            exp_annotations:
+              summary: n1 applies the log of group 2 12 s late
+              runbook: docs/runbooks.md#applylag
       - alertname: CommitsStalled
         eval_time: 2m
         exp_alerts:

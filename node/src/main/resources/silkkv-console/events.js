@@ -10,7 +10,7 @@ const TEXTS = new Map(Object.entries({
   node_slow_ended: (d) => [`Node ${d.node} is no longer marked slow`],
   link_cut: (d) => [`${d.node} cannot reach ${d.to}`, "Other nodes can"],
   link_cut_ended: (d) => [`The link from ${d.node} to ${d.to} no longer counts as cut`],
-  abdicated: (d, node, id) => [`${node} gave up the lead of group ${id}`, `${d.cause === "replication" ? "It could not commit" : "Its disk stalled"} for ${d.stalled_millis} ms`],
+  abdicated: (d, node, id) => [`${node} gave up the lead of group ${id}`, d.cause === "apply" ? "It was far behind in applying its log" : `${d.cause === "replication" ? "It could not commit" : "Its disk stalled"} for ${d.stalled_millis} ms`],
   leader_changed: (d, _, id) => [`${d.leader} leads group ${id}`],
   transfer_started: (d, node, id) => [`${node} offers the lead of group ${id} to ${d.to}`],
   transfer_ended: (d, node, id) =>

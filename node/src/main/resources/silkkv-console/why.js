@@ -17,6 +17,7 @@ const CAUSES = {
   NO_QUORUM: "No quorum",
   OUTAGE: "Outage",
   HEAVY_CLIENT: "Heavy client",
+  REPLICA_LAG: "Replica lag",
 };
 
 const ABSENCES = { DOWN: "was down", STOPPED: "was shut down", UNREACHABLE: "did not answer the other nodes" };

@@ -71,7 +71,11 @@ public final class GroupReplica implements Group {
     gate.watchedWhile(state.stores()::anyWatched);
     ProposalSink watched =
         new ApplyWatchdog(raft, raft::committedIndex, state::passed, clock, threads);
-    this.log = new HoldingSink(watched, threads);
+    Runnable heartbeats =
+        () -> {
+          var unused = gate.confirm();
+        };
+    this.log = new HoldingSink(watched, raft.hosted().lag()::allowedRate, heartbeats, threads);
     this.batcher =
         new ProposalBatcher(
             number(),
@@ -346,6 +350,11 @@ public final class GroupReplica implements Group {
   @Override
   public WriteLanes lanes() {
     return batcher.lanes();
+  }
+
+  @Override
+  public Duration applyLag() {
+    return Duration.ofMillis(hosted().lag().own().lagMillis());
   }
 
   @Override

@@ -54,8 +54,8 @@ public record ReplicaEvent(Kind kind, long shardId, Map<String, String> details)
     /** The shards that a group carries changed: {@code change}. */
     ROSTER_CHANGED,
     /**
-     * This leader stepped down because it could not commit: {@code stalled_millis}, {@code to},
-     * {@code cause} (disk or replication).
+     * This leader stepped down because it could not serve: {@code stalled_millis}, {@code to},
+     * {@code cause} (disk, replication or apply).
      */
     ABDICATED
   }

@@ -209,6 +209,17 @@ abstract class ConsensusContract {
   }
 
   @Test
+  void aLeaderHearsHowFarItsFollowersHaveApplied() throws IOException {
+    String leader = found();
+    assertThat(end(put(leader, "a", 1))).isCompleted();
+    long applied = group(leader).state().appliedIndex();
+
+    for (String follower : followers(leader)) {
+      await(() -> group(leader).hosted().lag().of(follower).appliedIndex() >= applied);
+    }
+  }
+
+  @Test
   void aRestartAppliesWhatWasNotFlushedAgain() throws IOException {
     String leader = found();
     assertThat(end(put(leader, "a", 1))).isCompleted();

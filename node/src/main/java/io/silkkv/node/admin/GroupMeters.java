@@ -12,9 +12,14 @@ import java.util.function.Function;
 /** Meters of the Raft groups of a node. */
 final class GroupMeters {
   /** A group at one scrape. */
-  record Figures(ReplicaState state, int shards, int held, Duration stalled) {
+  record Figures(ReplicaState state, int shards, int held, Duration stalled, Duration applyLag) {
     Figures(Group group) {
-      this(group.state(), group.shards().size(), group.held().size(), group.stalled());
+      this(
+          group.state(),
+          group.shards().size(),
+          group.held().size(),
+          group.stalled(),
+          group.applyLag());
     }
   }
 
@@ -48,6 +53,10 @@ final class GroupMeters {
         "silkkv.group.stalled.seconds",
         "How long this leader has had entries and committed none; 0 below three election timeouts",
         now -> now.stalled().toMillis() / 1e3);
+    all.gauge(
+        "silkkv.group.apply.lag.seconds",
+        "How long the oldest committed entry has waited to be applied here",
+        now -> now.applyLag().toMillis() / 1e3);
     all.gauge("silkkv.group.shards", "Shards that the group carries", Figures::shards);
     all.gauge(
         "silkkv.group.shards.lacking",

@@ -245,6 +245,7 @@ public final class StatusReport {
         .addAllShards(group.shards())
         .addAllHeld(group.held())
         .setStalledMillis(group.stalled().toMillis())
+        .setApplyLagMillis(group.applyLag().toMillis())
         .addAllReleased(released.stream().map(StatusReport::releasedStatus).toList())
         .build();
   }

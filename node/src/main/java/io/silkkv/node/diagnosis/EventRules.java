@@ -89,6 +89,13 @@ final class EventRules {
   }
 
   private static Suspect abdication(Reported reported) {
+    if (reported.detail("cause").equals("apply")) {
+      String evidence =
+          "it gave up the lead of group "
+              + reported.event().getShardId()
+              + ", because it was far behind in applying its log";
+      return new Suspect(Cause.REPLICA_LAG, reported.node(), POSSIBLE, evidence);
+    }
     boolean disk = !reported.detail("cause").equals("replication");
     return new Suspect(
         disk ? Cause.SLOW_DISK : Cause.NETWORK,

@@ -34,6 +34,7 @@ public enum Figure {
   STALLED(false),
   LEADERLESS(false),
   WORK(false),
+  APPLY_LAG(true),
   OVERLOADED(true);
 
   /** Those that the console draws. */

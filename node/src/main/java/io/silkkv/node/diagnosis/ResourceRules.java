@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Suspects CPUs, collectors, disks and links. A suspect's score is the product of two things:
- * whether its own delay is long enough, and how much of the slow calls' time went into the stages
- * that it can hold up. So a slow follower is not blamed for calls that never waited for it.
+ * Suspects CPUs, collectors, disks, links and lagging replicas. A suspect's score is the product of
+ * two things: whether its own delay is long enough, and how much of the slow calls' time went into
+ * the stages that it can hold up. So a slow follower is not blamed for calls that never waited for
+ * it.
  */
 final class ResourceRules {
   /** A call may wait twice for a slow thing: for the entry before its own, and then for that. */
@@ -80,7 +81,28 @@ final class ResourceRules {
           }
           rules.suspectLinks(node, figures);
         });
+    rules.suspectLag();
     return rules.suspects;
+  }
+
+  /** Calls wait for a new leader that lags, and writes wait for their entry if its followers do. */
+  private void suspectLag() {
+    long followers =
+        measured.entrySet().stream()
+            .filter(
+                each -> !each.getKey().equals(symptoms.node()) && each.getValue().getApplyLag() > 0)
+            .count();
+    double paced = followers > 1 ? symptoms.share(Stage.BATCH) : 0;
+    measured.forEach(
+        (node, figures) ->
+            add(
+                Cause.REPLICA_LAG,
+                node,
+                explains(figures.getApplyLag())
+                    * (node.equals(symptoms.node()) ? symptoms.share(Stage.LEADER) : paced),
+                "committed entries waited up to "
+                    + time(figures.getApplyLag())
+                    + " to be applied"));
   }
 
   private void suspectOwn(String node, Interval figures) {

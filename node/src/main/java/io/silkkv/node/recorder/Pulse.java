@@ -11,6 +11,7 @@ import io.silkkv.node.health.SyncTimes;
 import io.silkkv.node.latency.Pauses;
 import io.silkkv.node.latency.SlowTotals;
 import io.silkkv.node.rpc.CallCounters;
+import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.NodeStatus;
 import java.util.function.Predicate;
@@ -85,6 +86,9 @@ public final class Pulse {
             .setOverloaded(status.getOverloaded() ? 1 : 0);
     now.calls.describeSince(before.calls, seconds, interval);
     addSlowCalls(interval, seconds);
+    long lagMillis =
+        status.getGroupsList().stream().mapToLong(GroupStatus::getApplyLagMillis).max().orElse(0);
+    Figure.APPLY_LAG.set(interval, known(lagMillis) / 1e3);
     addDisk(interval, status, before, now, seconds);
     addProcessors(interval, status, before, now, seconds);
     for (RoundTrips.Probes link : meters.roundTrips.take().stream().limit(NEIGHBOURS).toList()) {

@@ -308,4 +308,15 @@ class InquiryTest extends MadeUpCluster {
         .extracting(each -> each.getCauses(0).getNodeId())
         .isEqualTo("a");
   }
+
+  @Test
+  void followersThatLagAreNamedWithTheirSecondsButOneAloneIsNot() {
+    has("a", INCIDENT, "slow_calls: 200 slowest: 0.4 slow_seconds {key: 'batch' value: 120}");
+    has("b", INCIDENT, "apply_lag: 2.5");
+    assertThat(firstCause()).isEqualTo("UNDECIDED a");
+
+    has("c", INCIDENT, "apply_lag: 0.6");
+    assertThat(firstCause()).isEqualTo("REPLICA_LAG b c");
+    assertThat(period().getCauses(0).getEvidence()).contains("2.5 s");
+  }
 }

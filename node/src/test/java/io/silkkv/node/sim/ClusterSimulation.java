@@ -58,6 +58,7 @@ public final class ClusterSimulation {
     this.world = world;
     Layout layout = DrawnSettings.over(Layout.of(world, nodes, variant.groups()), world);
     this.cluster = new SimulatedCluster(world, layout);
+    cluster.diskLatency = world.between(0, 2);
     this.workload = variant.workload().apply(cluster);
     this.keys =
         IntStream.range(0, KEYS)

@@ -57,7 +57,8 @@ final class Faults {
     FULL_DISK_IN_A_WRITE,
     IO_ERROR,
     DEAD_VOLUME,
-    ONLY_SMALL_MESSAGES
+    ONLY_SMALL_MESSAGES,
+    SLOW_DISKS
   }
 
   Faults(SimulatedCluster cluster, List<Key> keys, List<Kind> allowed) {
@@ -99,6 +100,7 @@ final class Faults {
       case IO_ERROR -> victim.failSoon(world.any(CHANGES));
       case DEAD_VOLUME -> victim.failVolume(anyVolume(), time);
       case STALLED_DISK -> victim.running().ifPresent(up -> up.host().stallLogs(time));
+      case SLOW_DISKS -> Stream.of(victim, anyNode).forEach(node -> slowDisk(node, time));
       case LOST_DISK ->
           ifSafe(() -> world.note("lost: " + victim.swap(victim.blankDisk()).label()));
       case RETURNING_DISKS ->
@@ -107,6 +109,11 @@ final class Faults {
       case BACKUP ->
           cluster.leaderOf(group).flatMap(SimulatedNode::running).ifPresent(up -> hold(up, group));
     }
+  }
+
+  private void slowDisk(SimulatedNode node, Duration time) {
+    node.diskTakes(world.between(10, 500), world.between(1, 50));
+    world.after(time, () -> node.diskTakes(cluster.diskLatency, cluster.diskLatency));
   }
 
   private Path anyVolume() {

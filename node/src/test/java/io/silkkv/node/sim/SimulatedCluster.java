@@ -27,6 +27,7 @@ import io.silkkv.router.UuidBytes;
 import io.silkkv.router.tls.Peer;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,9 @@ public final class SimulatedCluster {
 
   /** Of the processes that start from now on. */
   Processor.Costs costs = Processor.Costs.NONE;
+
+  /** Of each read and log sync, in the processes that start from now on. */
+  Duration diskLatency = Duration.ZERO;
 
   /** Each shard that a map has listed, as the first one did. */
   private final Map<Long, Shard> shards = new HashMap<>();

@@ -5,10 +5,13 @@ import io.silkkv.engine.io.AtomicFile;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.ForwardingFileSystem;
 import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.io.WritableFile;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.node.runtime.Mount;
+import io.silkkv.raftsm.sim.DiskLatency;
+import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.World;
 import java.io.Closeable;
 import java.io.IOException;
@@ -34,6 +37,7 @@ final class SimulatedMount extends ForwardingFileSystem implements Mount {
   private static final long TOTAL_BYTES = 8L << 30;
 
   private final World world;
+  private final DiskLatency latency;
   private final MemFileSystem disk;
   private final Map<Path, Long> quotas;
   private final Set<Path> locked = new HashSet<>();
@@ -43,9 +47,10 @@ final class SimulatedMount extends ForwardingFileSystem implements Mount {
    * @param faulty the disk with its faults
    * @param quotas what other programs leave of each volume that they have filled; a live view
    */
-  SimulatedMount(World world, FileSystem faulty, MemFileSystem disk, Map<Path, Long> quotas) {
+  SimulatedMount(Host host, FileSystem faulty, MemFileSystem disk, Map<Path, Long> quotas) {
     super(faulty);
-    this.world = world;
+    this.world = host.world();
+    this.latency = host.disk();
     this.disk = disk;
     this.quotas = quotas;
   }
@@ -80,6 +85,28 @@ final class SimulatedMount extends ForwardingFileSystem implements Mount {
     Path volume = device(directory);
     Long quota = quotas.get(volume);
     return quota == null ? TOTAL_BYTES / 2 : Math.max(0, quota - disk.usedBytes(volume));
+  }
+
+  @Override
+  public ReadableFile openUncached(Path path) throws IOException {
+    ReadableFile file = super.openUncached(path);
+    return new ReadableFile() {
+      @Override
+      public long size() {
+        return file.size();
+      }
+
+      @Override
+      public void read(long position, ByteBuffer target, IoClass why) throws IOException {
+        latency.read();
+        file.read(position, target, why);
+      }
+
+      @Override
+      public void close() throws IOException {
+        file.close();
+      }
+    };
   }
 
   @Override

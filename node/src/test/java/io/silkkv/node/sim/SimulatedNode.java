@@ -123,6 +123,7 @@ final class SimulatedNode {
       Host process = new Host(world, name, clockRate);
       process.setWallClock(wallOffset);
       process.processor().charge(cluster.costs);
+      process.disk().set(cluster.diskLatency, cluster.diskLatency);
       FaultInjectingFileSystem faulty = new FaultInjectingFileSystem(disk.files());
       Disk mounted = disk;
       process.diesWhen(faulty::crashed);
@@ -266,6 +267,11 @@ final class SimulatedNode {
     running().ifPresent(process -> process.host().setWallClock(wallOffset));
   }
 
+  /** Sets the latency of the disk for the present process. */
+  void diskTakes(Duration perRead, Duration perSync) {
+    running().ifPresent(up -> up.host().disk().set(perRead, perSync));
+  }
+
   /** Another program fills a volume, and leaves this many bytes. */
   void fill(Path volume, long freeBytes) {
     quotas.put(volume, disk.files().usedBytes(volume) + freeBytes);
@@ -303,7 +309,7 @@ final class SimulatedNode {
   }
 
   private void boot(Host process, Disk mounted, FileSystem faulty) {
-    var mount = new SimulatedMount(world, faulty, mounted.files(), quotas);
+    var mount = new SimulatedMount(process, faulty, mounted.files(), quotas);
     var server = new SimulatedServer(process, mounted, this::makeRoom);
     var machine = new SimulatedMachine(process, mount, cluster.ports, server);
     NodeConfig config =

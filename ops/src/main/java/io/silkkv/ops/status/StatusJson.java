@@ -85,6 +85,9 @@ public final class StatusJson {
     item.addProperty("applied_index", member.getAppliedIndex());
     item.addProperty("flushed_index", member.getFlushedIndex());
     item.addProperty("lag", status.lag(member));
+    if (member.hasApplyLagMillis()) {
+      item.addProperty("lag_seconds", (double) member.getApplyLagMillis() / 1e3);
+    }
     item.addProperty("log_start_index", member.getLogStartIndex());
     item.add("lacking_shards", ids(ClusterStatus.lacking(member)));
     return item;

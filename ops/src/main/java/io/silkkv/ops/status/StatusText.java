@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -202,7 +203,7 @@ public final class StatusText {
           lead == null ? "none" : leader + (lead.getStalledMillis() > 0 ? ", stalled" : ""),
           lead == null ? "-" : lead.getTerm(),
           lead == null ? "-" : lead.getAppliedIndex(),
-          lags(members, leader, status::lag),
+          lags(members, leader, member -> status.lag(member) + late(member)),
           lead == null ? "-" : sum(shards, ReplicaStatus::getMemtableBytes),
           lead == null ? "-" : sum(shards, StatusText::fileBytes),
           ShardText.replicas(group.replicas()));
@@ -233,7 +234,7 @@ public final class StatusText {
           leader.isEmpty() ? "none" : leader,
           lead == null ? "-" : lead.getTerm(),
           lead == null ? "-" : lead.getAppliedIndex(),
-          lags(status.replicas(shard), leader, status::lag),
+          lags(status.replicas(shard), leader, replica -> Long.toString(status.lag(replica))),
           lead == null ? "-" : ByteSize.rounded(lead.getMemtableBytes()),
           lead == null ? "-" : levels(lead.getLevelsList()),
           ShardText.group(shard.groupNumber()));
@@ -342,11 +343,16 @@ public final class StatusText {
     return replica.getLevelsList().stream().mapToLong(LevelStatus::getBytes).sum();
   }
 
-  private static <T> String lags(Map<String, T> byNode, String leader, ToLongFunction<T> lag) {
+  private static String late(GroupStatus member) {
+    long millis = member.getApplyLagMillis();
+    return millis == 0 ? "" : String.format(Locale.ROOT, "(%.1fs)", (double) millis / 1e3);
+  }
+
+  private static <T> String lags(Map<String, T> byNode, String leader, Function<T, String> lag) {
     String lags =
         byNode.entrySet().stream()
             .filter(node -> !node.getKey().equals(leader))
-            .map(node -> node.getKey() + ":" + lag.applyAsLong(node.getValue()))
+            .map(node -> node.getKey() + ":" + lag.apply(node.getValue()))
             .collect(Collectors.joining(" "));
     return lags.isEmpty() ? "-" : lags;
   }

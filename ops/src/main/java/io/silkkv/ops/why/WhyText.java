@@ -221,6 +221,7 @@ public record WhyText(ZoneId zone) {
       case NO_QUORUM -> "No quorum";
       case OUTAGE -> "Outage";
       case HEAVY_CLIENT -> "Heavy client";
+      case REPLICA_LAG -> "Replica lag";
       case UNDECIDED, UNRECOGNIZED -> "Undecided";
     };
   }

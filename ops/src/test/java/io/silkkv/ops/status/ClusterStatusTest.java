@@ -187,6 +187,15 @@ class ClusterStatusTest {
   }
 
   @Test
+  void lagIsToldInSeconds() {
+    ShardMap map = cluster(2, 1);
+    n2.getGroupsBuilder(1).setApplyLagMillis(12_300);
+
+    assertThat(lines(map, false)).anyMatch(line -> line.matches("g2 .* n2:[0-9]+[(]12.3s[)] .*"));
+    assertThat(StatusJson.of(status(map))).containsOnlyOnce("\"lag_seconds\": 12.3");
+  }
+
+  @Test
   void garbageIsSummedByNode() {
     ShardMap map = cluster(2, 1);
     assertThat(StatusText.of(status(map), false)).doesNotContain("garbage");

@@ -15,14 +15,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a leader abdicate when it cannot commit and another voter could. Its heartbeats are small
- * and need no disk, so nobody else would replace it. There are two kinds of evidence:
+ * Makes a leader abdicate when it cannot serve and another voter could. Its heartbeats are small
+ * and need no disk, so nobody else would replace it. There are three kinds of evidence:
  *
  * <ul>
  *   <li>Its log syncs nothing for 0.7 election timeouts, while a majority without it has synced
  *       more.
  *   <li>For any other reason an entry gets no closer to its commit for that long, and a follower
  *       shows in a trial that it would do better ({@link Succession}).
+ *   <li>It was elected while far behind in applying its log, and a follower that is not has got
+ *       that log. The election itself cannot prevent this, because the longest log must be able to
+ *       win.
  * </ul>
  *
  * <p>Busy disks and lossy links pause now and then, so each limit grows to three times the pauses
@@ -46,7 +49,8 @@ public final class StallWatch {
   /** Why a leader abdicates. */
   public enum Cause {
     DISK,
-    REPLICATION
+    REPLICATION,
+    APPLY
   }
 
   /** This node's log, and its replication. No method waits for the disk. */
@@ -64,6 +68,9 @@ public final class StallWatch {
 
     /** Whether a follower answers heartbeats. An outage says nothing about its disk. */
     boolean answers(String peerId);
+
+    /** See {@link io.silkkv.raftsm.group.ApplyLag#wouldServeSooner}. */
+    boolean wouldServeSooner(String follower);
 
     /** Whether a request of a leader has arrived within the last election timeout. */
     boolean hearsLeader();
@@ -98,6 +105,7 @@ public final class StallWatch {
   private @Nullable Succession succession;
   private long abdicatedTerm = -1;
   private long ticks;
+  private long ticksTakingOffice;
 
   // Written by the thread that ticks.
   private volatile boolean diskStalled;
@@ -196,6 +204,20 @@ public final class StallWatch {
       replication.interrupt();
     }
     judgeReplication(term);
+    ticksTakingOffice = leads && !view.leaderReady() ? ticksTakingOffice + 1 : 0;
+    if (ticksTakingOffice > 0 && term != abdicatedTerm) {
+      judgeApply(term, synced);
+    }
+  }
+
+  private void judgeApply(long term, long synced) {
+    long last = Math.max(synced, log.sentIndex());
+    for (String voter : view.peers()) {
+      if (log.answers(voter) && log.matchIndex(voter) >= last && log.wouldServeSooner(voter)) {
+        abdicate(term, voter, Cause.APPLY, ticksTakingOffice);
+        return;
+      }
+    }
   }
 
   private void judgeDisk(long term, long synced) {

@@ -36,6 +36,10 @@ final class EntryReads {
     this.valueBytesOfGroup = valueBytesOfGroup;
   }
 
+  List<Lookup> lookups() {
+    return lookups;
+  }
+
   int size() {
     return lookups.size();
   }

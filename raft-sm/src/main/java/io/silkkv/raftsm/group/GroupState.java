@@ -126,17 +126,15 @@ public final class GroupState implements AutoCloseable {
   }
 
   /**
-   * Caches what an entry will look up, which this node has not proposed and prefetched; see {@link
-   * ReadAhead}. For the one thread that applies, right before {@link #apply}.
+   * Caches what an entry will look up; see {@link ReadAhead}. For the one thread that applies,
+   * right before {@link #apply}.
    *
    * @param committed the index of the last committed entry
-   * @return the same entry
    */
-  public LogEntry readAhead(LogEntry entry, long index, LongSupplier committed) {
+  public void readAhead(LogEntry entry, long index, LongSupplier committed) {
     if (!closed && index == roster.index() + 1) {
       readAhead.before(entry, index, roster, committed);
     }
-    return entry;
   }
 
   /**

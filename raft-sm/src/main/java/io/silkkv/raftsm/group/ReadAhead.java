@@ -23,7 +23,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Brings what committed entries will look up into the block cache, with many reads at once. Apply
  * reads one key after another, so without this a follower falls behind a leader that prefetches in
- * parallel. Only an entry that misses the cache makes it wake a thread, or look at later entries.
+ * parallel. The leader needs it too, for the entries that no call has prefetched, and for blocks
+ * that were evicted since. Only an entry that misses the cache makes it wake a thread, or look at
+ * later entries.
  *
  * <p>Confined to the thread that applies, which must hold no lock of the group or its stores.
  */
@@ -91,7 +93,28 @@ public final class ReadAhead {
     if (windowLookups > 0) {
       extend(roster, committed.getAsLong());
     }
+    Planned due = window.peekFirst();
     finishUpTo(index);
+    if (due != null && wereEvicted(due.reads.lookups())) {
+      // The cache keeps a block for longer if it is read again soon after its eviction.
+      var again = new EntryReads(uncached(entry, index, roster), valueBytes);
+      again.begin(readers);
+      again.finish();
+    }
+  }
+
+  /** Whether the reads of a large entry have pushed each other out of the cache, by a sample. */
+  private static boolean wereEvicted(List<Lookup> lookups) {
+    try {
+      for (int i = 0; i + SAMPLE_ONE_IN <= lookups.size(); i += SAMPLE_ONE_IN) {
+        if (lookups.get(i).engine().probe(lookups.get(i).key()) instanceof Probe.Unknown) {
+          return true;
+        }
+      }
+    } catch (EngineException unreadable) {
+      LOG.debug("apply will meet this fault again, if it needs the key", unreadable);
+    }
+    return false;
   }
 
   private void extend(Roster roster, long committed) {

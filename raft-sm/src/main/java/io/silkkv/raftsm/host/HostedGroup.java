@@ -2,10 +2,12 @@ package io.silkkv.raftsm.host;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.group.ApplyLag;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.LogTail;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +50,7 @@ public final class HostedGroup {
   private final BooleanSupplier mayPurge;
   private final ReplicaNews news;
   private final ReplayedLog replayed;
+  private final ApplyLag lag;
   private final GroupMember member;
   private final GroupEnvironment environment;
   private final GroupState state;
@@ -72,6 +76,7 @@ public final class HostedGroup {
     this.news = new ReplicaNews(number, environment.listener(), environment.rostersChanged());
     this.state = new GroupState(start, passed, log, news, environment.stateSetup());
     this.replayed = new ReplayedLog(environment.loggedBytes());
+    this.lag = new ApplyLag(member);
     this.ban = ban;
     this.mayPurge = mayPurge;
     this.member = member;
@@ -131,9 +136,25 @@ public final class HostedGroup {
     return newcomers.change(expected, voters, state.roster().index());
   }
 
-  /** As {@link GroupMember#transferLeadership}, unless the peer could not serve all shards. */
+  /** As {@link GroupMember#transferLeadership}, unless the peer could not serve all shards soon. */
   public CompletableFuture<Void> transferLeadership(String peerId) {
+    ApplyLag.Report target = lag.of(peerId);
+    if (target.isFarBehind()) {
+      String why =
+          this
+              + ": "
+              + peerId
+              + " cannot lead while it applies its log "
+              + target.lagMillis()
+              + " ms late";
+      return CompletableFuture.failedFuture(
+          ProposalException.of(ProposalException.Reason.NOT_READY, why));
+    }
     return peers.handOver(peerId);
+  }
+
+  public ApplyLag lag() {
+    return lag;
   }
 
   public ReplayedLog replayed() {
@@ -145,12 +166,19 @@ public final class HostedGroup {
    *
    * @param entry decodes it, if need be
    * @param bytes its size
+   * @param committed the index of the last committed entry
    * @return as {@link GroupState#apply}
    */
   @CanIgnoreReturnValue
-  public List<@Nullable CommandResult> apply(Supplier<LogEntry> entry, Position at, int bytes) {
+  public List<@Nullable CommandResult> apply(
+      Supplier<LogEntry> entry, Position at, int bytes, LongSupplier committed) {
     try {
-      return state.apply(entry.get(), at, bytes, replayed.isReplayed(at.index()));
+      LogEntry content = entry.get();
+      state.readAhead(content, at.index(), committed);
+      List<@Nullable CommandResult> results =
+          state.apply(content, at, bytes, replayed.isReplayed(at.index()));
+      lag.applied(bytes);
+      return results;
     } catch (IOException failure) {
       cannotApply(at, failure);
       throw new UncheckedIOException(failure);
@@ -167,6 +195,7 @@ public final class HostedGroup {
 
   /** Another replica leads than before, or this one. */
   public void ledBy(String peerId) {
+    lag.leaderChanged();
     news.ledBy(peerId);
     download.leaderIs(peerId);
   }
@@ -208,7 +237,8 @@ public final class HostedGroup {
   }
 
   /** Begins the background work that is due. Call it every 100 ms; never waits. */
-  public void tick() {
+  public void tick(long committedIndex, long appliedIndex) {
+    lag.tick(committedIndex, appliedIndex);
     state.tick(() -> !holdsLog() && mayPurge.getAsBoolean());
     repair.tick();
     newcomers.tick();

@@ -136,7 +136,7 @@ public final class KvStateMachine extends BaseStateMachine {
     if (getLifeCycleState() != LifeCycle.State.RUNNING) {
       return;
     }
-    group().tick();
+    group().tick(committedIndex(), getLastAppliedTermIndex().getIndex());
     Position durable = group().state().snapshots().durable().position();
     // A peer's roster may be ahead of what Ratis has applied.
     if (durable.index() <= getLastAppliedTermIndex().getIndex()) {
@@ -430,11 +430,7 @@ public final class KvStateMachine extends BaseStateMachine {
       List<@Nullable CommandResult> results = apply(proposal::entry, at, bytes.size());
       proposal.complete(results, clock.applied(at.index(), proposal.appendedNanos()));
     } else {
-      Supplier<LogEntry> entry = () -> EntryCodec.decode(number, LogBytes.of(bytes));
-      apply(
-          () -> group().state().readAhead(entry.get(), at.index(), this::committedIndex),
-          at,
-          bytes.size());
+      apply(() -> EntryCodec.decode(number, LogBytes.of(bytes)), at, bytes.size());
     }
     group().replayed().applied(at.index(), bytes.size());
     return CompletableFuture.completedFuture(Message.EMPTY);
@@ -448,7 +444,7 @@ public final class KvStateMachine extends BaseStateMachine {
 
   @CanIgnoreReturnValue
   private List<@Nullable CommandResult> apply(Supplier<LogEntry> entry, Position at, int bytes) {
-    List<@Nullable CommandResult> results = group().apply(entry, at, bytes);
+    List<@Nullable CommandResult> results = group().apply(entry, at, bytes, this::committedIndex);
     if (!group().state().isClosed()) {
       updateLastAppliedTermIndex(at.term(), at.index());
     }

@@ -90,6 +90,7 @@ public final class RatisConsensus implements Consensus {
     var division = host.open(spec);
     KvStateMachine machine = Objects.requireNonNull(machines.get(spec.number()));
     machine.logIsOpen(division, logBudget);
+    transport.exchangeLag(RaftGroupId.valueOf(spec.groupId()), machine.group().lag());
     machine.member().enforce();
     return new RatisGroup(
         machine,

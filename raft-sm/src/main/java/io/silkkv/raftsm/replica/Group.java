@@ -42,6 +42,11 @@ public interface Group {
     return Duration.ZERO;
   }
 
+  /** How long the oldest committed entry has waited to be applied here, in steps of 100 ms. */
+  default Duration applyLag() {
+    return Duration.ZERO;
+  }
+
   /** Whether this member gave up the lead some seconds ago, because its entries reached nobody. */
   default boolean hasJustFailedToReplicate() {
     return false;

@@ -27,6 +27,7 @@ class StallWatchTest {
   private long committed;
   private String down = "";
   private boolean leads = true;
+  private String servesSooner = "";
   private boolean hearsLeader;
 
   /** What each follower needs for a trial. The others fail. */
@@ -47,7 +48,7 @@ class StallWatchTest {
 
     @Override
     public boolean leaderReady() {
-      return true;
+      return servesSooner.isEmpty();
     }
 
     @Override
@@ -88,6 +89,11 @@ class StallWatchTest {
     @Override
     public long committedIndex() {
       return committed;
+    }
+
+    @Override
+    public boolean wouldServeSooner(String follower) {
+      return follower.equals(servesSooner);
     }
 
     @Override
@@ -356,5 +362,15 @@ class StallWatchTest {
     assertThat(watch.hasAbdicated()).isTrue();
     watch.invited();
     assertThat(watch.hasAbdicated()).isFalse();
+  }
+
+  @Test
+  void aNewLeaderThatIsFarBehindAbdicatesOnceABetterFollowerHasItsLog() {
+    servesSooner = "c";
+    run(3, "ab");
+    assertThat(abdications).isEmpty();
+
+    run(9, "abc");
+    assertThat(abdications).containsExactly("c after 400");
   }
 }

@@ -114,6 +114,20 @@ class ReadAheadTest {
   }
 
   @Test
+  void anEntryWhoseReadsEvictEachOtherIsReadAheadAgain() throws IOException {
+    List<LogEntry> log = new ArrayList<>();
+    // Blocks that are used often fill the cache, and leave a tenth of it to new ones.
+    for (int i = KEYS / 2; i < KEYS; i++) {
+      log.addAll(Collections.nCopies(3, entry(List.of(command(Kind.ABSENT, i)))));
+    }
+    log.add(entry(IntStream.range(0, KEYS / 2).mapToObj(i -> command(Kind.ABSENT, i)).toList()));
+    try (var replica = new Replica(log, readers(Runnable::run), 256 << 10)) {
+      assertThat(replica.applyAll()).hasSize(2 * KEYS);
+      assertThat(replica.readsOfApply).isZero();
+    }
+  }
+
+  @Test
   void noResultDependsOnWhenOrWhetherThePoolReads() throws IOException {
     Random random = new Random(1);
     List<LogEntry> log = new ArrayList<>();
@@ -205,6 +219,7 @@ class ReadAheadTest {
     int readsOfApply;
     int logReads;
     private final List<LogEntry> log;
+    private final long cacheBytes;
     private final EngineResources resources;
     private final ShardStores stores;
     private final GroupState group;
@@ -212,7 +227,12 @@ class ReadAheadTest {
 
     /** The log begins at index 1. */
     Replica(List<LogEntry> log, ReadAhead.Readers readers) throws IOException {
+      this(log, readers, 16 << 20);
+    }
+
+    Replica(List<LogEntry> log, ReadAhead.Readers readers, long cacheBytes) throws IOException {
       super(new MemFileSystem());
+      this.cacheBytes = cacheBytes;
       this.log = log;
       fill();
       resources = newResources();
@@ -230,7 +250,7 @@ class ReadAheadTest {
     }
 
     private EngineResources newResources() {
-      return EngineResources.create(this, 16L << 20, 16L << 20, () -> 0, 1);
+      return EngineResources.create(this, 16L << 20, cacheBytes, () -> 0, 1);
     }
 
     /** The keys from {@link #KEYS} on have a prepared touch. */

@@ -2,6 +2,7 @@ package io.silkkv.raftsm.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.raftsm.group.ApplyLag;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -10,7 +11,9 @@ import org.junit.jupiter.api.Test;
 class HoldingSinkTest extends BatcherFixture {
   private static final Duration LIMIT = Duration.ofMillis(500);
 
-  private final HoldingSink sink = new HoldingSink(log::add, now());
+  private long rate = ApplyLag.UNLIMITED;
+  private int questions;
+  private final HoldingSink sink = new HoldingSink(log::add, () -> rate, () -> questions++, now());
 
   /** Each batcher has an entry in flight of its own. */
   private void append(HoldingSink to, String key) {
@@ -48,7 +51,10 @@ class HoldingSinkTest extends BatcherFixture {
     Queue<Runnable> tasks = new ArrayDeque<>();
     var slow =
         new HoldingSink(
-            log::add, new ProposalThreads(tasks::add, (micros, task) -> {}, () -> 0, () -> 0));
+            log::add,
+            () -> rate,
+            () -> {},
+            new ProposalThreads(tasks::add, (micros, task) -> {}, () -> 0, () -> 0));
     HoldingSink.Lease first = slow.hold(LIMIT);
     append(slow, "a");
     first.end();
@@ -60,5 +66,33 @@ class HoldingSinkTest extends BatcherFixture {
     slow.close();
     tasks.remove().run();
     assertThat(keys(log)).hasToString("[[a], [b]]");
+  }
+
+  @Test
+  void aPacedEntryHoldsTheNextBackByItsSizeAndTheNewestRate() {
+    rate = 1;
+    append(sink, "a");
+    append(sink, "b");
+    rate = 4L * log.element().bytes().length;
+    awaitEntries(2);
+
+    assertThat(Duration.ofNanos(nanos)).hasMillis(250);
+    assertThat(questions).isPositive();
+  }
+
+  @Test
+  void followersThatApplyNothingDoNotStopTheLog() {
+    rate = 0;
+    append(sink, "a");
+    append(sink, "b");
+    awaitEntries(2);
+
+    assertThat(Duration.ofNanos(nanos)).hasSeconds(3);
+  }
+
+  private void awaitEntries(int count) {
+    while (log.size() < count) {
+      timer.remove().run();
+    }
   }
 }

@@ -31,6 +31,7 @@ public final class Host implements Platform {
   private final String name;
   private final double clockRate;
   private final Processor processor = new Processor(this);
+  private final DiskLatency disk;
   private long nanoOrigin;
   private Duration wallOffset;
 
@@ -54,6 +55,7 @@ public final class Host implements Platform {
   public Host(World world, String name, double clockRate) {
     this.world = world;
     this.name = name;
+    this.disk = new DiskLatency(world);
     this.clockRate = clockRate;
     this.nanoOrigin = world.random().nextLong();
     this.wallOffset = Duration.ofMillis(world.random().nextLong(TimeUnit.MINUTES.toMillis(10)));
@@ -69,6 +71,10 @@ public final class Host implements Platform {
 
   public Processor processor() {
     return processor;
+  }
+
+  public DiskLatency disk() {
+    return disk;
   }
 
   public boolean isAlive() {
@@ -212,8 +218,12 @@ public final class Host implements Platform {
       // Whoever submits a fetch waits for it.
       return MoreExecutors.newDirectExecutorService();
     }
+    if (thread.endsWith("read-ahead")) {
+      return SimulatedExecutor.immediate(this, disk.helpers(threads));
+    }
     boolean blocks = BLOCKING.stream().anyMatch(thread::endsWith);
-    return new SimulatedExecutor(this, blocks ? this::runBlocking : this::run);
+    return new SimulatedExecutor(
+        this, blocks ? this::runBlocking : disk.threads(threads, this::run));
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.silkkv.raftsm.consensus.Leadership;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.consensus.StallWatch;
+import io.silkkv.raftsm.group.ApplyLag;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
@@ -65,7 +66,7 @@ final class ModelGroup
   record Offer(long firstIndex, List<Voters> configurations) {}
 
   /** What a follower has, as of a request. */
-  record Answer(long term, Kind kind, long nextIndex) {
+  record Answer(long term, Kind kind, long nextIndex, ApplyLag.Report lag) {
     enum Kind {
       MATCHED,
       MISMATCHED,
@@ -172,6 +173,11 @@ final class ModelGroup
     node.send(peerId, address, number, delivery);
   }
 
+  /** Runs a task once the entries that were just appended here are synced. */
+  void afterSync(Runnable task) {
+    node.host.disk().afterSync(() -> node.host.run(task));
+  }
+
   /** Sends an answer back. */
   void reply(ModelGroup asker, Runnable delivery) {
     boolean unused = world.send(node.host, asker.node.host, delivery);
@@ -195,7 +201,7 @@ final class ModelGroup
         && (node.isDead(leader) || world.random().nextInt(TICKS_PER_RESET) == 0)) {
       watch.hungUp(leader);
     }
-    hosted.tick();
+    hosted.tick(committed, applied);
     if (hosted.state().isCurrent() && node.host.isAlive()) {
       log.purgeUpTo(Math.min(snapshotIndex(), log.lastIndex() - settings().preservedEntries()));
     }
@@ -239,6 +245,11 @@ final class ModelGroup
   @Override
   public boolean answers(String peerId) {
     return successors().contains(peerId);
+  }
+
+  @Override
+  public boolean wouldServeSooner(String follower) {
+    return hosted.lag().wouldServeSooner(follower);
   }
 
   @Override
@@ -484,7 +495,7 @@ final class ModelGroup
   }
 
   Answer answer(Answer.Kind kind, long nextIndex) {
-    return new Answer(log.term, kind, nextIndex);
+    return new Answer(log.term, kind, nextIndex, hosted.lag().own());
   }
 
   Answer take(Append append) {
@@ -582,9 +593,7 @@ final class ModelGroup
     hosted.replayed().begin(log::lastIndex);
     var results =
         hosted.apply(
-            () -> hosted.state().readAhead(content(entry), index, this::committedIndex),
-            new Position(entry.term(), index),
-            bytes);
+            () -> content(entry), new Position(entry.term(), index), bytes, this::committedIndex);
     hosted.replayed().applied(index, bytes);
     applied = index;
     if (entry.voters() != null) {

@@ -36,6 +36,9 @@ final class ModelLeader {
   private long calls;
   private boolean ended;
 
+  /** Entries at the end of the log whose sync is under way. */
+  private int syncing;
+
   /** The voters to come, while newcomers catch up. */
   private @Nullable Voters staged;
 
@@ -152,7 +155,14 @@ final class ModelLeader {
         send(follower);
       }
     }
-    advance();
+    syncing++;
+    group.afterSync(
+        () -> {
+          syncing--;
+          if (!ended) {
+            advance();
+          }
+        });
   }
 
   void applied(long index, List<@Nullable CommandResult> results) {
@@ -186,11 +196,17 @@ final class ModelLeader {
         follower.peerId,
         follower.address,
         peer -> {
+          long logEnd = peer.lastIndex();
           Answer answer =
               peer.follow(group.peerId(), term)
                   ? request.apply(peer)
                   : peer.answer(Answer.Kind.BUSY, -1);
-          peer.reply(group, () -> answered(follower, call, answer));
+          Runnable reply = () -> peer.reply(group, () -> answered(follower, call, answer));
+          if (peer.lastIndex() == logEnd) {
+            reply.run();
+          } else {
+            peer.afterSync(reply);
+          }
         });
   }
 
@@ -222,6 +238,7 @@ final class ModelLeader {
       return;
     }
     follower.answered = true;
+    group.hosted().lag().heard(follower.peerId, answer.lag());
     follower.answeredAt = group.now();
     if (answer.kind() == Answer.Kind.MATCHED) {
       follower.matched = Math.max(follower.matched, answer.nextIndex() - 1);
@@ -241,7 +258,7 @@ final class ModelLeader {
   }
 
   private void advance() {
-    for (long index = Math.min(log.lastIndex(), group.syncedIndex());
+    for (long index = Math.min(log.lastIndex() - syncing, group.syncedIndex());
         index > Math.max(firstIndex - 1, group.committedIndex());
         index--) {
       long wanted = index;

@@ -11,7 +11,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Threads of a {@link Host}. Tasks begin in order, each after a delay by chance. */
-final class SimulatedExecutor extends AbstractExecutorService implements ScheduledExecutorService {
+class SimulatedExecutor extends AbstractExecutorService implements ScheduledExecutorService {
   private final Host host;
   private final World world;
   private final Executor runner;
@@ -35,6 +35,16 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
     this.host = host;
     this.world = host.world();
     this.runner = runner;
+  }
+
+  /** Its tasks begin without a delay. */
+  static SimulatedExecutor immediate(Host host, Executor runner) {
+    return new SimulatedExecutor(host, runner) {
+      @Override
+      public void execute(Runnable task) {
+        runner.execute(task);
+      }
+    };
   }
 
   @Override

@@ -71,6 +71,11 @@ record DivisionLog(
   }
 
   @Override
+  public boolean wouldServeSooner(String follower) {
+    return transport.wouldServeSooner(group(), follower);
+  }
+
+  @Override
   public boolean hearsLeader() {
     LeaderWatch.Heard heard = transport.watch(group()).last();
     return heard != null

@@ -6,6 +6,7 @@ import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.consensus.StallWatch;
+import io.silkkv.raftsm.group.ApplyLag;
 import io.silkkv.raftsm.ratis.log.LogWatch;
 import io.silkkv.raftsm.ratis.log.Votes;
 import io.silkkv.raftsm.runtime.PeriodicTask;
@@ -59,6 +60,8 @@ public final class RaftTransport {
   private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, LeaderTransfer> transfers = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, Probation> probations = new ConcurrentHashMap<>();
+  private final ConcurrentMap<RaftGroupId, ApplyLag> lags = new ConcurrentHashMap<>();
+  private final LagReports lagReports = new LagReports(lags::get);
 
   /** They outlive their groups: a promise holds also for a group that is added again. */
   private final ConcurrentMap<RaftGroupId, LeaderWatch> watches = new ConcurrentHashMap<>();
@@ -146,6 +149,7 @@ public final class RaftTransport {
                 .addStreamTracerFactory(MeteringTracer.factory(meter))
                 .intercept(new NewMemberGuard(this::division))
                 .intercept(new AckGuard(this::durableIndex))
+                .intercept(lagReports)
                 .intercept(limit)
                 .intercept(guard)
                 .intercept(backlog)
@@ -301,6 +305,20 @@ public final class RaftTransport {
     }
   }
 
+  /** From now on a group's replies report this lag, and those of its followers update it. */
+  public void exchangeLag(RaftGroupId group, ApplyLag lag) {
+    lags.put(group, lag);
+  }
+
+  LagReports lagReports() {
+    return lagReports;
+  }
+
+  boolean wouldServeSooner(RaftGroupId group, String follower) {
+    ApplyLag lag = lags.get(group);
+    return lag != null && lag.wouldServeSooner(follower);
+  }
+
   LeaderTransfer transfer(RaftGroupId group) {
     return transfers.computeIfAbsent(group, id -> new LeaderTransfer(() -> gate(id), nanoTime));
   }
@@ -377,6 +395,7 @@ public final class RaftTransport {
     gates.remove(group);
     transfers.remove(group);
     probations.remove(group);
+    lags.remove(group);
     forbidden.remove(group);
     admitted.remove(group);
     votes.forget(group.getUuid());

@@ -107,6 +107,9 @@ final class SilkLogAppender extends GrpcLogAppender {
             reply -> {
               transport.silentPeers().answered(follower.getId());
               if (acceptsLeader(reply)) {
+                transport
+                    .lagReports()
+                    .heard(server.getMemberId().getGroupId(), follower.getId(), reply);
                 gate.onAcknowledged(acks, reply.getServerReply().getCallId());
               }
             });

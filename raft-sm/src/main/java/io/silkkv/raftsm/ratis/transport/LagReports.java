@@ -1,0 +1,83 @@
+package io.silkkv.raftsm.ratis.transport;
+
+import io.silkkv.raftsm.group.ApplyLag;
+import java.util.List;
+import java.util.function.Function;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds a follower's {@link ApplyLag.Report} to its replies: to that of each heartbeat, and to any
+ * other if the report has changed. Ratis and older releases skip the field. Thread-safe.
+ *
+ * <pre>
+ * field 1000 of AppendEntriesReplyProto, repeated = appliedIndex:varint lagMillis:varint bytesPerSecond:varint
+ * </pre>
+ */
+record LagReports(Function<RaftGroupId, @Nullable ApplyLag> lags) implements ServerInterceptor {
+  private static final int FIELD = 1000;
+
+  static AppendEntriesReplyProto add(ApplyLag.Report report, AppendEntriesReplyProto reply) {
+    var field =
+        UnknownFieldSet.Field.newBuilder()
+            .addVarint(report.appliedIndex())
+            .addVarint(report.lagMillis())
+            .addVarint(report.bytesPerSecond());
+    return reply.toBuilder()
+        .setUnknownFields(UnknownFieldSet.newBuilder().addField(FIELD, field.build()).build())
+        .build();
+  }
+
+  /** Null if the reply has none. */
+  static ApplyLag.@Nullable Report read(AppendEntriesReplyProto reply) {
+    List<Long> numbers = reply.getUnknownFields().getField(FIELD).getVarintList();
+    return numbers.size() < 3
+        ? null
+        : new ApplyLag.Report(numbers.get(0), numbers.get(1), numbers.get(2));
+  }
+
+  /** The leader's side: a follower has replied. */
+  void heard(RaftGroupId group, RaftPeerId follower, AppendEntriesReplyProto reply) {
+    ApplyLag.Report report = read(reply);
+    ApplyLag lag = report == null ? null : lags.apply(group);
+    if (report != null && lag != null) {
+      lag.heard(follower.toString(), report);
+    }
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    return next.startCall(
+        new SimpleForwardingServerCall<>(call) {
+          /** The last report on this stream, whose replies are sent one after the other. */
+          private ApplyLag.@Nullable Report told;
+
+          @SuppressWarnings("unchecked") // R is the type that was tested for.
+          @Override
+          public void sendMessage(R message) {
+            super.sendMessage(
+                message instanceof AppendEntriesReplyProto reply ? (R) withNews(reply) : message);
+          }
+
+          private AppendEntriesReplyProto withNews(AppendEntriesReplyProto reply) {
+            ApplyLag lag =
+                lags.apply(RaftGroupId.valueOf(reply.getServerReply().getRaftGroupId().getId()));
+            if (lag == null || (!reply.getIsHearbeat() && lag.own().equals(told))) {
+              return reply;
+            }
+            told = lag.own();
+            return add(told, reply);
+          }
+        },
+        headers);
+  }
+}

@@ -49,9 +49,9 @@ import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.figures.LoadSampler;
 import io.silkkv.node.health.Evacuation;
 import io.silkkv.node.health.HealthMonitor;
-import io.silkkv.node.health.LeadingNode;
 import io.silkkv.node.health.LostLeads;
 import io.silkkv.node.health.Sensors;
+import io.silkkv.node.health.Successors;
 import io.silkkv.node.ingest.IngestService;
 import io.silkkv.node.member.Coordinator;
 import io.silkkv.node.member.FlushStagger;
@@ -87,7 +87,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -108,9 +107,6 @@ public final class NodeCore implements AutoCloseable {
 
   /** How long leaders must have stayed where they are before one is moved for balance. */
   private static final Duration LEADERS_CALM = Duration.ofSeconds(10);
-
-  /** How long a slow leader may warm its successor's cache. */
-  private static final Duration SLOW_WARMING = Duration.ofMillis(200);
 
   private final NodeConfig config;
   private final Machine machine;
@@ -147,6 +143,7 @@ public final class NodeCore implements AutoCloseable {
   private final WatchService watches;
   private final AccessControl access;
   private final StatusReport status;
+  private final Successors successors;
   private final LostLeads lostLeads;
   private final VitalsService vitals;
   private final DiagnosticsService diagnostics;
@@ -209,18 +206,13 @@ public final class NodeCore implements AutoCloseable {
     watches = closers.add("watches", watchService());
     access = closers.add("access control", accessControl());
     status = new StatusReport(facts(), replicas, maps, state, data, nanoTime);
-    var leading =
-        new LeadingNode(
-            data.background().foreground(),
-            data.overload(),
-            health::verdict,
-            () ->
-                maps.map().nodes().stream()
-                    .anyMatch(node -> node.peerId().equals(peerId) && node.draining()),
-            replicas,
-            loop.lane());
-    lostLeads = new LostLeads(peerId, leading, nanoTime);
+    successors = new Successors(maps, peers::recent, data::warm, loop);
+    LongSupplier calls = data.background().foreground()::calls;
+    lostLeads =
+        new LostLeads(
+            peerId, replicas, calls, data.overload()::isOverloaded, this::keepsLeads, nanoTime);
     listener.tell(lostLeads);
+    listener.choose(successors);
     Recorder recorder = recorder();
     vitals = new VitalsService(data.counters(), status, state::health, events::recent, recorder);
     diagnostics = diagnosticsService(recorder);
@@ -288,6 +280,12 @@ public final class NodeCore implements AutoCloseable {
         client,
         (kind, details) -> events.add(kind, 0, details),
         loop.platform());
+  }
+
+  private boolean keepsLeads() {
+    return !Evacuation.isDue(health.verdict())
+        && maps.map().nodes().stream()
+            .noneMatch(node -> node.peerId().equals(peerId) && node.draining());
   }
 
   private Sensors.Cpu cpu() {
@@ -424,7 +422,7 @@ public final class NodeCore implements AutoCloseable {
     return new MemberTasks.Parts(
         keeper,
         joiner,
-        new GroupChanger(peerId, maps, replicas, peers, data::readMap),
+        new GroupChanger(peerId, maps, replicas, peers, successors, data::readMap),
         soon -> new RosterChanger(maps, replicas, hasRoom, data::refreshMap, soon),
         new SoloSplitter(maps, replicas, hasRoom),
         new Coordinator(maps, writer, peers, placer, loop.lane(), nanoTime),
@@ -433,17 +431,7 @@ public final class NodeCore implements AutoCloseable {
   }
 
   private void watchHealth() {
-    Executor lane = loop.lane();
-    var evacuation =
-        new Evacuation(
-            health::verdict,
-            replicas,
-            maps,
-            peers,
-            (group, peer) ->
-                data.warm(group.number(), peer, SLOW_WARMING)
-                    .thenComposeAsync(warm -> group.transferLeadership(peer), lane),
-            nanoTime);
+    var evacuation = new Evacuation(health::verdict, replicas, maps, successors, nanoTime);
     var steps =
         loop.blocking(
             "evacuation",
@@ -548,7 +536,7 @@ public final class NodeCore implements AutoCloseable {
     Optional.ofNullable(members).ifPresent(MemberTasks::close);
     resources.freeFlushes();
     try {
-      new GracefulShutdown(nodeId, replicas, maps, peers, data::warm, loop)
+      new GracefulShutdown(replicas, maps, successors, loop)
           .run(config.get(Setting.NODE_SHUTDOWN_MILLIS), data::beginShutdown);
       diagnostics.finish();
     } catch (RuntimeException e) {

@@ -409,17 +409,21 @@ public final class GroupReplica implements Group {
 
   /**
    * Asks another replica to lead. New commands are refused meanwhile. Fails with a {@link
-   * ProposalException} when it is fetching shards, or did not take over in some seconds; this
-   * replica then still leads, or somebody else does.
+   * ProposalException} when it is fetching shards, is far behind, or did not take over in some
+   * seconds; this replica then still leads, or somebody else does.
    */
-  @Override
   public CompletableFuture<Void> transferLeadership(String peerId) {
-    return hosted().transferLeadership(peerId);
+    return handOver(List.of(peerId));
+  }
+
+  @Override
+  public CompletableFuture<Void> handOver(List<String> peerIds) {
+    return hosted().handOver(peerIds);
   }
 
   @Override
   public void claimLead(long calls) {
-    if (whole()) {
+    if (whole() && !hosted().lag().own().isFarBehind()) {
       raft.member().claimLead(calls);
     }
   }

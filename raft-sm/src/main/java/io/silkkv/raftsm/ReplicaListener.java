@@ -1,5 +1,8 @@
 package io.silkkv.raftsm;
 
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
 /** How replicas report what the process cannot survive, and what is worth remembering. */
 @FunctionalInterface
 public interface ReplicaListener {
@@ -35,6 +38,16 @@ public interface ReplicaListener {
    * must return fast.
    */
   default void leadClaimed(long group, String peerId, long calls) {}
+
+  /**
+   * A leader that needs a repair is about to give up its lead. Must return fast.
+   *
+   * @param peerIds the voters that answer it, those with most of the log first
+   * @return those to try, in order
+   */
+  default CompletableFuture<List<String>> chooseSuccessors(long group, List<String> peerIds) {
+    return CompletableFuture.completedFuture(peerIds);
+  }
 
   /**
    * A Raft log, a leader's or a follower's, has written and synced entries. Called on that log's

@@ -110,6 +110,15 @@ abstract class ConsensusContract {
   }
 
   @Test
+  void aHandOverGoesOnToTheNextCandidate() throws IOException {
+    String old = found();
+
+    assertThat(end(group(old).handOver(List.of("stranger", followers(old).get(1))))).isCompleted();
+
+    assertThat(leader()).isEqualTo(followers(old).get(1));
+  }
+
+  @Test
   void writesGoOnWhileATransferWaitsForATargetThatIsBehind() throws IOException {
     String leader = found();
     String behind = followers(leader).get(0);

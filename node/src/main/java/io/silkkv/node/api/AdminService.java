@@ -8,6 +8,7 @@ import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.FixedOptionException;
 import io.silkkv.node.cluster.Peers;
+import io.silkkv.node.health.Successors;
 import io.silkkv.node.rpc.DataPlane;
 import io.silkkv.node.rpc.Failures;
 import io.silkkv.node.runtime.ControlLoop;
@@ -76,7 +77,7 @@ import org.slf4j.LoggerFactory;
 public final class AdminService extends AdminGrpc.AdminImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);
 
-  private final LeaderTransfers transfers;
+  private final Successors successors;
   private final String nodeId;
   private final ReplicaDirectory replicas;
   private final ShardMapHolder maps;
@@ -95,7 +96,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
       DataPlane data,
       Peers peers,
       ControlLoop loop) {
-    this.transfers = new LeaderTransfers(data, loop);
+    this.successors = new Successors(maps, peers, data::warm, loop);
     this.nodeId = facts.nodeId();
     this.events = facts.events();
     this.engine = facts.engine();
@@ -290,13 +291,29 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     answerWhenDone(
         target.nodeId().equals(nodeId)
             ? replica.group().readBarrier()
-            : transfers
-                .transfer(replica, target)
+            : transfer(replica, target)
                 .exceptionallyCompose(
                     failure -> CompletableFuture.failedFuture(laterIfBusy(shard, failure))),
         out,
         TransferLeadershipResponse.getDefaultInstance(),
         "moving the leadership of shard " + shard.shardId());
+  }
+
+  private CompletableFuture<Void> transfer(Replica replica, ReplicaRef target) {
+    String why =
+        "node "
+            + target.nodeId()
+            + " cannot lead shard "
+            + replica.shardId()
+            + ": it does not answer or has no vote yet";
+    return successors
+        .handOver(replica.group(), target.peerId())
+        .thenAccept(
+            taken -> {
+              if (!taken) {
+                throw KvErrors.toStatus(KvErrors.refused(Reason.UNAVAILABLE, why));
+              }
+            });
   }
 
   /** Raft keeps the lead where it is while the voters change. */

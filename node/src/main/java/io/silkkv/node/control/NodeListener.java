@@ -3,10 +3,13 @@ package io.silkkv.node.control;
 import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.health.LostLeads;
+import io.silkkv.node.health.Successors;
 import io.silkkv.node.health.SyncTimes;
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.ReplicaListener;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -24,6 +27,7 @@ public final class NodeListener implements ReplicaListener {
   private volatile Runnable whenRosterChanged = () -> {};
   private volatile Runnable whenAbdicated = () -> {};
   private volatile Optional<LostLeads> lostLeads = Optional.empty();
+  private volatile Optional<Successors> successors = Optional.empty();
 
   /**
    * @param logSyncs told the nanoseconds of each sync of a log; must not block
@@ -64,6 +68,11 @@ public final class NodeListener implements ReplicaListener {
     lostLeads = Optional.of(leads);
   }
 
+  /** From now on this ranks the successors of a leader in repair. */
+  public void choose(Successors by) {
+    successors = Optional.of(by);
+  }
+
   public SyncTimes syncTimes() {
     return syncTimes;
   }
@@ -97,6 +106,13 @@ public final class NodeListener implements ReplicaListener {
   @Override
   public void leadClaimed(long group, String peerId, long calls) {
     lostLeads.ifPresent(leads -> leads.claimed(group, peerId, calls));
+  }
+
+  @Override
+  public CompletableFuture<List<String>> chooseSuccessors(long group, List<String> peerIds) {
+    return successors
+        .map(by -> by.prepare(group, peerIds, (node, rank) -> true))
+        .orElse(CompletableFuture.completedFuture(peerIds));
   }
 
   @Override

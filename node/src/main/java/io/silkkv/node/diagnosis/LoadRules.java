@@ -6,6 +6,7 @@ import static io.silkkv.node.diagnosis.Suspect.time;
 
 import com.google.common.collect.Range;
 import io.silkkv.node.latency.Stage;
+import io.silkkv.router.placement.Rank;
 import io.silkkv.v1.Cause;
 import io.silkkv.v1.Interval;
 import java.util.List;
@@ -19,7 +20,7 @@ final class LoadRules {
   /** The calm time that a period is compared with. */
   static final long BEFORE_MILLIS = 30_000;
 
-  private static final long COLD_MILLIS = 30_000;
+  /** For how long a node still loads classes and replays its logs. */
   private static final long JUST_STARTED_MILLIS = 10_000;
 
   /** A node that is starved from outside does not reach this share of its CPUs. */
@@ -155,7 +156,7 @@ final class LoadRules {
     Interval slow = symptoms.interval();
     long uptime = slow.getUptimeMillis();
     if (!slow.hasUptimeMillis()
-        || uptime > COLD_MILLIS
+        || uptime >= Rank.COLD_TIME.toMillis()
         || (!hasJustStarted(slow) && slow.hasCpuUsed() && !isBusy(symptoms))) {
       return Optional.empty();
     }

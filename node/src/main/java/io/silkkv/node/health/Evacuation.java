@@ -1,20 +1,17 @@
 package io.silkkv.node.health;
 
-import io.silkkv.node.cluster.StatusSource;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.placement.Rank;
 import io.silkkv.v1.HealthStatus;
-import io.silkkv.v1.NodeStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -37,28 +34,22 @@ public final class Evacuation {
   private final Supplier<HealthStatus> verdict;
   private final ReplicaDirectory replicas;
   private final ShardMapHolder maps;
-  private final StatusSource peers;
-  private final BiFunction<Group, String, CompletableFuture<Void>> transfer;
+  private final Successors successors;
   private final LongSupplier nanoTime;
 
   /** When the last attempt for each group has ended, by group number. Confined to the steps. */
   private final Map<Long, CompletableFuture<Long>> attempts = new HashMap<>();
 
-  /**
-   * @param transfer makes a peer lead a group; must not wait
-   */
   public Evacuation(
       Supplier<HealthStatus> verdict,
       ReplicaDirectory replicas,
       ShardMapHolder maps,
-      StatusSource peers,
-      BiFunction<Group, String, CompletableFuture<Void>> transfer,
+      Successors successors,
       LongSupplier nanoTime) {
     this.verdict = verdict;
     this.replicas = replicas;
     this.maps = maps;
-    this.peers = peers;
-    this.transfer = transfer;
+    this.successors = successors;
     this.nanoTime = nanoTime;
   }
 
@@ -85,23 +76,15 @@ public final class Evacuation {
           && group.leads()
           && !suits(verdict.get(), planned.replicas())
           && !attempts.containsKey(group.number())) {
-        List<String> successors = group.successors();
-        if (!successors.isEmpty()) {
-          begun++;
-          attempts.put(
-              group.number(), attempt(group, targets(map, planned.replicas(), successors)));
-        }
+        begun++;
+        attempts.put(group.number(), attempt(group, planned.replicas()));
       }
     }
   }
 
-  private CompletableFuture<Long> attempt(Group group, CompletableFuture<List<String>> targets) {
-    return targets
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? CompletableFuture.<Void>completedFuture(null)
-                    : transfer.apply(group, found.get(0)))
+  private CompletableFuture<Long> attempt(Group group, List<ReplicaRef> members) {
+    return successors
+        .handOver(group, (node, rank) -> rank != Rank.UNFIT && suits(node.getHealth(), members))
         .handle(
             (done, failure) -> {
               if (failure != null) {
@@ -109,32 +92,6 @@ public final class Evacuation {
                     "cannot give up the lead of group {}: {}", group.number(), failure.toString());
               }
               return nanoTime.getAsLong();
-            });
-  }
-
-  /** The successors that would lead better than this node, the best first. */
-  private CompletableFuture<List<String>> targets(
-      ShardMap map, List<ReplicaRef> members, List<String> successors) {
-    List<CompletableFuture<Optional<NodeStatus>>> answers =
-        members.stream()
-            .filter(
-                member ->
-                    member.role() == ReplicaRef.Role.VOTER && successors.contains(member.peerId()))
-            .map(member -> map.node(member.nodeId()))
-            .filter(node -> !node.draining())
-            .map(peers::status)
-            .toList();
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all -> {
-              List<NodeStatus> better =
-                  answers.stream()
-                      .flatMap(answer -> answer.join().stream())
-                      .filter(node -> Successors.isFit(node) && suits(node.getHealth(), members))
-                      .toList();
-              List<String> peerIds = better.stream().map(NodeStatus::getPeerId).toList();
-              return Successors.bestFirst(
-                  successors.stream().filter(peerIds::contains).toList(), better);
             });
   }
 }

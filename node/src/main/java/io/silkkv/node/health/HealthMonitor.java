@@ -139,7 +139,7 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     var unused = thread.schedule(tick, tickDue - now, TimeUnit.NANOSECONDS);
     pauses.ticked(now, tickDue);
     long length = now - sampledAt;
-    if (length > judge.period().toNanos() - TICK_NANOS / 2) {
+    if (length > Judge.PERIOD.toNanos() - TICK_NANOS / 2) {
       sampledAt = now;
       round(now, sensors.sample(length, asked));
     }

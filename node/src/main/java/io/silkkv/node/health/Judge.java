@@ -30,11 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Pure: time comes with each call, in nanoseconds. Not thread-safe.
  */
 final class Judge {
-  /** The usual {@link #period}. */
+  /** The time between two calls of {@link #judge}. */
   static final Duration PERIOD = Duration.ofMillis(500);
-
-  /** On a starved node, the usual rate of questions would take a third of its event loop. */
-  private static final Duration STARVED_PERIOD = PERIOD.multipliedBy(4);
 
   private static final int TIMES = 4;
 
@@ -107,11 +104,6 @@ final class Judge {
     stalls.fault(now);
   }
 
-  /** The time until the next call of {@link #judge}. */
-  Duration period() {
-    return load.isStarved() ? STARVED_PERIOD : PERIOD;
-  }
-
   /** Whether the next verdict needs the neighbours' reports, even if the node is idle. */
   boolean isSuspect() {
     return suspect;
@@ -143,10 +135,7 @@ final class Judge {
     boolean probation = slowness.holds(now) || stalls.holds(now);
     for (Neighbour neighbour : neighbours.values()) {
       if (neighbour.answers()) {
-        // A node that asks rarely would vouch for one that has died, and others would see a cut.
-        if (!load.isStarved()) {
-          report.putRoundTrips(neighbour.nodeId, neighbour.roundTrips.peak());
-        }
+        report.putRoundTrips(neighbour.nodeId, neighbour.roundTrips.peak());
         if (neighbour.knowsOverloaded(neighbour.nodeId)) {
           report.addOverloaded(neighbour.nodeId);
         }
@@ -303,7 +292,7 @@ final class Judge {
 
   private boolean answersOnlyOthers(Neighbour from) {
     return floorMillis > 0
-        && !load.isCold()
+        && !load.isStarting()
         && from.isSilent()
         && neighbours.values().stream()
             .anyMatch(other -> other.answers() && other.report().containsRoundTrips(from.nodeId));

@@ -1,50 +1,36 @@
 package io.silkkv.node.health;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.ReplicaEvent;
+import io.silkkv.raftsm.replica.Group;
 import io.silkkv.router.ShardMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
  * Returns a lead to the node that lost it in an election, if its successor is overloaded and has
- * served few calls. The successor's code is not compiled yet, and with scarce CPU that takes
- * minutes, during which it cannot carry a load that its predecessor did.
+ * served under half as many calls. The successor's code is not compiled yet, and with scarce CPU
+ * that takes minutes, during which it cannot carry a load that its predecessor did.
  *
  * <p>Claims travel on the Raft port, because such a successor takes seconds to read its client
  * port. Thread-safe; the lock is a leaf.
  */
 public final class LostLeads {
+  /** For how long after the election a node claims the lead. */
   private static final long CLAIM_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Several times the calls after which HotSpot optimizes a method. */
-  private static final long WARM_CALLS = 100_000;
-
-  /** What the rules need of their node. No method may wait. */
-  public interface Node {
-    /** Foreground calls since its start. */
-    long calls();
-
-    boolean isOverloaded();
-
-    /** Whether it would keep a lead. */
-    boolean isFit();
-
-    /** Sends a claim to the group's leader, whose {@link LostLeads#claimed} gets it. */
-    void claim(long group, long calls);
-
-    /** Fails unless it leads the group, and the peer can take over. */
-    CompletableFuture<Void> transfer(long group, String peerId);
-  }
-
   private final String peerId;
-  private final Node node;
+  private final ReplicaDirectory replicas;
+  private final LongSupplier calls;
+  private final BooleanSupplier overloaded;
+  private final BooleanSupplier fit;
   private final LongSupplier nanoTime;
 
   /** The groups that this node leads, and has not begun to give away. */
@@ -59,9 +45,22 @@ public final class LostLeads {
   @GuardedBy("this")
   private boolean returning;
 
-  public LostLeads(String peerId, Node node, LongSupplier nanoTime) {
+  /**
+   * @param calls the foreground calls that this node has had since its start
+   * @param fit whether it would keep a lead
+   */
+  public LostLeads(
+      String peerId,
+      ReplicaDirectory replicas,
+      LongSupplier calls,
+      BooleanSupplier overloaded,
+      BooleanSupplier fit,
+      LongSupplier nanoTime) {
     this.peerId = peerId;
-    this.node = node;
+    this.replicas = replicas;
+    this.calls = calls;
+    this.overloaded = overloaded;
+    this.fit = fit;
     this.nanoTime = nanoTime;
   }
 
@@ -95,16 +94,23 @@ public final class LostLeads {
 
   /** Claims the leads that this node has lost lately. */
   public void step() {
-    if (node.isFit()) {
-      recent().forEach(group -> node.claim(group, node.calls()));
+    for (long number : recent()) {
+      Group group = replicas.group(number);
+      if (group != null && fit.getAsBoolean()) {
+        group.claimLead(calls.getAsLong());
+      }
     }
   }
 
   /** A former leader, which has had so many calls, wants a group back. Returns at once. */
-  public void claimed(long group, String claimant, long calls) {
-    if (node.isOverloaded() && node.calls() < Math.min(WARM_CALLS, calls / 2) && beginReturn()) {
+  public void claimed(long number, String claimant, long itsCalls) {
+    Group group = replicas.group(number);
+    if (group != null
+        && overloaded.getAsBoolean()
+        && calls.getAsLong() < itsCalls / 2
+        && beginReturn()) {
       // After a failure the next claim tries again.
-      var unused = node.transfer(group, claimant).whenComplete((done, failure) -> endReturn());
+      var unused = group.grantClaim(claimant).whenComplete((done, failure) -> endReturn());
     }
   }
 

@@ -6,7 +6,7 @@ package io.silkkv.node.health;
  */
 final class OwnLoad {
   /** The first samples of a process, which loads classes and replays its logs, do not count. */
-  private static final int COLD_SAMPLES = 20;
+  private static final int STARTING_SAMPLES = 20;
 
   /** A queue outlasts the work that filled it by up to this many samples. */
   private static final int DRAIN_SAMPLES = 4;
@@ -62,8 +62,8 @@ final class OwnLoad {
     }
   }
 
-  boolean isCold() {
-    return samples <= COLD_SAMPLES;
+  boolean isStarting() {
+    return samples <= STARTING_SAMPLES;
   }
 
   /** Whether the node uses enough CPU for its calls to be the cause of an overload. */
@@ -81,20 +81,15 @@ final class OwnLoad {
     return samples <= shortOfCpuUntil;
   }
 
-  /** Whether it also has less CPU than one event loop can use, and the others have no more. */
-  boolean isStarved() {
-    return isShortOfCpu() && load.allowedCpus() < LOOP_CPUS && outsizedSamples == 0;
-  }
-
   int ofTimer() {
-    if (isCold() || isShortOfCpu()) {
+    if (isStarting() || isShortOfCpu()) {
       return ALL;
     }
     return isBusy() ? RUN_QUEUE_MILLIS : 0;
   }
 
   int ofDisk() {
-    if (isCold() || samples <= diskLoadedUntil) {
+    if (isStarting() || samples <= diskLoadedUntil) {
       return ALL;
     }
     return isShortOfCpu() ? WAITS_PER_SYNC * pause : pause;
@@ -105,7 +100,7 @@ final class OwnLoad {
    *     every peak
    */
   int ofRoundTrips(boolean distant) {
-    if (isCold()) {
+    if (isStarting()) {
       return ALL;
     }
     if (distant) {

@@ -1,48 +1,134 @@
 package io.silkkv.node.health;
 
+import io.silkkv.node.cluster.StatusSource;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.ShardMap;
+import io.silkkv.router.placement.Rank;
 import io.silkkv.v1.NodeStatus;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
-/** Which node should get a lead that has to move. */
-public final class Successors {
-  /** For this long after its start, a node's compiler and caches leave it little capacity. */
-  private static final long COLD_MILLIS = Duration.ofMinutes(1).toMillis();
-
-  private static final Comparator<NodeStatus> BEST_FIRST =
-      Comparator.comparing((NodeStatus node) -> !isFit(node))
-          .thenComparing(Successors::isCold)
-          .thenComparing(node -> node.getHealth().getProbation())
-          .thenComparingLong(node -> -Math.min(COLD_MILLIS, node.getUptimeMillis()));
-
-  private Successors() {}
-
-  /** Whether a node has just started. Nodes of every release tell their uptime. */
-  public static boolean isCold(NodeStatus node) {
-    return node.getUptimeMillis() < COLD_MILLIS;
-  }
-
-  /** Whether a node would keep a lead. */
-  static boolean isFit(NodeStatus node) {
-    return node.getReady() && !node.getDisk().getSlow() && !Verdicts.isUnfit(node.getHealth());
-  }
-
+/**
+ * How a node gives a lead away: it orders the candidates by {@link Rank}, warms the cache of the
+ * first, and lets the group {@linkplain Group#handOver try them in turn}. Thread-safe; never waits.
+ *
+ * @param warmer fills the cache of a peer for a group, within a time limit of its own; never fails
+ */
+public record Successors(
+    ShardMapHolder maps,
+    StatusSource peers,
+    BiFunction<Long, String, CompletableFuture<Void>> warmer,
+    ControlLoop loop) {
   /**
-   * Sorts peers: fit before unfit, warm before cold, and otherwise as given.
-   *
-   * @param statuses of the nodes that have answered; the others count as unfit
+   * How often to look for a candidate that answers: a new leader may not have heard from it yet.
    */
-  public static List<String> bestFirst(List<String> peerIds, Collection<NodeStatus> statuses) {
-    Map<String, NodeStatus> byPeer = new HashMap<>();
-    statuses.forEach(status -> byPeer.put(status.getPeerId(), status));
-    return peerIds.stream()
-        .sorted(
-            Comparator.comparing(
-                peerId -> byPeer.getOrDefault(peerId, NodeStatus.getDefaultInstance()), BEST_FIRST))
-        .toList();
+  private static final int LOOKS = 10;
+
+  private static final Duration LOOK_PAUSE = Duration.ofMillis(100);
+
+  /** For a stop: asks each node only once, and waits at most so long for it, and for its cache. */
+  public Successors hurried(Duration limit) {
+    Map<NodeInfo, CompletableFuture<Optional<NodeStatus>>> asked = new ConcurrentHashMap<>();
+    return new Successors(
+        maps,
+        node ->
+            loop.within(limit, asked.computeIfAbsent(node, peers::status).copy())
+                .exceptionally(late -> Optional.empty()),
+        (group, peer) -> loop.within(limit, warmer.apply(group, peer)).exceptionally(late -> null),
+        loop);
+  }
+
+  /** To one peer, whatever its rank. False if that does not answer, or has no vote. */
+  public CompletableFuture<Boolean> handOver(Group group, String peerId) {
+    return handOver(
+        group,
+        answering(group, peerId::equals, LOOKS).thenCompose(found -> warm(group.number(), found)));
+  }
+
+  /** To the best eligible voter that takes the lead. False if none is eligible. */
+  public CompletableFuture<Boolean> handOver(Group group, BiPredicate<NodeStatus, Rank> eligible) {
+    return handOver(
+        group,
+        answering(group, any -> true, LOOKS)
+            .thenCompose(found -> prepare(group.number(), found, eligible)));
+  }
+
+  private static CompletableFuture<Boolean> handOver(
+      Group group, CompletableFuture<List<String>> prepared) {
+    return prepared.thenCompose(
+        peerIds ->
+            peerIds.isEmpty()
+                ? CompletableFuture.completedFuture(false)
+                : group.handOver(peerIds).thenApply(done -> true));
+  }
+
+  private CompletableFuture<List<String>> answering(
+      Group group, Predicate<String> wanted, int looks) {
+    List<String> found = group.successors().stream().filter(wanted).toList();
+    return !found.isEmpty() || looks == 0 || !group.leads()
+        ? CompletableFuture.completedFuture(found)
+        : CompletableFuture.completedFuture(looks - 1)
+            .thenComposeAsync(
+                left -> answering(group, wanted, left), task -> loop.after(LOOK_PAUSE, task));
+  }
+
+  /** The eligible peers by rank, the least cold first, and otherwise as given. Warms the first. */
+  public CompletableFuture<List<String>> prepare(
+      long group, List<String> peerIds, BiPredicate<NodeStatus, Rank> eligible) {
+    ShardMap map = maps.map();
+    Function<NodeStatus, Rank> rank =
+        node -> stays(map, group, node.getPeerId()) ? Verdicts.rank(node) : Rank.UNFIT;
+    ToLongFunction<NodeStatus> coldMillis =
+        node -> Math.max(0, Rank.COLD_TIME.toMillis() - node.getUptimeMillis());
+    var answers = peerIds.stream().map(peerId -> status(map, peerId)).toList();
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            all ->
+                answers.stream()
+                    .map(CompletableFuture::join)
+                    .filter(node -> eligible.test(node, rank.apply(node)))
+                    .sorted(Comparator.comparing(rank).thenComparingLong(coldMillis))
+                    .map(NodeStatus::getPeerId)
+                    .toList())
+        .thenCompose(ranked -> warm(group, ranked));
+  }
+
+  private static boolean stays(ShardMap map, long group, String peerId) {
+    var planned = map.group(group);
+    ReplicaRef replica = planned == null ? null : planned.replicaOf(peerId);
+    return replica != null
+        && replica.role() != ReplicaRef.Role.LEAVING
+        && !map.node(replica.nodeId()).draining();
+  }
+
+  /** That of a silent peer has nothing but its id. */
+  private CompletableFuture<NodeStatus> status(ShardMap map, String peerId) {
+    NodeStatus silent = NodeStatus.newBuilder().setPeerId(peerId).build();
+    return map.nodes().stream()
+        .filter(node -> node.peerId().equals(peerId))
+        .findAny()
+        .map(peers::status)
+        .orElse(CompletableFuture.completedFuture(Optional.empty()))
+        .thenApply(said -> said.filter(node -> node.getPeerId().equals(peerId)).orElse(silent));
+  }
+
+  private CompletableFuture<List<String>> warm(long group, List<String> peerIds) {
+    return peerIds.isEmpty()
+        ? CompletableFuture.completedFuture(peerIds)
+        : warmer.apply(group, peerIds.get(0)).thenApply(warm -> peerIds);
   }
 }

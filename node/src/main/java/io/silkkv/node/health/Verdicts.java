@@ -1,5 +1,7 @@
 package io.silkkv.node.health;
 
+import io.silkkv.raftsm.group.ApplyLag;
+import io.silkkv.router.placement.Rank;
 import io.silkkv.v1.HealthStatus;
 import io.silkkv.v1.NodeStatus;
 import java.util.List;
@@ -19,6 +21,22 @@ public final class Verdicts {
   /** Whether a node with this verdict should lead nothing. */
   static boolean isUnfit(HealthStatus health) {
     return health.getOutlier() || !health.getSlow().isEmpty();
+  }
+
+  /** How well a node would lead, by its own word. */
+  public static Rank rank(NodeStatus node) {
+    if (!node.getReady() || node.getDisk().getSlow() || isUnfit(node.getHealth())) {
+      return Rank.UNFIT;
+    }
+    if (node.getGroupsList().stream()
+        .anyMatch(group -> ApplyLag.isFar(group.getApplyLagMillis()))) {
+      return Rank.LAGGING;
+    }
+    boolean strained = node.getOverloaded() || node.getHealth().getProbation();
+    if (node.getUptimeMillis() < Rank.COLD_TIME.toMillis()) {
+      return strained ? Rank.COLD_AND_STRAINED : Rank.COLD;
+    }
+    return strained ? Rank.STRAINED : Rank.FIT;
   }
 
   /**

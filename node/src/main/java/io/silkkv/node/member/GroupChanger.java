@@ -44,6 +44,7 @@ public final class GroupChanger {
   private final ShardMapHolder maps;
   private final ReplicaDirectory replicas;
   private final Peers peers;
+  private final Successors successors;
   private final Supplier<CompletableFuture<Optional<ByteString>>> readMap;
 
   /** Groups of which a change is under way. */
@@ -63,11 +64,13 @@ public final class GroupChanger {
       ShardMapHolder maps,
       ReplicaDirectory replicas,
       Peers peers,
+      Successors successors,
       Supplier<CompletableFuture<Optional<ByteString>>> readMap) {
     this.peerId = peerId;
     this.maps = maps;
     this.replicas = replicas;
     this.peers = peers;
+    this.successors = successors;
     this.readMap = readMap;
   }
 
@@ -154,7 +157,7 @@ public final class GroupChanger {
                 return done();
               }
               String newcomer = removal ? null : newcomer(group, map, planned, snapshot);
-              return step(group, map, planned, newcomer, snapshot);
+              return step(group, map, planned, newcomer);
             });
   }
 
@@ -201,27 +204,24 @@ public final class GroupChanger {
   }
 
   private CompletableFuture<Void> step(
-      Group group,
-      ShardMap map,
-      Replicated planned,
-      @Nullable String newcomer,
-      StatusSnapshot snapshot) {
+      Group group, ShardMap map, Replicated planned, @Nullable String newcomer) {
     Set<String> now = group.members().voters();
     Set<String> wanted = planned.wanted();
     if (newcomer == null && !now.containsAll(wanted)) {
       return done();
     }
     Set<String> next = nextVoters(planned, now, newcomer, group.founded());
-    List<String> successors = group.successors().stream().filter(next::contains).toList();
-    int alive = successors.size() + (next.contains(peerId) ? 1 : 0) + (newcomer == null ? 0 : 1);
+    long answering = group.successors().stream().filter(next::contains).count();
+    long alive = answering + (next.contains(peerId) ? 1 : 0) + (newcomer == null ? 0 : 1);
     if (2 * alive <= next.size()) {
       return CompletableFuture.failedFuture(
           new IllegalStateException("only " + alive + " of the voters " + next + " would answer"));
     }
     if (!next.contains(peerId)) {
       // The next leader removes this one.
-      return group.transferLeadership(
-          Successors.bestFirst(successors, snapshot.statuses().values()).get(0));
+      return successors
+          .handOver(group, (node, rank) -> next.contains(node.getPeerId()))
+          .thenAccept(taken -> {});
     }
     List<PeerSpec> voters =
         planned.replicas().stream()

@@ -2,7 +2,6 @@ package io.silkkv.node.placement;
 
 import io.silkkv.node.config.ClusterSettings;
 import io.silkkv.node.config.Setting;
-import io.silkkv.node.health.Successors;
 import io.silkkv.node.health.Verdicts;
 import io.silkkv.router.Feature;
 import io.silkkv.router.NodeInfo;
@@ -203,10 +202,7 @@ public final class Placer {
                     status.getReady(),
                     status.getDisk().getFull(),
                     Verdicts.isSlowMachine(status),
-                    status.getHealth().getProbation()
-                        || status.getOverloaded()
-                        || status.getDisk().getSlow(),
-                    Successors.isCold(status),
+                    Verdicts.rank(status),
                     status.getDisk().getTotalBytes() == 0
                         ? Long.MAX_VALUE
                         : Math.max(

@@ -20,6 +20,9 @@ import java.util.function.LongSupplier;
  */
 record CacheWarmer(
     RecentReads recent, ShardMapHolder maps, Forwarder forwarder, LongSupplier nanoTime) {
+  /** How long a transfer waits for it. Short, because the reason may be a slow leader. */
+  static final Duration LIMIT = Duration.ofMillis(300);
+
   private static final int MOST_KEYS = 1_024;
 
   /** One small call at a time does not hold up the target's other work. */

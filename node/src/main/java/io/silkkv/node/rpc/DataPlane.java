@@ -251,6 +251,11 @@ public final class DataPlane implements AutoCloseable {
     return warmer.warm(group, peerId, limit);
   }
 
+  /** The same within the usual limit. */
+  public CompletableFuture<Void> warm(long group, String peerId) {
+    return warm(group, peerId, CacheWarmer.LIMIT);
+  }
+
   /** Whether a replica applies what its leader has applied, as far as is known. Returns at once. */
   public boolean keepsUp(Replica replica) {
     return reads.keepsUp(replica);

@@ -3,13 +3,12 @@ package io.silkkv.node.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.node.cluster.StatusSource;
+import io.silkkv.node.health.Successors;
 import io.silkkv.node.member.FakePeers;
-import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.lang.reflect.Proxy;
@@ -29,13 +28,8 @@ class GracefulShutdownTest {
 
   private static GracefulShutdown shutdown(FakeReplicas replicas, StatusSource peers) {
     ShardMap map = ShardMap.initial(new UUID(1, 0), List.of(node(1), node(2), node(3)), List.of());
-    return new GracefulShutdown(
-        "n1",
-        replicas,
-        new ShardMapHolder(map, false),
-        peers,
-        (group, peer, limit) -> CompletableFuture.completedFuture(null),
-        new ControlLoop(Platform.system(System::nanoTime)));
+    Successors successors = FakePeers.successors(new ShardMapHolder(map, false), peers);
+    return new GracefulShutdown(replicas, successors.maps(), successors, successors.loop());
   }
 
   private static NodeInfo node(int number) {

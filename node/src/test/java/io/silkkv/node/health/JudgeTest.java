@@ -38,7 +38,6 @@ class JudgeTest {
     Sample.Load load = Sample.Load.LIGHT;
     DelayReport report = DelayReport.getDefaultInstance();
     int zone;
-    long judgedAt = now;
 
     /** How long the node's own event loops hold up a round trip. */
     int loopMillis;
@@ -53,10 +52,7 @@ class JudgeTest {
     }
 
     void round() {
-      if (now - judgedAt < judge.period().toNanos()) {
-        return;
-      }
-      judgedAt = now;
+
       int cpu = delay("cpu");
       for (Node other : nodes) {
         if (!unreachable.contains(other.id) && !other.unreachable.contains(id)) {
@@ -213,23 +209,12 @@ class JudgeTest {
     assertThat(a.health().getSlow()).isEqualTo("cpu");
   }
 
-  @ParameterizedTest
-  @CsvSource({"0.15,0.15,0.15,2000", "0.05,0.15,0.15,500", "0.15,0.15,2,500", "1,1,1,500"})
-  void onlyANodeThatUsesUpASmallQuotaOfAllAsksRarely(
-      double used, double allowed, double others, long periodMillis) {
-    allowAll(others);
-    a.uses(used, allowed, false);
-    run(1);
-    assertThat(a.judge.period()).hasMillis(periodMillis);
-  }
-
   @Test
-  void aNodeThatAsksRarelyVouchesForNoLinkButStillFindsItsHungDisk() {
+  void aNodeThatUsesUpASmallQuotaStillFindsItsHungDisk() {
     allowAll(0.15);
     a.uses(0.15, 0.15, false);
     run(10);
-    assertThat(a.report.getRoundTripsMap()).isEmpty();
-    assertThat(b.report.getRoundTripsMap()).hasSize(2);
+
     suffer(a, "probe", 5_000, 2);
     assertThat(a.health().getSlow()).isEqualTo("disk");
   }

@@ -5,61 +5,49 @@ import static io.silkkv.raftsm.ReplicaEvent.Kind.LEADER_CHANGED;
 import static io.silkkv.raftsm.ReplicaEvent.Kind.TRANSFER_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.node.shard.FakeReplicas;
+import io.silkkv.node.shard.FakeShard;
 import io.silkkv.raftsm.ReplicaEvent;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Node a has led a group, and b succeeds it. */
 class LostLeadsTest {
   private static final long GROUP = 2;
 
-  private final List<String> transfers = new ArrayList<>();
+  private final FakeShard shard = new FakeShard(GROUP);
   private final CompletableFuture<Void> outcome = new CompletableFuture<>();
   private long now;
   private final FakeNode a = new FakeNode("a", 50_000);
   private final FakeNode b = new FakeNode("b", 5_000);
 
-  private final class FakeNode implements LostLeads.Node {
-    final String name;
+  private final class FakeNode {
     final LostLeads leads;
     long calls;
     boolean overloaded = true;
     boolean fit = true;
 
     FakeNode(String name, long calls) {
-      this.name = name;
+
       this.calls = calls;
-      this.leads = new LostLeads(name, this, () -> now);
+      this.leads =
+          new LostLeads(
+              name,
+              new FakeReplicas().add(shard.on(name)),
+              () -> this.calls,
+              () -> overloaded,
+              () -> fit,
+              () -> now);
     }
+  }
 
-    @Override
-    public long calls() {
-      return calls;
-    }
-
-    @Override
-    public boolean isOverloaded() {
-      return overloaded;
-    }
-
-    @Override
-    public boolean isFit() {
-      return fit;
-    }
-
-    @Override
-    public void claim(long group, long served) {
-      b.leads.claimed(group, name, served);
-    }
-
-    @Override
-    public CompletableFuture<Void> transfer(long group, String peerId) {
-      transfers.add(group + " to " + peerId);
-      return outcome;
-    }
+  @BeforeEach
+  void connect() {
+    shard.claims = calls -> b.leads.claimed(GROUP, "a", calls);
+    shard.transferEnd = outcome;
   }
 
   private void ledBy(String... nodes) {
@@ -70,14 +58,14 @@ class LostLeadsTest {
 
   private List<String> afterAStep() {
     a.leads.step();
-    return transfers;
+    return shard.transfers;
   }
 
   @Test
-  void aColdAndOverloadedSuccessorTriesOneTransferAtATime() {
+  void anOverloadedSuccessorTriesOneTransferAtATime() {
     ledBy("a", "c", "b");
     a.leads.step();
-    assertThat(afterAStep()).containsExactly("2 to a");
+    assertThat(afterAStep()).containsExactly("a");
 
     outcome.completeExceptionally(new IllegalStateException("behind"));
     assertThat(afterAStep()).hasSize(2);
@@ -87,17 +75,13 @@ class LostLeadsTest {
   }
 
   @Test
-  void aSuccessorThatCopesOrIsWarmKeepsTheLead() {
+  void aSuccessorThatCopesOrHasServedHalfAsMuchKeepsTheLead() {
     ledBy("a", "b");
     b.overloaded = false;
     assertThat(afterAStep()).isEmpty();
 
     b.overloaded = true;
     b.calls = 30_000;
-    assertThat(afterAStep()).isEmpty();
-
-    a.calls = 1_000_000_000;
-    b.calls = 100_000;
     assertThat(afterAStep()).isEmpty();
   }
 

@@ -1,6 +1,11 @@
 package io.silkkv.node.member;
 
 import io.silkkv.node.cluster.Peers;
+import io.silkkv.node.cluster.StatusSource;
+import io.silkkv.node.health.Successors;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
@@ -118,5 +123,14 @@ public final class FakePeers implements Peers {
         leaders.put(group.number(), group.staying().get(0).nodeId());
       }
     }
+  }
+
+  /** Successors whose caches need no time. */
+  public static Successors successors(ShardMapHolder maps, StatusSource peers) {
+    return new Successors(
+        maps,
+        peers,
+        (group, peer) -> CompletableFuture.completedFuture(null),
+        new ControlLoop(Platform.system(System::nanoTime)));
   }
 }

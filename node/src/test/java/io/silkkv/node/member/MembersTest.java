@@ -88,6 +88,7 @@ class MembersTest {
         maps,
         new FakeReplicas().add(shard.on("n1")),
         peers,
+        FakePeers.successors(maps, peers),
         () ->
             CompletableFuture.completedFuture(Optional.of(inMeta.get().toProto().toByteString())));
   }

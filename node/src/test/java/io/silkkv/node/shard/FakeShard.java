@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,10 @@ public final class FakeShard {
   public final List<String> caughtUp = new ArrayList<>();
 
   public final List<String> transfers = new ArrayList<>();
+  public volatile CompletableFuture<Void> transferEnd = CompletableFuture.completedFuture(null);
+
+  /** Gets the calls of each member that claims the lead. */
+  public volatile LongConsumer claims = calls -> {};
 
   /** The first key that it gave to another shard. */
   public volatile @Nullable Slice end;
@@ -364,20 +369,20 @@ public final class FakeShard {
     }
 
     @Override
-    public CompletableFuture<Void> transferLeadership(String target) {
-      transfers.add(target);
-      leader = target;
-      return CompletableFuture.completedFuture(null);
+    public CompletableFuture<Void> handOver(List<String> peerIds) {
+      transfers.add(peerIds.get(0));
+      leader = peerIds.get(0);
+      return transferEnd;
     }
 
     @Override
     public void claimLead(long calls) {
-      // A claim may get lost.
+      claims.accept(calls);
     }
 
     @Override
     public CompletableFuture<Void> grantClaim(String peerId) {
-      return transferLeadership(peerId);
+      return handOver(List.of(peerId));
     }
 
     @Override

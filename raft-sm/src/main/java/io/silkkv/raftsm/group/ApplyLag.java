@@ -46,13 +46,12 @@ public final class ApplyLag {
     /** Stands for a replica that has not reported, as one before 0.4.0 never does. */
     private static final Report NONE = new Report(-1, 0, 0);
 
-    /** Whether taking over would take it longer than an election. */
     public boolean isFarBehind() {
-      return lagMillis >= FAR.toMillis();
+      return isFar(lagMillis);
     }
 
     /** One tick does not count, because Ratis' apply thread can miss a commit for that long. */
-    public boolean keepsUp() {
+    private boolean keepsUp() {
       return lagMillis <= TICK.toMillis();
     }
 
@@ -99,6 +98,11 @@ public final class ApplyLag {
 
   public ApplyLag(GroupMember member) {
     this.member = member;
+  }
+
+  /** Whether a replica with this lag would need longer to take over than an election does. */
+  public static boolean isFar(long lagMillis) {
+    return lagMillis >= FAR.toMillis();
   }
 
   /** This replica has applied an entry of this size. */

@@ -2,7 +2,6 @@ package io.silkkv.raftsm.host;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.raftsm.PeerSpec;
-import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.command.CommandResult;
@@ -81,12 +80,13 @@ public final class HostedGroup {
     this.mayPurge = mayPurge;
     this.member = member;
     this.environment = environment;
-    this.peers = new WholePeers(number, member, environment.copies());
+    this.peers = new WholePeers(number, member, environment.copies(), lag);
     this.newcomers = new Newcomers(number, member, environment.copies());
     this.repair =
         new GroupRepair(
             state,
             member,
+            lag,
             environment.copies(),
             environment.listener(),
             () -> environment.logLimits().allowHolding(state),
@@ -136,21 +136,9 @@ public final class HostedGroup {
     return newcomers.change(expected, voters, state.roster().index());
   }
 
-  /** As {@link GroupMember#transferLeadership}, unless the peer could not serve all shards soon. */
-  public CompletableFuture<Void> transferLeadership(String peerId) {
-    ApplyLag.Report target = lag.of(peerId);
-    if (target.isFarBehind()) {
-      String why =
-          this
-              + ": "
-              + peerId
-              + " cannot lead while it applies its log "
-              + target.lagMillis()
-              + " ms late";
-      return CompletableFuture.failedFuture(
-          ProposalException.of(ProposalException.Reason.NOT_READY, why));
-    }
-    return peers.handOver(peerId);
+  /** See {@link WholePeers#handOver}. */
+  public CompletableFuture<Void> handOver(List<String> peerIds) {
+    return peers.handOver(peerIds);
   }
 
   public ApplyLag lag() {

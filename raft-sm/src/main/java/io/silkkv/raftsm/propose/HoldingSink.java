@@ -48,6 +48,9 @@ public final class HoldingSink implements ProposalSink, AutoCloseable {
   /** Whether there is a lease or a drain. Written under the lock. */
   private volatile boolean queueing;
 
+  /** Never false again. */
+  private volatile boolean closed;
+
   /**
    * @param allowedRate see {@link ApplyLag#allowedRate}
    * @param askFollowers brings that rate up to date while no entry does; must not wait
@@ -136,7 +139,7 @@ public final class HoldingSink implements ProposalSink, AutoCloseable {
     long nanos = TimeUnit.SECONDS.toNanos(bytes) / Math.max(1, allowedRate.getAsLong());
     long left = Math.min(nanos, LONGEST_PAUSE.toNanos()) - (threads.now() - sinceNanos);
     int micros = (int) TimeUnit.NANOSECONDS.toMicros(Math.min(left, ApplyLag.TICK.toNanos()));
-    if (micros <= 0) {
+    if (micros <= 0 || closed) {
       lease.end();
       return;
     }
@@ -176,6 +179,7 @@ public final class HoldingSink implements ProposalSink, AutoCloseable {
   /** Ends all leases: the timer of a node that stops may not. */
   @Override
   public void close() {
+    closed = true;
     List<Lease> open;
     synchronized (lock) {
       open = List.copyOf(leases);

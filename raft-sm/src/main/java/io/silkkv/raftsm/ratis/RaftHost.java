@@ -90,9 +90,6 @@ public final class RaftHost implements AutoCloseable {
   /** Groups that are being taken out on purpose. */
   private final Set<RaftGroupId> leaving = ConcurrentHashMap.newKeySet();
 
-  /** By the watcher only. */
-  private boolean rehearsed;
-
   /** How often a group was found closed. */
   private final Map<RaftGroupId, Integer> looks = new ConcurrentHashMap<>();
 
@@ -357,7 +354,7 @@ public final class RaftHost implements AutoCloseable {
     everyTick("looking at the Raft groups", this::lookAtGroups);
     everyTick("the clock of the read gates", transport::tick);
     everyTick("looking for silent peers", this::reconnect);
-    everyTick("the rehearsal of an election", this::rehearse);
+
     // Ends with the executor; look() keeps its failures to itself.
     var unused =
         watcher.scheduleWithFixedDelay(
@@ -379,26 +376,6 @@ public final class RaftHost implements AutoCloseable {
     if (reconnects.getActiveCount() == 0) {
       transport.reconnectSilentPeers(reconnects);
     }
-  }
-
-  /** Once, when a group has found its leader: until then elections are for real. */
-  private void rehearse() {
-    if (rehearsed) {
-      return;
-    }
-    for (RaftGroupId id : server.getGroupIds()) {
-      RaftServer.Division division = transport.division(id);
-      if (division != null && division.getInfo().getLeaderId() != null) {
-        rehearsed = true;
-        Threads.thread(server.getId() + "-election-warm-up", () -> rehearse(division)).start();
-        return;
-      }
-    }
-  }
-
-  private void rehearse(RaftServer.Division division) {
-    int answered = new ElectionWarmUp(server).run(division);
-    LOG.debug("{} is ready to lead; {} peers answered", server.getId(), answered);
   }
 
   private void lookAtGroups() {

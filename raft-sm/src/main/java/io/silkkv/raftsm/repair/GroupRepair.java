@@ -5,6 +5,7 @@ import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.RepairStatus.Phase;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.command.Ingest;
+import io.silkkv.raftsm.group.ApplyLag;
 import io.silkkv.raftsm.group.Chore;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
@@ -68,6 +69,7 @@ public final class GroupRepair {
   private final GroupMember member;
   private final PeerCopies copies;
   private final WholePeers peers;
+  private final ReplicaListener listener;
   private final BooleanSupplier mayHoldLog;
   private final RepairBoard board;
   private final Chore attempts;
@@ -105,6 +107,7 @@ public final class GroupRepair {
   public GroupRepair(
       GroupState state,
       GroupMember member,
+      ApplyLag lag,
       PeerCopies copies,
       ReplicaListener listener,
       BooleanSupplier mayHoldLog,
@@ -112,7 +115,8 @@ public final class GroupRepair {
     this.state = state;
     this.member = member;
     this.copies = copies;
-    this.peers = new WholePeers(state.roster().group(), member, copies);
+    this.peers = new WholePeers(state.roster().group(), member, copies, lag);
+    this.listener = listener;
     this.mayHoldLog = mayHoldLog;
     this.board = new RepairBoard(listener);
     this.attempts = new Chore(executor);
@@ -241,27 +245,16 @@ public final class GroupRepair {
 
   /** A leader must answer reads, and would answer them with errors. */
   private CompletableFuture<Void> handOver(long shardId) {
-    CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-    for (String peer : member.successors()) {
-      done =
-          done.thenCompose(
-              none ->
-                  member.leads()
-                      ? handOver(shardId, peer)
-                      : CompletableFuture.completedFuture(null));
+    List<String> successors = member.successors();
+    if (!successors.isEmpty() && !attempts.isUnderWay()) {
+      board.enter(shardId, Phase.HANDING_OVER, String.join(" or ", successors));
     }
-    return done;
-  }
-
-  private CompletableFuture<Void> handOver(long shardId, String peer) {
-    if (!attempts.isUnderWay()) {
-      board.enter(shardId, Phase.HANDING_OVER, peer);
-    }
-    return peers
-        .handOver(peer)
+    return listener
+        .chooseSuccessors(state.roster().group(), successors)
+        .thenCompose(peers::handOver)
         .exceptionally(
             e -> {
-              LOG.debug("shard {}: {} does not take over the lead", shardId, peer, e);
+              LOG.debug("shard {}: nobody takes over the lead", shardId, e);
               return null;
             });
   }

@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.repair;
 
 import io.silkkv.raftsm.ProposalException;
+import io.silkkv.raftsm.group.ApplyLag;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.transfer.Progress;
 import java.util.Comparator;
@@ -19,13 +20,15 @@ public final class WholePeers {
   private final long group;
   private final GroupMember member;
   private final PeerCopies copies;
+  private final ApplyLag lag;
   private final AtomicBoolean asking = new AtomicBoolean();
   private final AtomicLong vouched = new AtomicLong(-1);
 
-  public WholePeers(long group, GroupMember member, PeerCopies copies) {
+  public WholePeers(long group, GroupMember member, PeerCopies copies, ApplyLag lag) {
     this.group = group;
     this.member = member;
     this.copies = copies;
+    this.lag = lag;
   }
 
   /** Enough others had all shards up to this index of the log; -1 before they said so. */
@@ -58,18 +61,34 @@ public final class WholePeers {
     return !member.votes() || member.otherVoters().size() - lacking >= needed();
   }
 
-  /** Makes a peer lead, unless it says that it waits for a copy of a shard. */
-  public CompletableFuture<Void> handOver(String peerId) {
-    return ask(peerId)
-        .thenCompose(
-            said -> {
-              if (said.filter(Progress::needsCopy).isPresent()) {
-                throw ProposalException.of(
-                    ProposalException.Reason.NOT_READY,
-                    "group " + group + ": " + peerId + " cannot lead while it fetches shards");
-              }
-              return member.transferLeadership(peerId);
-            });
+  /** Makes the first of these peers lead that can. Fails as the last attempt did. */
+  public CompletableFuture<Void> handOver(List<String> peerIds) {
+    if (peerIds.isEmpty()) {
+      return refuse("no voter can take the lead");
+    }
+    List<String> others = peerIds.subList(1, peerIds.size());
+    return ask(peerIds.get(0))
+        .thenCompose(said -> transfer(peerIds.get(0), said.orElse(Progress.NONE)))
+        .exceptionallyCompose(
+            failure ->
+                others.isEmpty() || !member.leads()
+                    ? CompletableFuture.failedFuture(failure)
+                    : handOver(others));
+  }
+
+  private CompletableFuture<Void> transfer(String peerId, Progress progress) {
+    if (progress.needsCopy()) {
+      return refuse(peerId + " cannot lead while it fetches shards");
+    }
+    long millis = lag.of(peerId).lagMillis();
+    return ApplyLag.isFar(millis)
+        ? refuse(peerId + " cannot lead while it applies its log " + millis + " ms late")
+        : member.transferLeadership(peerId);
+  }
+
+  private CompletableFuture<Void> refuse(String why) {
+    return CompletableFuture.failedFuture(
+        ProposalException.of(ProposalException.Reason.NOT_READY, "group " + group + ": " + why));
   }
 
   private CompletableFuture<List<Progress>> askVoters() {

@@ -64,7 +64,8 @@ public interface Group {
    */
   CompletableFuture<Void> readBarrier();
 
-  CompletableFuture<Void> transferLeadership(String peerId);
+  /** Makes the first of these peers lead that has all shards, is not far behind, and takes over. */
+  CompletableFuture<Void> handOver(List<String> peerIds);
 
   /**
    * Asks the leader for the lead, which hears of it by {@link
@@ -75,8 +76,8 @@ public interface Group {
   void claimLead(long calls);
 
   /**
-   * As {@link #transferLeadership}, to a peer that has just claimed the lead. Only a whole replica
-   * does that, which saves a question on the client port.
+   * As {@link #handOver}, to a peer that has just claimed the lead. Only a whole replica that is
+   * not far behind does that, which saves a question on the client port.
    */
   CompletableFuture<Void> grantClaim(String peerId);
 

@@ -49,7 +49,9 @@ class CatchUpTest {
             events.add(event.kind());
           }
         };
-    repair = new GroupRepair(group, member, node, listener, () -> mayHoldLog, Runnable::run);
+    repair =
+        new GroupRepair(
+            group, member, new ApplyLag(member), node, listener, () -> mayHoldLog, Runnable::run);
     history.split(10);
     history.put(1, 11, 21);
     Position unused =
@@ -175,7 +177,14 @@ class CatchUpTest {
       again.duringCopy = copied::add;
       again.catchUp(seeded.random());
       var next =
-          new GroupRepair(again.group(2), member, again, again::failed, () -> true, Runnable::run);
+          new GroupRepair(
+              again.group(2),
+              member,
+              new ApplyLag(member),
+              again,
+              again::failed,
+              () -> true,
+              Runnable::run);
       for (int i = 0; i < 40; i++) {
         next.tick();
       }

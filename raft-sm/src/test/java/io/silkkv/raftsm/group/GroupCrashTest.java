@@ -224,10 +224,12 @@ class GroupCrashTest {
 
   private static void repair(SimulatedNode node) {
     for (long group : SimulatedNode.GROUPS) {
+      var member = new Members(List.of("leader"));
       GroupRepair repair =
           new GroupRepair(
               node.group(group),
-              new Members(List.of("leader")),
+              member,
+              new ApplyLag(member),
               node,
               node::failed,
               () -> true,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.raftsm.group.ApplyLag;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +89,16 @@ class HoldingSinkTest extends BatcherFixture {
     awaitEntries(2);
 
     assertThat(Duration.ofNanos(nanos)).hasSeconds(3);
+  }
+
+  @Test
+  void aCloseEndsThePacing() {
+    rate = 0;
+    List.of("a", "b", "c").forEach(key -> append(sink, key));
+
+    sink.close();
+
+    assertThat(log).hasSize(3);
   }
 
   private void awaitEntries(int count) {

@@ -56,12 +56,10 @@ final class Leaders {
     return !moves.isEmpty();
   }
 
-  /** To a node that is cold or recovering only if no other can take it. */
+  /** To a node of the best rank that can take it. */
   private @Nullable Move nextToLeave(Map<Long, String> leaders) {
-    Predicate<NodeFigures> ready = NodeFigures::ready;
-    Predicate<NodeFigures> warm = ready.and(node -> !node.cold());
-    Predicate<NodeFigures> rested = ready.and(node -> !node.recovering());
-    for (Predicate<NodeFigures> able : List.of(warm.and(rested), warm, rested, ready)) {
+    for (Rank worst : Rank.values()) {
+      Predicate<NodeFigures> able = node -> node.ready() && node.rank().compareTo(worst) <= 0;
       Move move = LeaderBalance.next(round.map(), leaders, round.nodes.saying(able), slow);
       if (move != null && mustLeave(move.fromNode())) {
         return move;
@@ -82,7 +80,7 @@ final class Leaders {
       return;
     }
     Map<Long, String> leaders = leaders();
-    Set<String> able = new HashSet<>(round.nodes.saying(node -> !node.recovering()));
+    Set<String> able = ranked(Rank.FIT, Rank.COLD);
     // A node that receives a copy has a busy disk, and often a cold JVM.
     able.removeIf(node -> round.layout.copiesTo(node) > 0);
     List<Long> moved = new ArrayList<>();
@@ -99,7 +97,7 @@ final class Leaders {
 
   /** A cold node gets leads only from another cold one, as in a cluster that has just started. */
   private @Nullable Move nextToSpread(Map<Long, String> leaders, Set<String> able) {
-    Set<String> cold = round.nodes.saying(NodeFigures::cold);
+    Set<String> cold = ranked(Rank.COLD, Rank.COLD_AND_STRAINED);
     Set<String> takers = new HashSet<>(able);
     takers.removeAll(cold);
     Move toWarm = LeaderBalance.next(round.map(), leaders, takers, slow);
@@ -110,6 +108,10 @@ final class Leaders {
     coldLeaders.values().retainAll(cold);
     cold.retainAll(able);
     return LeaderBalance.next(round.map(), coldLeaders, cold, slow);
+  }
+
+  private Set<String> ranked(Rank... ranks) {
+    return round.nodes.saying(node -> List.of(ranks).contains(node.rank()));
   }
 
   /** Raft refuses a transfer meanwhile, whether or not the learner's node may get leads. */

@@ -9,8 +9,7 @@ package io.silkkv.router.placement;
  * @param ready whether its replicas have caught up since its start
  * @param full whether its disk refuses writes
  * @param slow whether it is too slow to lead
- * @param recovering whether it is overloaded or was slow lately, and should get no lead for now
- * @param cold whether it has just started, and should get no lead that a warm node can have
+ * @param rank as a successor of any leader
  * @param freeBytes {@link Long#MAX_VALUE} when unknown
  */
 public record NodeFigures(
@@ -20,6 +19,5 @@ public record NodeFigures(
     boolean ready,
     boolean full,
     boolean slow,
-    boolean recovering,
-    boolean cold,
+    Rank rank,
     long freeBytes) {}

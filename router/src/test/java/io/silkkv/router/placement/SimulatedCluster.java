@@ -259,8 +259,7 @@ final class SimulatedCluster {
                 true,
                 free <= 0,
                 slow.contains(id),
-                false,
-                false,
+                Rank.FIT,
                 Math.max(0, free)));
       }
     }

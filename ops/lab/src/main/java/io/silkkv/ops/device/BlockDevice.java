@@ -18,10 +18,31 @@ import java.util.Set;
 public record BlockDevice(String number) {
   private static final Path SYSFS = Path.of("/sys/dev/block");
 
-  /** A field of a disk's {@code stat} file, and its unit on any disk. */
+  // Fields of a disk's stat file, and the size of its sectors on any disk.
+  private static final int READS = 0;
+  private static final int SECTORS_READ = 2;
+  private static final int WRITES = 4;
   private static final int SECTORS_WRITTEN = 6;
-
   private static final int SECTOR_BYTES = 512;
+
+  /** What disks have carried for all processes, by the kernel's counters. */
+  public record Traffic(double readBytes, double writtenBytes, double requests) {
+    Traffic plus(Traffic more) {
+      return new Traffic(
+          readBytes + more.readBytes, writtenBytes + more.writtenBytes, requests + more.requests);
+    }
+
+    public Traffic since(Traffic earlier) {
+      return new Traffic(
+          readBytes - earlier.readBytes,
+          writtenBytes - earlier.writtenBytes,
+          requests - earlier.requests);
+    }
+
+    public double bytes() {
+      return readBytes + writtenBytes;
+    }
+  }
 
   /**
    * @throws OpsException when no block device is behind the directory, as with tmpfs, overlay and
@@ -51,27 +72,30 @@ public record BlockDevice(String number) {
   }
 
   /**
-   * What all processes have written to the disks behind these directories, each disk counted once;
-   * NaN when a directory has none.
+   * The traffic of the disks behind these directories, each disk counted once; NaN when a directory
+   * has none.
    */
-  public static double writtenBytes(List<Path> directories) {
+  public static Traffic traffic(List<Path> directories) {
     try {
       Set<BlockDevice> disks = new HashSet<>();
-      long bytes = 0;
+      Traffic sum = new Traffic(0, 0, 0);
       for (Path directory : directories) {
         BlockDevice disk = of(directory);
-        bytes += disks.add(disk) ? disk.writtenBytes(SYSFS) : 0;
+        sum = disks.add(disk) ? sum.plus(disk.traffic(SYSFS)) : sum;
       }
-      return (double) bytes;
+      return sum;
     } catch (IOException | OpsException noDisk) {
-      return Double.NaN;
+      return new Traffic(Double.NaN, Double.NaN, Double.NaN);
     }
   }
 
-  long writtenBytes(Path sysfs) throws IOException {
+  Traffic traffic(Path sysfs) throws IOException {
     String[] fields =
         Files.readString(sysfs.resolve(number).resolve("stat")).strip().split(" +", -1);
-    return Long.parseLong(fields[SECTORS_WRITTEN]) * SECTOR_BYTES;
+    return new Traffic(
+        Double.parseDouble(fields[SECTORS_READ]) * SECTOR_BYTES,
+        Double.parseDouble(fields[SECTORS_WRITTEN]) * SECTOR_BYTES,
+        Double.parseDouble(fields[READS]) + Double.parseDouble(fields[WRITES]));
   }
 
   /** Linux packs 12 and 20 bits of major and minor into the halves of a device number. */

@@ -15,12 +15,20 @@ public final class Commands {
   /** Debian's package of each tool. */
   private static final Map<String, String> PACKAGES =
       Map.of(
-          "chrt", "util-linux",
-          "losetup", "mount",
-          "mount", "mount",
-          "umount", "mount",
-          "mkfs.ext4", "e2fsprogs",
-          "xfs_io", "xfsprogs");
+          "chrt",
+          "util-linux",
+          "losetup",
+          "mount",
+          "mount",
+          "mount",
+          "umount",
+          "mount",
+          "mkfs.ext4",
+          "e2fsprogs",
+          "mkfs.xfs",
+          "xfsprogs",
+          "xfs_io",
+          "xfsprogs");
 
   private Commands() {}
 

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A block device in memory with a file system on it: a file in a tmpfs, a loop device over the file
  * (without the page cache in between), and ext4 on that. It answers in microseconds and always
- * alike, so that what is measured is the limit and not the host's disk.
+ * alike, so that what is measured is the limit and not the host's disk. A {@link #cloud} disk has a
+ * {@link FuseVolume} between the loop device and the file.
  *
  * <pre>
  * ROOT/ram/         tmpfs, just large enough
@@ -41,13 +42,14 @@ public final class RamDisk {
   /** For the system that is measured, which finds no memory that the device has not used yet. */
   private static final long SYSTEM_BYTES = 2L << 30;
 
-  private static final String INODES = "65536";
   private static final int UMOUNT_TRIES = 50;
   private static final int RESTORE_TRIES = 3_000;
 
   private final Path root;
   private final Path directory;
   private final boolean journal;
+  private final FileSystemType type;
+  private final @Nullable FuseVolume volume;
 
   /** What to do at the end, the last thing made first. */
   @GuardedBy("this")
@@ -65,7 +67,14 @@ public final class RamDisk {
   @GuardedBy("this")
   private @Nullable ControlGroup throttled;
 
-  private RamDisk(Path root, Path directory, boolean journal) {
+  private RamDisk(
+      Path root,
+      Path directory,
+      boolean journal,
+      FileSystemType type,
+      @Nullable FuseVolume volume) {
+    this.type = type;
+    this.volume = volume;
     this.root = root;
     this.directory = directory;
     this.journal = journal;
@@ -80,7 +89,7 @@ public final class RamDisk {
    * @param root an existing, empty directory
    */
   public static RamDisk measured(Path root, Path directory) {
-    return new RamDisk(root, directory, false);
+    return new RamDisk(root, directory, false, FileSystemType.EXT4, null);
   }
 
   /**
@@ -90,7 +99,13 @@ public final class RamDisk {
    * @param directory where it is mounted; does not exist, or is empty
    */
   public static RamDisk journaled(Path root, Path directory) {
-    return new RamDisk(root, directory, true);
+    return new RamDisk(root, directory, true, FileSystemType.EXT4, null);
+  }
+
+  /** A {@link #journaled} one that takes a {@link #limit}. Makes nothing yet. */
+  public static RamDisk cloud(Path root, Path directory, FileSystemType type) {
+    return new RamDisk(
+        root, directory, true, type, new FuseVolume(root.resolve("ram").resolve("image")));
   }
 
   /**
@@ -123,16 +138,36 @@ public final class RamDisk {
         channel.position(at).write(piece.clear());
       }
     }
+    if (volume != null) {
+      volume.mount();
+      image = volume.file();
+      undo.push(List.of("umount", "--lazy", image.toString()));
+    }
     loop = Commands.run(List.of("losetup", "--find", "--show", "--direct-io=on", image.toString()));
     undo.push(List.of("losetup", "--detach", loop));
-    makeFileSystem(loop);
+    if (volume != null) {
+      // A cloud volume has no volatile cache, so it gets no flushes. The setting outlives a detach.
+      Commands.run(setWriteCache(loop, "write through"));
+      undo.push(setWriteCache(loop, "write back"));
+    }
+    Commands.run(type.make(loop, journal));
     mount(loop);
     undo.push(List.of("umount", directory.toString()));
-    Files.delete(directory.resolve("lost+found"));
+    Files.deleteIfExists(directory.resolve("lost+found"));
+  }
+
+  private static List<String> setWriteCache(String device, String mode) {
+    return List.of("sh", "-c", "echo $1 >/sys/block/${0##*/}/queue/write_cache", device, mode);
+  }
+
+  /** Sets the speed of a {@link #cloud} disk, for all who use it. */
+  public void limit(VolumeLimits limits) throws IOException {
+    Objects.requireNonNull(volume, "only a cloud disk takes limits").limit(limits);
   }
 
   private void mount(String device) throws InterruptedException {
-    Commands.run(List.of("mount", "-t", "ext4", "-o", "noatime", device, directory.toString()));
+    Commands.run(
+        List.of("mount", "-t", type.toString(), "-o", "noatime", device, directory.toString()));
   }
 
   /**
@@ -205,24 +240,6 @@ public final class RamDisk {
     }
   }
 
-  /** Whole at once, so that the kernel does not go on with it while it is measured. */
-  private void makeFileSystem(String device) throws InterruptedException {
-    Commands.run(
-        List.of(
-            "mkfs.ext4",
-            "-q",
-            "-F",
-            "-m",
-            "0",
-            "-N",
-            INODES,
-            "-O",
-            journal ? "has_journal" : "^has_journal",
-            "-E",
-            "nodiscard,lazy_itable_init=0,lazy_journal_init=0",
-            device));
-  }
-
   /**
    * @param meminfo of the process file system; without one, nothing is checked
    * @param bytes space for data on the device
@@ -259,7 +276,7 @@ public final class RamDisk {
     if (((Number) Files.getAttribute(own, "unix:uid")).intValue() != 0) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
-          "a device in memory (--device ram, --device-limit, --disks, --containers, disk faults in --events) is made and mounted, which needs"
+          "a device in memory (--device ram, --device-limit, --disks, --containers, --profile, disk faults in --events) is made and mounted, which needs"
               + " root. Run as root, or leave out --disks, or name a directory with --device and"
               + " leave out --device-limit");
     }
@@ -273,6 +290,10 @@ public final class RamDisk {
   /** Takes away what was made; does nothing the second time. */
   public synchronized void remove() throws IOException, InterruptedException {
     removed = true;
+    if (volume != null && loop != null && !undo.isEmpty()) {
+      // Unmounting writes all dirty pages.
+      volume.limit(VolumeLimits.NONE);
+    }
     restoreSpeed();
     while (!undo.isEmpty()) {
       List<String> step = undo.peek();

@@ -18,6 +18,7 @@ import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.cluster.StageCosts;
 import io.silkkv.ops.bench.eventful.EventfulBench;
 import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.cloud.CloudProfile;
 import io.silkkv.ops.device.CpuGroup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
 
   private static final int MOST_VALUE_BYTES = 1 << 20;
   static final int MOST_KEYS = 10_000_000;
+  private static final int CLOUD_KEYS = 65_536;
   private static final int MOST_LARGE_KEYS = 10_000;
   private static final int MOST_SHARDS = 1_000;
   private static final int MOST_GROUPS = 256;
@@ -122,7 +124,8 @@ final class BenchClusterCommand extends BenchmarkCommand {
       defaultValue = "put",
       description =
           "put, get, mixed (half puts, half gets), scan, mixed-size (small puts and gets, large ones"
-              + " and scans) or small (the small ones of mixed-size alone); several are measured one"
+              + " and scans), update (conditional puts), app (gets, puts, updates, increments, TTLs and"
+              + " short scans; the default of --profile) or small (the small ones of mixed-size alone); several are measured one"
               + " after the other (default ${DEFAULT-VALUE}).")
   private List<String> ops = List.of();
 
@@ -272,7 +275,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
       paramLabel = "FAULT",
       defaultValue = "none",
       description =
-          "none, kill-leader or pause-follower: what happens after a third of each round. With"
+          "none, kill-leader, pause-follower or rolling-restart: what happens after a third of each round. With"
               + " --workload, catch-up or checkpoint: a follower is stopped for two fifths of each"
               + " peak, and returns by the log or by a checkpoint (default ${DEFAULT-VALUE}).")
   private String fault = "";
@@ -297,11 +300,15 @@ final class BenchClusterCommand extends BenchmarkCommand {
   @Mixin private PeakOptions peaks = new PeakOptions();
 
   @Mixin private EventOptions events = new EventOptions();
+  @Mixin private ProfileOptions profile = new ProfileOptions();
   @Mixin final Json json = new Json();
 
   @Mixin final Html html = new Html();
 
   @Mixin final Dir dir = new Dir();
+
+  /** The chosen profile, with the limits that were typed. */
+  private @Nullable CloudProfile cloud;
 
   BenchClusterCommand(Console console) {
     super(console);
@@ -310,10 +317,37 @@ final class BenchClusterCommand extends BenchmarkCommand {
   @Override
   Benchmark benchmark(ParseResult typed) {
     SilkVariants silk = SilkVariants.of(variants).withBuilds(builds);
+    takeProfile(typed);
     checkCommon();
     Benchmark benchmark = choose(typed, silk);
     ClusterSystem.check(systems, silk, console);
     return benchmark;
+  }
+
+  /** Gives the options that were not typed the defaults of the profile. */
+  private void takeProfile(ParseResult typed) {
+    CloudProfile chosen = profile.chosen();
+    if (chosen == null) {
+      return;
+    }
+    refuse(
+        typed,
+        List.of("--rtt", "--volumes"),
+        " does not go with --profile, which decides that itself");
+    if (peaks.isEventful() || !Collections.disjoint(systems, ClusterSystem.OVER_RESP)) {
+      throw bad(
+          "--profile does not go with --workload eventful, silkkv-resp or redis: leave one of them out");
+    }
+    cloud = peaks.limited(chosen, typed);
+    ops = typed.hasMatchedOption("--op") ? ops : List.of("app");
+    keys = typed.hasMatchedOption("--keys") ? keys : CLOUD_KEYS;
+    shards = typed.hasMatchedOption("--shards") ? shards : List.of(CloudProfile.SHARDS);
+  }
+
+  private List<String> onlyForPeaks() {
+    return PeakOptions.OWN.stream()
+        .filter(option -> cloud == null || !PeakOptions.LIMITS.contains(option))
+        .toList();
   }
 
   private Benchmark choose(ParseResult typed, SilkVariants silk) {
@@ -329,14 +363,14 @@ final class BenchClusterCommand extends BenchmarkCommand {
     refuse(typed, EventOptions.OWN, " needs --workload eventful");
     if (capacity) {
       refuse(typed, NOT_WITH_CAPACITY, " does not go with --capacity, which decides that itself");
-      refuse(typed, PeakOptions.OWN, NEEDS_WORKLOAD);
+      refuse(typed, onlyForPeaks(), NEEDS_WORKLOAD);
       return capacity(typed, silk);
     }
     if (peaks.isChosen()) {
       refuse(typed, NOT_WITH_WORKLOAD, " does not go with --workload, which decides that itself");
       return new PeakBench(peakPlan(typed, silk));
     }
-    refuse(typed, PeakOptions.OWN, NEEDS_WORKLOAD);
+    refuse(typed, onlyForPeaks(), NEEDS_WORKLOAD);
     return turns(silk);
   }
 
@@ -364,7 +398,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
     boolean plain =
         !peaks.isChosen()
             && fault() == Fault.NONE
-            && Collections.disjoint(ops, List.of("scan", "mixed-size"));
+            && Collections.disjoint(ops, List.of("scan", "mixed-size", "app"));
     if (!plain && !Collections.disjoint(systems, ClusterSystem.OVER_RESP)) {
       throw bad(
           "silkkv-resp and redis take no scans, --fault or --workload: leave them out of --systems");
@@ -394,7 +428,8 @@ final class BenchClusterCommand extends BenchmarkCommand {
         peaks.peaks(peakRate, (int) Math.ceil(warmUp), rounds),
         value,
         shards.get(0),
-        fault());
+        fault(),
+        cloud);
   }
 
   private EventfulBench eventful(ParseResult typed, SilkVariants silk) {
@@ -417,8 +452,8 @@ final class BenchClusterCommand extends BenchmarkCommand {
   }
 
   private CapacityBench capacity(ParseResult typed, SilkVariants silk) {
-    if (ops.size() != 1 || !List.of("put", "get", "mixed").contains(ops.get(0))) {
-      throw bad("--capacity takes one --op: put, get or mixed");
+    if (ops.size() != 1 || !List.of("app", "update", "put", "get", "mixed").contains(ops.get(0))) {
+      throw bad("--capacity takes one --op: app, update, put, get or mixed");
     }
     within("--value", valueBytes, 0, MOST_VALUE_BYTES);
     within("--keys", keys, 1, MOST_KEYS);
@@ -430,11 +465,14 @@ final class BenchClusterCommand extends BenchmarkCommand {
         systems,
         silk,
         ClusterOp.ofOptionName(ops.get(0)),
-        typed.hasMatchedOption("--value") ? List.of(valueBytes) : List.of(1 << 10, 16 << 10),
+        cloud != null || typed.hasMatchedOption("--value")
+            ? List.of(valueBytes)
+            : List.of(1 << 10, 16 << 10),
         keys,
         typed.hasMatchedOption("--seconds") ? seconds : 180,
         warmUpSeconds,
-        overloadCpu == null ? 0 : overloadCpu);
+        overloadCpu == null ? 0 : overloadCpu,
+        cloud);
   }
 
   private ClusterBench turns(SilkVariants silk) {
@@ -477,15 +515,16 @@ final class BenchClusterCommand extends BenchmarkCommand {
           measured,
           inFlight,
           new ClusterLoad(
-              Collections.max(inFlight),
-              valueBytes,
-              keys,
-              scanLength,
-              shards.get(0),
-              openRate,
-              sizes
-                  ? new ClusterLoad.Large(largeKeys, largeShare, scanShare, largeBurst)
-                  : ClusterLoad.Large.NONE),
+                  Collections.max(inFlight),
+                  valueBytes,
+                  keys,
+                  scanLength,
+                  shards.get(0),
+                  openRate,
+                  sizes
+                      ? new ClusterLoad.Large(largeKeys, largeShare, scanShare, largeBurst)
+                      : ClusterLoad.Large.NONE)
+              .under(cloud, shards.get(0)),
           happens,
           new ClusterBench.Times(seconds, warmUpSeconds, rounds),
           roundTrips(),

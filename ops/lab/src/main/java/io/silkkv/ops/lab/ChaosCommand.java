@@ -10,6 +10,7 @@ import io.silkkv.ops.chaos.check.SideCheck;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.ops.chaos.cluster.DockerCluster;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
+import io.silkkv.ops.chaos.load.ColdKeys;
 import io.silkkv.ops.chaos.nemesis.Nemeses;
 import io.silkkv.ops.chaos.nemesis.Strikes;
 import io.silkkv.ops.chaos.report.ChaosPage;
@@ -19,6 +20,7 @@ import io.silkkv.ops.chaos.run.ChaosResult;
 import io.silkkv.ops.chaos.run.ChaosRun;
 import io.silkkv.ops.chaos.txn.Bank;
 import io.silkkv.ops.chaos.txn.TransactionCheck;
+import io.silkkv.ops.cloud.CloudProfile;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.local.Launcher;
@@ -39,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -233,6 +236,8 @@ final class ChaosCommand implements Callable<Integer> {
   @Option(names = "--list", description = "Lists the nemeses and ends.")
   private boolean list;
 
+  @Mixin private ProfileOptions profile = new ProfileOptions();
+
   ChaosCommand(Console console) {
     this.console = console;
   }
@@ -259,16 +264,27 @@ final class ChaosCommand implements Callable<Integer> {
                               Locale.ROOT, "%-20s %s%n", kind.name(), kind.description())));
       return ExitCode.OK;
     }
+    if (profile.chosen() != null
+        && spec != null
+        && !spec.commandLine().getParseResult().hasMatchedOption("--shards")) {
+      shards = CloudProfile.SHARDS;
+    }
     check();
     Path root = dir == null ? Files.createTempDirectory("silkkv-chaos-") : dir;
     long chosen = seed == null ? console.nanoClock().getAsLong() & Integer.MAX_VALUE : seed;
     ChaosResult result;
     try (ChaosCluster cluster = open(root, chosen);
+        ColdKeys coldKeys =
+            profile.chosen() == null
+                ? null
+                : new ColdKeys(cluster.clientBuilder(), chosen, console.nanoClock());
         TransactionCheck transactionCheck =
             transactions ? transactionCheck(cluster, root, chosen) : null;
         BackupCheck backupCheck = backups ? backupCheck(cluster, root, transactionCheck) : null) {
       List<SideCheck> checks =
-          Stream.<SideCheck>of(backupCheck, transactionCheck).filter(Objects::nonNull).toList();
+          Stream.<SideCheck>of(backupCheck, transactionCheck, coldKeys)
+              .filter(Objects::nonNull)
+              .toList();
       ChaosPlan plan = plan(cluster, chosen);
       long started = console.nanoClock().getAsLong();
       ChaosRun run =
@@ -359,6 +375,9 @@ final class ChaosCommand implements Callable<Integer> {
     if (soak && minutes < 30) {
       throw bad("--soak needs --minutes 30 or more, or nothing can be said about growth");
     }
+    if (profile.chosen() != null && image != null) {
+      throw bad("--profile runs processes: leave out --containers");
+    }
     if (history != null && !transactions) {
       throw bad("--history needs --transactions");
     }
@@ -389,6 +408,10 @@ final class ChaosCommand implements Callable<Integer> {
                 "raft.unflushed-log-bytes=4MiB",
                 "raft.keep-log-millis=5s",
                 "node.warm-up-millis=0"));
+    CloudProfile cloud = profile.chosen();
+    if (cloud != null) {
+      all.addAll(cloud.settings(ColdKeys.DATA_BYTES, shards));
+    }
     if (groups != null) {
       all.add("cluster.groups=" + groups);
     } else if (backups) {
@@ -401,10 +424,12 @@ final class ChaosCommand implements Callable<Integer> {
       return new DockerCluster(
           root, new DockerCluster.Options(image, nodes, shards, all), console.nanoClock());
     }
+    ClusterWish wish = ClusterWish.exactly(nodes, FreePorts.from(FIRST_PORT, PORTS), shards);
     return ProcessCluster.open(
         root,
-        ClusterWish.exactly(nodes, FreePorts.from(FIRST_PORT, PORTS), shards),
-        new ProcessCluster.Options(all, disks ? DISK_BYTES : 0, Launcher.ofThisProcess(), chosen),
+        cloud == null ? wish : wish.withTls(),
+        new ProcessCluster.Options(
+            all, disks || cloud != null ? DISK_BYTES : 0, Launcher.ofThisProcess(), chosen, cloud),
         console.nanoClock());
   }
 

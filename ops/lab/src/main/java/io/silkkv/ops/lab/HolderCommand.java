@@ -1,5 +1,7 @@
 package io.silkkv.ops.lab;
 
+import io.silkkv.client.KvClientBuilder;
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.chaos.txn.Holder;
@@ -25,8 +27,10 @@ final class HolderCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    KvClientBuilder cluster =
+        Credentials.filesOf(console.environment()).clientBuilder().endpoints(endpoints);
     Thread holder =
-        new Thread(() -> Holder.run(endpoints, console.nanoClock(), console.out()), "holder");
+        new Thread(() -> Holder.run(cluster, console.nanoClock(), console.out()), "holder");
     holder.setDaemon(true);
     holder.setUncaughtExceptionHandler(
         (thread, failure) -> {

@@ -7,11 +7,14 @@ import io.silkkv.ops.bench.cluster.PeakPlan;
 import io.silkkv.ops.bench.cluster.Peaks;
 import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.cloud.CloudProfile;
 import io.silkkv.ops.device.ControlGroup;
+import io.silkkv.ops.device.VolumeLimits;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 
 /** The options of {@code bench cluster --workload}. */
 final class PeakOptions {
@@ -33,6 +36,9 @@ final class PeakOptions {
           "--peak-seconds",
           "--valley-seconds",
           "--valley-rate");
+
+  /** Those of them that also go with {@code --profile}. */
+  static final List<String> LIMITS = List.of("--device-limit", "--device-iops");
 
   private static final String BURST = "burst";
   private static final int MOST_SECONDS = 3600;
@@ -75,13 +81,16 @@ final class PeakOptions {
       paramLabel = "RATE",
       defaultValue = "40MB/s",
       description =
-          "What each node may read and may write under a workload (default ${DEFAULT-VALUE}).")
+          "What each node may read and may write under a workload (default ${DEFAULT-VALUE})."
+              + " With --profile: both together.")
   private String limit = "";
 
   @Option(
       names = "--device-iops",
       paramLabel = "N",
-      description = "Reads per second of each device, and writes (default: no limit).")
+      description =
+          "Reads per second of each device, and writes (default: no limit)."
+              + " With --profile: both together, and 0 is no limit.")
   private long iops;
 
   @Option(
@@ -205,7 +214,8 @@ final class PeakOptions {
       Peaks peaks,
       int valueBytes,
       int shards,
-      Fault fault) {
+      Fault fault,
+      @Nullable CloudProfile cloud) {
     long prefillBytes = ByteSize.parse("--prefill", prefill);
     Flags.within("--batch", batch, 1, PeakPlan.MOST_BATCH_KEYS);
     if ((long) batch * valueBytes > MOST_BATCH_BYTES) {
@@ -240,13 +250,30 @@ final class PeakOptions {
         batch,
         shards,
         prefillBytes,
-        ControlGroup.rate("--device-limit", limit),
-        iops,
+        cloud == null
+            ? ControlGroup.rate("--device-limit", limit)
+            : cloud.volume().bytesPerSecond(),
+        cloud == null ? iops : cloud.volume().iops(),
         volumes,
         size == null ? 0 : ByteSize.parse("--device-size", size),
         fault,
         resources(),
-        bothOrders);
+        bothOrders,
+        cloud);
+  }
+
+  /** A profile with the limits that were typed in place of its own. */
+  CloudProfile limited(CloudProfile cloud, ParseResult typed) {
+    Flags.atLeast("--device-iops", iops, 0);
+    VolumeLimits own = cloud.volume();
+    return new CloudProfile(
+        new VolumeLimits(
+            own.latencyNanos(),
+            typed.hasMatchedOption("--device-iops") ? iops : own.iops(),
+            typed.hasMatchedOption("--device-limit")
+                ? ControlGroup.rate("--device-limit", limit)
+                : own.bytesPerSecond()),
+        cloud.fileSystem());
   }
 
   private PeakPlan.Resources resources() {

@@ -91,8 +91,8 @@ final class Pipe {
     }
   }
 
-  /** Writes what is due; whether the receiver is full and must be waited for. */
-  boolean write(LinkState link, long now) throws IOException {
+  /** Writes what is due, packet by packet; whether the receiver is full and must be waited for. */
+  boolean write(LinkState link, long now, int packetBytes) throws IOException {
     if (link.cut()) {
       return false;
     }
@@ -101,12 +101,16 @@ final class Pipe {
       if (link.holds(bytes.limit())) {
         return false;
       }
-      waitingBytes -= to.write(bytes);
-      full = bytes.hasRemaining();
+      ByteBuffer packet = bytes.slice(bytes.position(), Math.min(packetBytes, bytes.remaining()));
+      waitingBytes -= to.write(packet);
+      bytes.position(bytes.position() + packet.position());
+      full = packet.hasRemaining();
       if (full) {
         return true;
       }
-      waiting.removeFirst();
+      if (!bytes.hasRemaining()) {
+        waiting.removeFirst();
+      }
     }
     if (ended && waiting.isEmpty() && !finished) {
       finished = true;

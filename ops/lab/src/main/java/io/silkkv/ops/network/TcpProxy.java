@@ -83,6 +83,12 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
   private final Map<Direction, LinkState> links = new HashMap<>();
   private final Set<String> unplugged = new HashSet<>();
 
+  /** The state of a link between two nodes that no fault has struck. */
+  private LinkState healthy = LinkState.FREE;
+
+  /** The most bytes that are passed on at once. */
+  private int packetBytes = Pipe.CHUNK;
+
   /** Nodes whose connections with clients shall be ended. */
   private final Set<String> resets = new HashSet<>();
 
@@ -131,6 +137,11 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     return new TcpProxy(doors, new Origins(Path.of("/proc"), pids), nanoClock, random);
   }
 
+  /** Where a node listens that advertises this {@code host:port}. */
+  public static String behind(String address) {
+    return LISTEN_HOST + address.substring(address.lastIndexOf(':'));
+  }
+
   TcpProxy(List<Door> doors, Origins origins, LongSupplier nanoClock, Random random)
       throws IOException {
     this.origins = origins;
@@ -160,6 +171,15 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
       thread.setDaemon(true);
       thread.start();
     }
+  }
+
+  /** Sets the network that {@link #heal} returns to. Clients get its packets, but not its delay. */
+  public void setHealthy(Duration roundTrip, int mostPacketBytes) {
+    change(
+        () -> {
+          healthy = new LinkState(false, roundTrip.toNanos() / 2, 0, 0, 0, Pipe.CHUNK);
+          packetBytes = mostPacketBytes;
+        });
   }
 
   @Override
@@ -219,7 +239,9 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     if (unplugged.contains(pipe.origin()) || unplugged.contains(pipe.target())) {
       return LinkState.CUT;
     }
-    return links.getOrDefault(new Direction(pipe.origin(), pipe.target()), LinkState.FREE);
+    boolean ofClient = pipe.origin().equals(CLIENTS) || pipe.target().equals(CLIENTS);
+    return links.getOrDefault(
+        new Direction(pipe.origin(), pipe.target()), ofClient ? LinkState.FREE : healthy);
   }
 
   private void run() {
@@ -340,7 +362,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
       if (selector.selectedKeys().contains(pipe.source().keyFor(selector))) {
         pipe.read(link, now, random, scratch);
       }
-      boolean full = pipe.write(link, now);
+      boolean full = pipe.write(link, now, packetBytes);
       interest(pipe.sink(), SelectionKey.OP_WRITE, full);
       interest(pipe.source(), SelectionKey.OP_READ, pipe.hasRoom());
       if (pipe.isFinished()) {

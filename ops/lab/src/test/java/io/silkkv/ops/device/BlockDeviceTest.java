@@ -51,11 +51,12 @@ class BlockDeviceTest {
   }
 
   @Test
-  void writtenBytesComeFromTheDisksSectorCount(@TempDir Path disks) throws IOException {
+  void trafficComesFromTheDisksCounters(@TempDir Path disks) throws IOException {
     Files.writeString(
         Files.createDirectory(disks.resolve("7:3")).resolve("stat"),
         "   1  2  3  4  5  6  2048  8 0\n");
-    assertThat(new BlockDevice("7:3").writtenBytes(disks)).isEqualTo(1 << 20);
-    assertThat(BlockDevice.writtenBytes(List.of(Path.of("/proc")))).isNaN();
+    assertThat(new BlockDevice("7:3").traffic(disks))
+        .isEqualTo(new BlockDevice.Traffic(3 * 512, 1 << 20, 6));
+    assertThat(BlockDevice.traffic(List.of(Path.of("/proc"))).bytes()).isNaN();
   }
 }

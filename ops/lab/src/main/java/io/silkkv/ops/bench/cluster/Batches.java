@@ -77,12 +77,17 @@ final class Batches implements AsyncLoadTarget {
     return (prefix + HEX.toHexDigits(shard * width + within)).getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Its own inverse. A wrong answer may have another length. */
+  /**
+   * Its own inverse. Zeros stay, so that the value compresses as well as before. A wrong answer may
+   * have another length.
+   */
   private byte[] masked(byte[] value, int member) {
     byte[] mask = masks[member];
     byte[] masked = value.clone();
     for (int i = 0; i < Math.min(masked.length, mask.length); i++) {
-      masked[i] ^= mask[i];
+      if (masked[i] != 0 && masked[i] != mask[i]) {
+        masked[i] ^= mask[i];
+      }
     }
     return masked;
   }

@@ -10,11 +10,13 @@ import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.OverloadTable;
 import io.silkkv.ops.bench.report.ResultTable;
 import io.silkkv.ops.bench.report.Row;
+import io.silkkv.ops.cloud.CloudProfile;
 import io.silkkv.ops.page.Unit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Each system's capacity: the highest rate at which no call fails, and no window of ten seconds has
@@ -24,6 +26,7 @@ import java.util.Map;
  * @param valueBytes each is searched for on its own
  * @param seconds of the run that confirms a rate
  * @param overloadCpuPercent each server's quota during the overload; 0 for none
+ * @param cloud null for the conditions of this machine
  */
 public record CapacityBench(
     List<String> systems,
@@ -33,7 +36,8 @@ public record CapacityBench(
     int keys,
     double seconds,
     double warmUpSeconds,
-    int overloadCpuPercent)
+    int overloadCpuPercent,
+    @Nullable CloudProfile cloud)
     implements Benchmark {
   private static final double LIMIT_MILLIS = 100;
   private static final int CLOSED_IN_FLIGHT = 64;
@@ -54,12 +58,14 @@ public record CapacityBench(
       for (String name : systems) {
         try (Site site = bench.siteNamed(bytes + "B")) {
           Overload overload = new Overload(site, op, bytes, overloadCpuPercent, stepSeconds());
-          ClusterSystem system =
-              ClusterSystem.of(site, name, variants, variants.settings(name), List.of());
-          Contestant contestant = new Contestant(site, system, ClusterLoad.plain(keys, bytes));
-          contestant.fill();
+          ClusterLoad load =
+              ClusterLoad.plain(keys, bytes).under(cloud, cloud == null ? 1 : CloudProfile.SHARDS);
+          Contestant contestant = filled(site, name, load);
           Search search =
-              new Search(bench, contestant, "capacity-" + op.optionName() + "-" + bytes + "B");
+              new Search(
+                  bench,
+                  contestant,
+                  "capacity-" + op.optionName() + "-" + bytes + "B" + load.profileSuffix());
           double capacity = search.run();
           search.parts.forEach(
               part -> found.add(part.with(Map.of(Metric.CAPACITY_PER_S, capacity))));
@@ -71,7 +77,22 @@ public record CapacityBench(
     }
     String capacities = ResultTable.text(bench.report(null, found), bench.width());
     bench.report(null, found, steps);
-    return Verdict.of(capacities + OverloadTable.text(steps, bench.width()));
+    return Verdict.of(
+        CloudCluster.conditions(cloud, systems)
+            + capacities
+            + OverloadTable.text(steps, bench.width()));
+  }
+
+  private Contestant filled(Site site, String name, ClusterLoad load)
+      throws IOException, InterruptedException {
+    if (cloud != null) {
+      return CloudCluster.filled(site, name, variants, load);
+    }
+    ClusterSystem system =
+        ClusterSystem.of(site, name, variants, variants.settings(name), List.of());
+    Contestant contestant = new Contestant(site, system, load);
+    contestant.fill();
+    return contestant;
   }
 
   private double stepSeconds() {

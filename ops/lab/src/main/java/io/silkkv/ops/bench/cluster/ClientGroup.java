@@ -2,6 +2,7 @@ package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.bench.load.AsyncLoadTarget;
 import io.silkkv.ops.bench.load.EntrySink;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,6 +24,21 @@ final class ClientGroup implements AsyncLoadTarget {
   @Override
   public CompletableFuture<Void> put(byte[] key, byte[] value) {
     return next().put(key, value);
+  }
+
+  @Override
+  public CompletableFuture<Void> update(byte[] key, byte[] value) {
+    return next().update(key, value);
+  }
+
+  @Override
+  public CompletableFuture<Void> increment(byte[] key) {
+    return next().increment(key);
+  }
+
+  @Override
+  public CompletableFuture<Void> putExpiring(byte[] key, byte[] value, Duration ttl) {
+    return next().putExpiring(key, value, ttl);
   }
 
   @Override

@@ -122,7 +122,8 @@ public record ClusterBench(
       }
       RunReport report = bench.report(null, measurements);
       return Verdict.of(
-          ResultTable.text(report, bench.width())
+          CloudCluster.conditions(load.cloud(), systems)
+              + ResultTable.text(report, bench.width())
               + costs.text(bench.width())
               + SmallBesideLarge.text(report, bench.width())
               + (moreShards.isEmpty()
@@ -155,6 +156,12 @@ public record ClusterBench(
     List<Contestant> contestants = new ArrayList<>();
     for (Map.Entry<String, List<String>> each : splits.entrySet()) {
       String name = each.getKey();
+      if (load.cloud() != null) {
+        contestants.add(
+            CloudCluster.filled(
+                site, name, variants, load.under(load.cloud(), each.getValue().size() + 1)));
+        continue;
+      }
       ClusterSystem system =
           ClusterSystem.of(site, name, variants, variants.settings(name), each.getValue());
       if (!roundTrips.isEmpty()) {
@@ -239,6 +246,11 @@ public record ClusterBench(
     contestant.noteFault();
     if (fault == Fault.KILL_LEADER) {
       contestant.system().kill(leader);
+    } else if (fault == Fault.ROLLING_RESTART) {
+      for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
+        contestant.system().stop(member);
+        contestant.system().restart(member);
+      }
     } else {
       String follower =
           Long.toString(contestant.system().pid((leader + 1) % ClusterSystem.MEMBERS));
@@ -248,9 +260,9 @@ public record ClusterBench(
     }
   }
 
-  /** A member that was killed comes back, and gets warm again. */
+  /** A member that was killed comes back, and new processes get warm. */
   private void heal(Contestant contestant) throws IOException, InterruptedException {
-    if (fault == Fault.KILL_LEADER) {
+    if (fault == Fault.KILL_LEADER || fault == Fault.ROLLING_RESTART) {
       contestant.system().restartKilled();
       warmUp(contestant);
     }

@@ -7,10 +7,12 @@ import io.silkkv.ops.bench.load.data.OperationMix;
 import io.silkkv.ops.bench.load.data.OperationMix.Share;
 import io.silkkv.ops.bench.load.data.OperationSource;
 import io.silkkv.ops.bench.load.data.ValueSizes;
+import io.silkkv.ops.cloud.CloudProfile;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The load that every system gets.
@@ -25,6 +27,7 @@ import java.util.Locale;
  * @param large keys and share of large values beside the small ones; of {@link
  *     ClusterOp#MIXED_SIZE}
  * @param batch stored keys for each of the keys, see {@link Batches}
+ * @param cloud the conditions under which systems get it; null for those of this machine
  */
 public record ClusterLoad(
     int inFlight,
@@ -34,7 +37,8 @@ public record ClusterLoad(
     int shards,
     double rate,
     Large large,
-    int batch) {
+    int batch,
+    @Nullable CloudProfile cloud) {
 
   /** Without batches. */
   public ClusterLoad(
@@ -45,7 +49,7 @@ public record ClusterLoad(
       int shards,
       double rate,
       Large large) {
-    this(inFlight, valueBytes, keys, scanLength, shards, rate, large, 1);
+    this(inFlight, valueBytes, keys, scanLength, shards, rate, large, 1, null);
   }
 
   /**
@@ -78,6 +82,9 @@ public record ClusterLoad(
   static final String KEY_PREFIX = "b/";
   private static final int HEX_DIGITS = 16;
 
+  /** Entries of a scan in {@link ClusterOp#APP}. */
+  private static final int SHORT_SCAN = 10;
+
   /** What is asked for. */
   public enum ClusterOp {
     PUT,
@@ -85,6 +92,10 @@ public record ClusterLoad(
     /** Half puts, half gets. */
     MIXED,
     SCAN,
+    /** Gets, puts, conditional updates, increments, puts with a TTL, and short scans. */
+    APP,
+    /** Conditional updates. */
+    UPDATE,
     /** Small puts and gets, large ones and scans. */
     MIXED_SIZE,
     /** The small operations of {@link #MIXED_SIZE}, at their rate, alone. */
@@ -109,7 +120,7 @@ public record ClusterLoad(
       throw new IllegalArgumentException(
           "'"
               + name
-              + "' is not an operation: choose from put, get, mixed, scan, mixed-size, small");
+              + "' is not an operation: choose from put, get, mixed, scan, mixed-size, small, app, update");
     }
   }
 
@@ -126,7 +137,18 @@ public record ClusterLoad(
 
   /** The same load with at most so many calls under way. */
   ClusterLoad with(int calls) {
-    return new ClusterLoad(calls, valueBytes, keys, scanLength, shards, rate, large, batch);
+    return new ClusterLoad(calls, valueBytes, keys, scanLength, shards, rate, large, batch, cloud);
+  }
+
+  /** The same load in so many shards, under a profile. */
+  public ClusterLoad under(@Nullable CloudProfile profile, int inShards) {
+    return new ClusterLoad(
+        inFlight, valueBytes, keys, scanLength, inShards, rate, large, batch, profile);
+  }
+
+  /** Of all values but the large ones. */
+  long dataBytes() {
+    return keys * putBytes();
   }
 
   /** Of the values of one put. */
@@ -162,6 +184,15 @@ public record ClusterLoad(
       case GET -> mix(Share.of(OpKind.GET, 1));
       case MIXED -> mix(Share.of(OpKind.PUT, 1), Share.of(OpKind.GET, 1));
       case SCAN -> mix(Share.scans(1, scanLength, scanLength));
+      case UPDATE -> mix(Share.of(OpKind.UPDATE, 1));
+      case APP ->
+          mix(
+              Share.of(OpKind.GET, 50),
+              Share.of(OpKind.PUT, 25),
+              Share.of(OpKind.UPDATE, 10),
+              Share.of(OpKind.INCREMENT, 5),
+              Share.of(OpKind.PUT_TTL, 5),
+              Share.scans(5, SHORT_SCAN, SHORT_SCAN));
       case MIXED_SIZE -> sizes().all();
       case SMALL -> sizes().smallOnly();
     };
@@ -224,9 +255,15 @@ public record ClusterLoad(
     if (shards > 1) {
       name.append('-').append(shards).append("shards");
     }
+    name.append(profileSuffix());
     if (fault != Fault.NONE) {
       name.append('-').append(fault.optionName());
     }
     return name.toString();
+  }
+
+  /** Sets the name of a workload under a profile apart. */
+  String profileSuffix() {
+    return cloud == null ? "" : "-cloud";
   }
 }

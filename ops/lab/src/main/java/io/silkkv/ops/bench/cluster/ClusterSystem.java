@@ -171,6 +171,16 @@ public interface ClusterSystem extends AutoCloseable {
   /** Ends a member without asking (SIGKILL). */
   void kill(int member) throws InterruptedException;
 
+  /** Asks a member to end (SIGTERM), and waits for that. */
+  default void stop(int member) throws InterruptedException {
+    ProcessHandle.of(pid(member))
+        .ifPresent(
+            process -> {
+              process.destroy();
+              process.onExit().join();
+            });
+  }
+
   /** Starts a killed member again with its data, and waits until it serves. */
   void restart(int member) throws IOException, InterruptedException;
 

@@ -14,7 +14,9 @@ import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.device.BlockDevice;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +133,8 @@ public final class Contestant {
       throws IOException, InterruptedException {
     String what = system.name() + " " + workload + " " + round;
     ServerFigures before = ServerFigures.read(system.pids());
-    double writtenBefore = BlockDevice.writtenBytes(system.dataDirectories());
+    BlockDevice.Traffic trafficBefore = BlockDevice.traffic(system.dataDirectories());
+    VolumeUse volumes = load.cloud() == null ? null : VolumeUse.read(system, bench.nanos());
     bench.progress().begin(what, drive.seconds(), drive.isOpen());
     LoadGenerator.Answer answer;
     generator.begin(drive, beside != null);
@@ -153,7 +156,12 @@ public final class Contestant {
     SortedMap<String, String> options = new TreeMap<>(system.facts());
     options.putAll(answer.facts());
     options.put("keys", String.valueOf(load.allKeys()));
-    double written = BlockDevice.writtenBytes(system.dataDirectories()) - writtenBefore;
+    double written =
+        BlockDevice.traffic(system.dataDirectories()).since(trafficBefore).writtenBytes();
+    if (load.cloud() != null) {
+      options.put(
+          "conditions", CloudCluster.conditions(load.cloud(), List.of(system.name())).strip());
+    }
     return new Measurement(
             system.name(),
             workload,
@@ -163,6 +171,10 @@ public final class Contestant {
             answer.fault(),
             options,
             Measurement.Watched.of(new TreeMap<>()))
+        .with(
+            volumes == null
+                ? Map.of()
+                : VolumeUse.read(system, bench.nanos()).since(volumes, beside != null))
         .with(Map.of(Metric.WRITE_AMP, writeAmplification(result, written)));
   }
 
@@ -190,7 +202,7 @@ public final class Contestant {
   private double writeAmplification(LoadResult result, double written) {
     long puts =
         result.operations().stream()
-            .filter(kind -> kind.op() == OpKind.PUT)
+            .filter(kind -> Set.of(OpKind.PUT, OpKind.UPDATE, OpKind.PUT_TTL).contains(kind.op()))
             .mapToLong(OpFigures::count)
             .sum();
     double put = (double) puts * load.putBytes() * system.members();

@@ -184,7 +184,7 @@ public final class EtcdSystem implements ClusterSystem {
     member(member).destroyForcibly().waitFor();
   }
 
-  /** A clean stop. */
+  @Override
   public void stop(int member) throws InterruptedException {
     member(member).destroy();
     member(member).waitFor();

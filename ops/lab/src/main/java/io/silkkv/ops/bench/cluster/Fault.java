@@ -9,6 +9,8 @@ public enum Fault {
   KILL_LEADER,
   /** SIGSTOP to a member that follows, and SIGCONT after another third of the round. */
   PAUSE_FOLLOWER,
+  /** SIGTERM to each member in turn, which is started again. The round lasts until all serve. */
+  ROLLING_RESTART,
   /** A follower is stopped for two fifths of a peak, and then catches up from the log. */
   CATCH_UP,
   /** The same, but the log is not kept for it, and it fetches a checkpoint. */
@@ -38,6 +40,6 @@ public enum Fault {
     throw new IllegalArgumentException(
         "'"
             + name
-            + "' is not a fault: choose from none, kill-leader, pause-follower, catch-up, checkpoint");
+            + "' is not a fault: choose from none, kill-leader, pause-follower, catch-up, checkpoint, rolling-restart");
   }
 }

@@ -19,6 +19,7 @@ import io.silkkv.ops.bench.load.data.Oracle;
 import io.silkkv.ops.bench.load.data.Values;
 import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.cloud.CloudProfile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,7 +113,7 @@ public final class LoadGenerator {
       throws IOException, InterruptedException {
     this.parent = parent;
     this.load = load;
-    this.oracle = oracle(client.keyPrefix(), load.allKeys());
+    this.oracle = oracle(client.keyPrefix(), load);
     this.system = client.system();
     this.endpoints = endpoints;
     this.target = connect();
@@ -132,11 +133,12 @@ public final class LoadGenerator {
         endpoints, credentials, SilkVariants.use(system), Retries.DEADLINE, load.inFlight());
   }
 
-  private static Oracle oracle(String keyPrefix, int keys) {
+  private static Oracle oracle(String keyPrefix, ClusterLoad load) {
     return new Oracle(
         new KeyFormat.Text(keyPrefix),
-        new Values(VALUE_SEED, INCOMPRESSIBLE),
-        1 + keys / MOST_SAMPLED_KEYS);
+        new Values(
+            VALUE_SEED, load.cloud() == null ? INCOMPRESSIBLE : CloudProfile.COMPRESSED_SHARE),
+        1 + load.allKeys() / MOST_SAMPLED_KEYS);
   }
 
   public String leader() throws InterruptedException {

@@ -29,7 +29,6 @@ import java.util.stream.Stream;
  * each alone on the machine: what one leaves to do after a peak would be in the next one's tail.
  */
 public record PeakBench(PeakPlan plan) implements Benchmark {
-  private static final String JAVA_OPTIONS = "SILKKV_JAVA_OPTS";
 
   /** For what the servers take during the rounds: page cache, memtables and native memory. */
   private static final long WARM_BYTES = 2L << 30;
@@ -51,14 +50,15 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
       Collections.reverse(order);
     }
     String heading =
-        String.format(
-            Locale.ROOT,
-            "%s: %s per node, %d s of warm-up, then at least %d x %s\nThe median round, and the range of all\n\n",
-            plan.workload(),
-            Unit.BYTES_PER_SECOND.text((double) plan.limit()),
-            plan.peaks().warmUpSeconds(),
-            plan.peaks().rounds(),
-            plan.peaks().text());
+        CloudCluster.conditions(plan.cloud(), plan.systems())
+            + String.format(
+                Locale.ROOT,
+                "%s: %s per node, %d s of warm-up, then at least %d x %s\nThe median round, and the range of all\n\n",
+                plan.workload(),
+                Unit.BYTES_PER_SECOND.text((double) plan.limit()),
+                plan.peaks().warmUpSeconds(),
+                plan.peaks().rounds(),
+                plan.peaks().text());
     RunReport report = bench.report(device, rounds);
     return Verdict.of(
         passes.stream()
@@ -69,20 +69,22 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
   private void measure(Bench bench, String name, String pass, List<Measurement> rounds)
       throws IOException, InterruptedException {
     try (Site site = bench.siteNamed(pass.replace("-", ""))) {
-      ClusterSystem system =
-          ClusterSystem.of(
-              site, name, plan.variants(), PeakSettings.filling(plan, name), plan.load().splitAt());
       long bytes = plan.deviceBytes(name);
       bench.note("%s: devices of %s in memory", name, ByteSize.rounded(bytes));
+      List<String> settings = PeakSettings.filling(plan, name);
+      CloudCluster cloud =
+          plan.cloud() == null
+              ? null
+              : new CloudCluster(site, name, plan.variants(), settings, plan.load(), bytes);
+      ClusterSystem system =
+          cloud == null
+              ? ClusterSystem.of(site, name, plan.variants(), settings, plan.load().splitAt())
+              : cloud.system();
       List<List<ControlGroup>> groups = new ArrayList<>();
       for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
-        groups.add(devices(site, system, member, bytes));
+        groups.add(cloud == null ? devices(site, system, member, bytes) : List.of());
       }
-      if (system instanceof SilkSystem silk) {
-        // These JVMs end with the pre-fill, before the optimizing compiler has paid for itself.
-        String own = bench.console().environment().getOrDefault(JAVA_OPTIONS, "");
-        silk.setEnvironment(Map.of(JAVA_OPTIONS, own + " -XX:TieredStopAtLevel=1"));
-      }
+      Prefill.prepare(site, system);
       MemoryBudget memory = new MemoryBudget(site, system, plan.resources().memoryBytes());
       system.fitInto(plan.scale());
       Contestant contestant = new Contestant(site, system, plan.load());
@@ -99,6 +101,9 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
           group.add(system.pid(member));
           limit(group, plan.limit(), plan.iops());
         }
+      }
+      if (cloud != null) {
+        cloud.slowDown();
       }
       if (plan.resources().busyThreads() > 0) {
         crowd(site, contestant);
@@ -183,30 +188,15 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
 
   private void prefill(Contestant contestant) throws IOException, InterruptedException {
     contestant.fillQuickly();
-    if (contestant.system() instanceof SilkSystem silk) {
-      // The first half minute is to show cold nodes, not a cold generator.
-      if (plan.peaks().start().isPresent()) {
-        contestant.drive(
-            "warming the generator", 1, Drive.steady(ClusterLoad.ClusterOp.GET, 1000, 4));
-      }
-      try (SilkReplicas replicas = silk.replicas()) {
-        replicas.compactAll();
-      }
-      long mib = plan.resources().memoryBytes() >> 20;
-      silk.setEnvironment(mib == 0 ? Map.of() : Map.of("SILKKV_MEMORY_MIB", Long.toString(mib)));
-      // A node's scheduler is chosen at its start, and would have held the pre-fill to the limit.
-      silk.restartAll(PeakSettings.measured(plan, silk.name()));
-    } else {
-      awaitCalm(contestant.system());
+    // The first half minute is to show cold nodes, not a cold generator.
+    if (contestant.system() instanceof SilkSystem && plan.peaks().start().isPresent()) {
+      contestant.drive(
+          "warming the generator", 1, Drive.steady(ClusterLoad.ClusterOp.GET, 1000, 4));
     }
-    contestant.drive("finding the leader", 1, Drive.closed(ClusterLoad.ClusterOp.GET, 1, 1));
-  }
-
-  /** A peer has flushed and compacted what it wants to, and nothing waits in the page cache. */
-  private static void awaitCalm(ClusterSystem system) throws IOException, InterruptedException {
-    Aftermath.await(system);
-    for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
-      Commands.run(List.of("sync", "--file-system", system.dataDirectory(member).toString()));
-    }
+    long mib = plan.resources().memoryBytes() >> 20;
+    Prefill.settle(
+        contestant,
+        PeakSettings.measured(plan, contestant.system().name()),
+        mib == 0 ? Map.of() : Map.of("SILKKV_MEMORY_MIB", Long.toString(mib)));
   }
 }

@@ -1,7 +1,9 @@
 package io.silkkv.ops.bench.cluster;
 
+import io.silkkv.ops.cloud.CloudProfile;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@link PeakBench} measures.
@@ -16,6 +18,7 @@ import java.util.Locale;
  * @param deviceBytes size of each node's device; 0 for what the load needs
  * @param fault none, or one that {@link Fault#isReturn}
  * @param bothOrders whether the systems run once more, the last one first
+ * @param cloud null for none; else its volume has the limits, for reads and writes together
  */
 public record PeakPlan(
     List<String> systems,
@@ -31,7 +34,8 @@ public record PeakPlan(
     long deviceBytes,
     Fault fault,
     Resources resources,
-    boolean bothOrders) {
+    boolean bothOrders,
+    @Nullable CloudProfile cloud) {
   /** The most keys in a batch. */
   public static final int MOST_BATCH_KEYS = Batches.MOST_KEYS;
 
@@ -68,7 +72,7 @@ public record PeakPlan(
   ClusterLoad load() {
     int keys = Math.toIntExact(prefillBytes / valueBytes / batch);
     return new ClusterLoad(
-        Drive.OPEN_IN_FLIGHT, valueBytes, keys, 1, shards, 0, ClusterLoad.Large.NONE, batch);
+        Drive.OPEN_IN_FLIGHT, valueBytes, keys, 1, shards, 0, ClusterLoad.Large.NONE, batch, cloud);
   }
 
   ClusterSystem.Scale scale() {
@@ -86,6 +90,7 @@ public record PeakPlan(
     return String.format(Locale.ROOT, "%s-%.0f/s-%dB", step.name(), step.rate(), valueBytes)
         + (batch == 1 ? "" : "-batch" + batch)
         + (shards == 1 ? "" : "-" + shards + "shards")
+        + load().profileSuffix()
         + (iops == 0 ? "" : "-" + iops + "iops")
         + (volumes == 1 ? "" : "-" + volumes + "volumes")
         + (resources.memoryBytes() == 0 ? "" : "-" + (resources.memoryBytes() >> 20) + "MiB")

@@ -5,9 +5,11 @@ import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.cloud.ApplicationUser;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
+import io.silkkv.ops.network.TcpProxy;
 import io.silkkv.router.Shard;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,11 +36,15 @@ public final class SilkSystem implements ClusterSystem {
   private final LocalCluster cluster;
   private final List<String> nodeIds;
   private final NodeIo io;
+  private final Optional<ApplicationUser> user;
   private final String name;
   private final LongSupplier nanoClock;
   private final Map<String, String> clientEnvironment;
   private final Map<String, List<Path>> volumes = new HashMap<>();
   private List<String> settings;
+
+  /** The setting by which nodes leave their addresses to a proxy, if they do. */
+  private List<String> listening = List.of();
 
   /** Only {@link SilkVariants#RESP} has one. */
   private @Nullable NodeProcess gateway;
@@ -51,6 +57,21 @@ public final class SilkSystem implements ClusterSystem {
   public SilkSystem(
       Site site, String name, SilkVariants variants, List<String> settings, List<String> splitAt)
       throws IOException {
+    this(site, name, variants, settings, splitAt, false);
+  }
+
+  /**
+   * @param withRoles whether it has TLS whatever its name, and an {@link ApplicationUser} sends the
+   *     load
+   */
+  SilkSystem(
+      Site site,
+      String name,
+      SilkVariants variants,
+      List<String> settings,
+      List<String> splitAt,
+      boolean withRoles)
+      throws IOException {
     this.name = name;
     this.nanoClock = site.bench().console().nanoClock();
     this.settings = List.copyOf(settings);
@@ -60,10 +81,14 @@ public final class SilkSystem implements ClusterSystem {
     this.cluster =
         LocalCluster.open(
             site.directory().resolve(name),
-            SilkVariants.isSecure(name) ? wish.withTls() : wish,
+            withRoles || SilkVariants.isSecure(name) ? wish.withTls() : wish,
             variants.launcher(name),
             nanoClock);
-    this.clientEnvironment = new HashMap<>(cluster.credentials().fileVariables());
+    this.user = withRoles ? Optional.of(new ApplicationUser(cluster)) : Optional.empty();
+    user.ifPresent(ApplicationUser::issueCertificates);
+    this.clientEnvironment =
+        new HashMap<>(
+            user.map(ApplicationUser::credentials).orElse(cluster.credentials()).fileVariables());
     variants
         .libraries(name)
         .ifPresent(jars -> clientEnvironment.put("_SILKKV_CLIENT_LIB", jars.toString()));
@@ -78,7 +103,8 @@ public final class SilkSystem implements ClusterSystem {
 
   @Override
   public Proxied listenAt(String host) {
-    settings = Stream.concat(settings.stream(), Stream.of("node.listen-host=" + host)).toList();
+    listening = List.of("node.listen-host=" + host);
+    settings = Stream.concat(settings.stream(), listening.stream()).toList();
     return new Proxied(
         nodeIds.stream().map(cluster.spec()::raftAddress).toList(),
         () ->
@@ -92,6 +118,7 @@ public final class SilkSystem implements ClusterSystem {
   public void start() throws IOException, InterruptedException {
     cluster.shareDisk(settings);
     cluster.start(settings, START_LIMIT);
+    user.ifPresent(ApplicationUser::add);
     if (cluster.spec().shards() > 1) {
       spreadLeaders();
     }
@@ -150,11 +177,16 @@ public final class SilkSystem implements ClusterSystem {
 
   /** Keys that the running nodes have deleted as leaders. */
   public long expiredKeys() throws InterruptedException {
+    return (long) sum("silkkv_expired_keys_total");
+  }
+
+  /** The sum of all series of a metric, on all nodes that answer. */
+  double sum(String metric) throws InterruptedException {
     double sum = 0;
     for (String id : nodeIds) {
-      sum += io.sum(cluster.spec().httpAddress(id), "silkkv_expired_keys_total");
+      sum += io.sum(httpAddress(id), metric);
     }
-    return (long) sum;
+    return sum;
   }
 
   public LocalCluster cluster() {
@@ -186,6 +218,11 @@ public final class SilkSystem implements ClusterSystem {
   @Override
   public void restart(int member) throws IOException, InterruptedException {
     start(nodeIds.get(member));
+  }
+
+  @Override
+  public void stop(int member) throws InterruptedException {
+    stop(nodeIds.get(member));
   }
 
   /** A clean stop. */
@@ -222,7 +259,7 @@ public final class SilkSystem implements ClusterSystem {
     for (int member = 0; member < MEMBERS; member++) {
       kill(member);
     }
-    settings = List.copyOf(others);
+    settings = Stream.concat(others.stream(), listening.stream()).toList();
     start();
   }
 
@@ -235,8 +272,7 @@ public final class SilkSystem implements ClusterSystem {
   void scrape(String file) throws IOException, InterruptedException {
     for (String id : nodeIds) {
       Files.writeString(
-          cluster.directory().logDirectory(id).resolve(file),
-          io.all(cluster.spec().httpAddress(id)));
+          cluster.directory().logDirectory(id).resolve(file), io.all(httpAddress(id)));
     }
   }
 
@@ -257,7 +293,13 @@ public final class SilkSystem implements ClusterSystem {
 
   @Override
   public SortedMap<String, Double> ioBytes() throws InterruptedException {
-    return io.read(nodeIds.stream().map(cluster.spec()::httpAddress).toList());
+    return io.read(nodeIds.stream().map(this::httpAddress).toList());
+  }
+
+  /** No proxy stands before this port. */
+  private String httpAddress(String node) {
+    String address = cluster.spec().httpAddress(node);
+    return listening.isEmpty() ? address : TcpProxy.behind(address);
   }
 
   @Override

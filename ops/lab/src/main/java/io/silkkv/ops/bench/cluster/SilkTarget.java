@@ -98,6 +98,28 @@ final class SilkTarget implements ClusterTarget {
   }
 
   @Override
+  public CompletableFuture<Void> update(byte[] key, byte[] value) {
+    return async
+        .write(KvBatch.create().ifPresent(key).put(key, value))
+        .thenAccept(
+            result -> {
+              if (!result.applied()) {
+                throw new IllegalStateException("a conditional update did not find its key");
+              }
+            });
+  }
+
+  @Override
+  public CompletableFuture<Void> increment(byte[] key) {
+    return async.increment(key, 1).thenAccept(count -> {});
+  }
+
+  @Override
+  public CompletableFuture<Void> putExpiring(byte[] key, byte[] value, Duration ttl) {
+    return async.put(key, value, ttl).thenAccept(version -> {});
+  }
+
+  @Override
   public CompletableFuture<byte @Nullable []> get(byte[] key) {
     return async.get(key).thenApply(found -> found.map(KvEntry::value).orElse(null));
   }

@@ -46,7 +46,7 @@ final class MixText {
   private static Map<String, Double> weights(String text) {
     List<String> names = new ArrayList<>();
     for (OpKind kind : OpKind.values()) {
-      if (!kind.isLarge()) {
+      if (!kind.isLarge() && !kind.needsCluster()) {
         names.add(kind.jsonName());
       }
     }

@@ -3,6 +3,7 @@ package io.silkkv.ops.bench.frame;
 import io.silkkv.ops.device.BlockDevice;
 import io.silkkv.ops.device.ControlGroup;
 import io.silkkv.ops.device.CpuGroup;
+import io.silkkv.ops.device.FileSystemType;
 import io.silkkv.ops.device.Leftovers;
 import io.silkkv.ops.device.MemoryGroup;
 import io.silkkv.ops.device.RamDisk;
@@ -76,6 +77,12 @@ public final class Site implements AutoCloseable {
   public RamDisk journaledDisk(Path mountPoint, long bytes)
       throws IOException, InterruptedException {
     return disk(RamDisk::journaled, mountPoint, bytes);
+  }
+
+  /** A disk in memory that can be as slow as a cloud volume. */
+  public RamDisk cloudDisk(Path mountPoint, long bytes, FileSystemType type)
+      throws IOException, InterruptedException {
+    return disk((root, at) -> RamDisk.cloud(root, at, type), mountPoint, bytes);
   }
 
   private RamDisk disk(BiFunction<Path, Path, RamDisk> kind, Path mountPoint, long bytes)

@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.load;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,21 @@ import org.jspecify.annotations.Nullable;
  */
 public interface AsyncLoadTarget extends AutoCloseable {
   CompletableFuture<Void> put(byte[] key, byte[] value);
+
+  /** A put if the key exists. A target without conditions gets a plain put, which costs it less. */
+  default CompletableFuture<Void> update(byte[] key, byte[] value) {
+    return put(key, value);
+  }
+
+  /** Adds one to a counter. A target without counters gets a plain put of a number. */
+  default CompletableFuture<Void> increment(byte[] key) {
+    return put(key, new byte[] {'1'});
+  }
+
+  /** A put with a TTL. A target without TTLs gets a plain put. */
+  default CompletableFuture<Void> putExpiring(byte[] key, byte[] value, Duration ttl) {
+    return put(key, value);
+  }
 
   /** A linearizable read; null for a key that is not there. */
   CompletableFuture<byte @Nullable []> get(byte[] key);

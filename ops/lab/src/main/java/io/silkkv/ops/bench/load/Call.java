@@ -4,6 +4,7 @@ import io.silkkv.ops.bench.load.data.OpKind;
 import io.silkkv.ops.bench.load.data.Operation;
 import io.silkkv.ops.bench.load.data.Oracle;
 import io.silkkv.ops.bench.load.data.ScanCheck;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * time was taken, so that neither is in its latency. For one thread at a time.
  */
 final class Call {
+  /** Short enough for keys to expire within a round. */
+  private static final Duration TTL = Duration.ofSeconds(5);
+
   private final Operation operation;
   private final Oracle oracle;
   private final byte[] key;
@@ -30,10 +34,11 @@ final class Call {
   static Call prepare(Operation operation, long number, Oracle oracle) {
     Oracle.Write write =
         switch (operation.kind()) {
-          case PUT, PUT_LARGE, RMW ->
+          case PUT_TTL -> oracle.uncheckedPut(operation.key(), number, operation.valueBytes());
+          case PUT, PUT_LARGE, RMW, UPDATE ->
               oracle.beginPut(operation.key(), number, operation.valueBytes());
           case DELETE -> oracle.beginDelete(operation.key());
-          case GET, GET_LARGE, SCAN, SEEK -> null;
+          case GET, GET_LARGE, SCAN, SEEK, INCREMENT -> null;
         };
     return new Call(operation, oracle, oracle.key(operation.key()), write);
   }
@@ -50,6 +55,7 @@ final class Call {
       case GET, GET_LARGE -> found = target.get(key);
       case DELETE -> target.delete(key);
       case SCAN, SEEK -> scanned(target.scan(key, operation.limit(), check()::entry));
+      case UPDATE, INCREMENT, PUT_TTL -> throw new UnsupportedOperationException(kind().jsonName());
       case RMW -> {
         found = target.get(key);
         target.put(key, value());
@@ -66,6 +72,9 @@ final class Call {
       case DELETE -> target.delete(key);
       case SCAN, SEEK ->
           target.scan(key, operation.limit(), check()::entry).thenAccept(this::scanned);
+      case UPDATE -> target.update(key, value());
+      case INCREMENT -> target.increment(oracle.sideKey(operation.key(), kind()));
+      case PUT_TTL -> target.putExpiring(oracle.sideKey(operation.key(), kind()), value(), TTL);
       case RMW ->
           target
               .get(key)
@@ -81,7 +90,7 @@ final class Call {
     switch (operation.kind()) {
       case GET, GET_LARGE, RMW -> read = oracle.beginRead(operation.key());
       case SCAN, SEEK -> scan = oracle.beginScan(operation.key());
-      case PUT, PUT_LARGE, DELETE -> {}
+      case PUT, PUT_LARGE, DELETE, UPDATE, INCREMENT, PUT_TTL -> {}
     }
   }
 

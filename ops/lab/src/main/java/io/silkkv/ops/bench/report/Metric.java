@@ -71,6 +71,15 @@ public enum Metric {
   /** Reads and writes of one node's flushes and compactions. */
   BACKGROUND_BYTES_PER_S(
       "background_bytes_per_s", "background", Unit.BYTES_PER_SECOND, Better.LESS, Scope.RUN),
+  /** Reads and writes of one node's volume, by the kernel's counters. */
+  DEVICE_IOPS("device_iops", "IOPS", Unit.PER_SECOND, Better.NEITHER, Scope.RUN),
+  /** Their bytes. */
+  DEVICE_BYTES_PER_S(
+      "device_bytes_per_s", "device", Unit.BYTES_PER_SECOND, Better.NEITHER, Scope.RUN),
+  /** Requests that the I/O scheduler counted, for each that the kernel did. */
+  COUNTED_REQUESTS("counted_requests", "IOPS counted", Unit.RATIO, Better.NEITHER, Scope.RUN),
+  /** The same of bytes. */
+  COUNTED_BYTES("counted_bytes", "bytes counted", Unit.RATIO, Better.NEITHER, Scope.RUN),
   /** The highest rate that kept the worst p99 within its limit. */
   CAPACITY_PER_S("capacity_per_s", "capacity", Unit.PER_SECOND, Better.MORE, Scope.RUN),
   /** The offered rate of a step of an overload, in capacities. */

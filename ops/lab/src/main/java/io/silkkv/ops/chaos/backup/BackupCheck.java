@@ -105,8 +105,8 @@ public final class BackupCheck implements SideCheck {
   @Override
   public void start() {
     client =
-        KvClient.builder()
-            .endpoints(cluster.endpoints())
+        cluster
+            .clientBuilder()
             .deadline(CALL_DEADLINE)
             .attemptTimeout(Duration.ofSeconds(1))
             .build();
@@ -138,7 +138,8 @@ public final class BackupCheck implements SideCheck {
         writers.stream().collect(Collectors.toMap(TurnWriter::turns, TurnWriter::acknowledged));
     Bank.Audit audit = bank.audit();
     BackupRun.Result result;
-    try (AdminClient admin = new AdminClient(cluster.endpoints(), CALL_DEADLINE)) {
+    try (AdminClient admin =
+        new AdminClient(cluster.endpoints(), CALL_DEADLINE, cluster.adminCredentials())) {
       var options = new BackupRun.Options(PATIENCE, Long.MAX_VALUE);
       result =
           new BackupRun(admin, options, nanoClock, InstantSource.system(), note -> {})

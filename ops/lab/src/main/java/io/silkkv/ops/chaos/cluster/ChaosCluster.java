@@ -1,5 +1,7 @@
 package io.silkkv.ops.chaos.cluster;
 
+import io.silkkv.client.KvClientBuilder;
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.network.Delays;
 import io.silkkv.ops.network.Network;
 import java.io.IOException;
@@ -21,6 +23,21 @@ public interface ChaosCluster extends AutoCloseable {
 
   /** Addresses for clients. */
   List<String> endpoints();
+
+  /** Those of its administrator. */
+  default Credentials adminCredentials() {
+    return Credentials.PLAINTEXT;
+  }
+
+  /** Those of the load. */
+  default Credentials credentials() {
+    return Credentials.PLAINTEXT;
+  }
+
+  /** A builder of clients for the load. */
+  default KvClientBuilder clientBuilder() {
+    return credentials().clientBuilder().endpoints(endpoints());
+  }
 
   /** host:port of a node's gRPC services that no fault of the network touches. */
   String adminAddress(String node);

@@ -1,6 +1,9 @@
 package io.silkkv.ops.chaos.cluster;
 
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.cloud.ApplicationUser;
+import io.silkkv.ops.cloud.CloudProfile;
 import io.silkkv.ops.device.RamDisk;
 import io.silkkv.ops.local.ClusterSpec;
 import io.silkkv.ops.local.ClusterWish;
@@ -26,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Nodes as processes of this machine. They say that they are at 127.0.0.1, where a proxy stands;
@@ -41,6 +45,7 @@ public final class ProcessCluster implements ChaosCluster {
   private final LocalCluster cluster;
   private final List<String> settings;
   private final long diskBytes;
+  private final @Nullable CloudProfile cloud;
   private final TcpProxy proxy;
   private final Optional<FakeClocks> clocks;
 
@@ -58,8 +63,19 @@ public final class ProcessCluster implements ChaosCluster {
    *     for none. Needs root; data does not outlive {@link #close} then
    * @param launcher starts nodes
    * @param seed of delays and losses
+   * @param cloud null for none; else it needs disks and a cluster with TLS
    */
-  public record Options(List<String> settings, long diskBytes, Launcher launcher, long seed) {
+  public record Options(
+      List<String> settings,
+      long diskBytes,
+      Launcher launcher,
+      long seed,
+      @Nullable CloudProfile cloud) {
+    /** Without a profile. */
+    public Options(List<String> settings, long diskBytes, Launcher launcher, long seed) {
+      this(settings, diskBytes, launcher, seed, null);
+    }
+
     public Options {
       settings = List.copyOf(settings);
     }
@@ -88,15 +104,18 @@ public final class ProcessCluster implements ChaosCluster {
       throws IOException {
     this.cluster = cluster;
     this.diskBytes = options.diskBytes();
+    this.cloud = options.cloud();
     this.settings = new ArrayList<>(options.settings());
     this.settings.add("node.listen-host=" + TcpProxy.LISTEN_HOST);
     ClusterSpec spec = cluster.spec();
     for (String node : diskBytes > 0 ? spec.nodeIds() : List.<String>of()) {
+      Path root = cluster.directory().root().resolve("disk-" + node);
+      Path data = cluster.directory().dataDirectory(node);
       disks.put(
           node,
-          RamDisk.journaled(
-              cluster.directory().root().resolve("disk-" + node),
-              cluster.directory().dataDirectory(node)));
+          cloud == null
+              ? RamDisk.journaled(root, data)
+              : RamDisk.cloud(root, data, cloud.fileSystem()));
     }
     this.clocks = FakeClocks.find(cluster.directory().root());
     for (NodeProcess node : clocks.isPresent() ? cluster.nodes() : List.<NodeProcess>of()) {
@@ -107,10 +126,10 @@ public final class ProcessCluster implements ChaosCluster {
       addresses.put(node, List.of(spec.address(node), spec.raftAddress(node)));
     }
     this.proxy = TcpProxy.before(addresses, this::pids, nanoClock, new Random(options.seed()));
-  }
-
-  private static String direct(String address) {
-    return TcpProxy.LISTEN_HOST + address.substring(address.lastIndexOf(':'));
+    if (cloud != null) {
+      CloudProfile.shape(proxy);
+      new ApplicationUser(cluster).issueCertificates();
+    }
   }
 
   private Map<String, Long> pids() {
@@ -127,7 +146,8 @@ public final class ProcessCluster implements ChaosCluster {
   public String describe() {
     return cluster.spec().nodes()
         + " processes on this machine, a TCP proxy between them"
-        + (disks.isEmpty() ? "" : ", each with a disk of its own");
+        + (disks.isEmpty() ? "" : ", each with a disk of its own")
+        + (cloud == null ? "" : " (" + cloud + ")");
   }
 
   @Override
@@ -141,13 +161,23 @@ public final class ProcessCluster implements ChaosCluster {
   }
 
   @Override
+  public Credentials adminCredentials() {
+    return cluster.credentials();
+  }
+
+  @Override
+  public Credentials credentials() {
+    return cloud == null ? cluster.credentials() : new ApplicationUser(cluster).credentials();
+  }
+
+  @Override
   public String adminAddress(String node) {
-    return direct(cluster.spec().address(node));
+    return TcpProxy.behind(cluster.spec().address(node));
   }
 
   @Override
   public String httpAddress(String node) {
-    return direct(cluster.spec().httpAddress(node));
+    return TcpProxy.behind(cluster.spec().httpAddress(node));
   }
 
   @Override
@@ -155,8 +185,14 @@ public final class ProcessCluster implements ChaosCluster {
     for (Map.Entry<String, RamDisk> disk : disks.entrySet()) {
       Files.createDirectories(cluster.directory().root().resolve("disk-" + disk.getKey()));
       disk.getValue().create(diskBytes);
+      if (cloud != null) {
+        disk.getValue().limit(cloud.volume());
+      }
     }
     cluster.start(settings, START_LIMIT, node -> started.add(node.pid()));
+    if (cloud != null) {
+      new ApplicationUser(cluster).add();
+    }
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.silkkv.ops.chaos.feed;
 
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvException;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
@@ -42,16 +43,12 @@ public final class FeedCheck implements AutoCloseable {
   private final Lessor lessor;
 
   /** Starts nothing yet. */
-  public FeedCheck(List<String> endpoints, long seed, LongSupplier nanoClock) {
+  public FeedCheck(KvClientBuilder cluster, long seed, LongSupplier nanoClock) {
     this.ledger = new Ledger(nanoClock);
     this.seeds = new Random(seed);
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(
-          KvClient.builder()
-              .endpoints(endpoints)
-              .deadline(Duration.ofSeconds(4))
-              .attemptTimeout(Duration.ofSeconds(1))
-              .build());
+          cluster.deadline(Duration.ofSeconds(4)).attemptTimeout(Duration.ofSeconds(1)).build());
     }
     this.lessor = new Lessor(ledger, clients.get(0), random());
   }

@@ -3,6 +3,7 @@ package io.silkkv.ops.chaos.load;
 import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
+import io.silkkv.ops.admin.Credentials;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +41,12 @@ public final class ChaosLoad implements AutoCloseable {
    * @param seed of everything that workers draw
    */
   public record Options(
-      List<String> endpoints, int ratePerSecond, int workers, Duration generation, long seed) {
+      List<String> endpoints,
+      Credentials credentials,
+      int ratePerSecond,
+      int workers,
+      Duration generation,
+      long seed) {
     public Options {
       endpoints = List.copyOf(endpoints);
     }
@@ -72,7 +78,9 @@ public final class ChaosLoad implements AutoCloseable {
       List<String> endpoints = new ArrayList<>(options.endpoints());
       Collections.shuffle(endpoints, random);
       clients.add(
-          KvClient.builder()
+          options
+              .credentials()
+              .clientBuilder()
               .endpoints(endpoints)
               .deadline(CALL_DEADLINE)
               .attemptTimeout(ATTEMPT_TIMEOUT)

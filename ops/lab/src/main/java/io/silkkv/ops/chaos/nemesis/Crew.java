@@ -76,8 +76,8 @@ public final class Crew implements AutoCloseable {
     this.cluster = cluster;
     this.nanoClock = nanoClock;
     List<String> addresses = cluster.nodes().stream().map(cluster::adminAddress).toList();
-    this.admin = new AdminClient(addresses, ADMIN_DEADLINE);
-    this.patientAdmin = new AdminClient(addresses, DECISION_DEADLINE);
+    this.admin = new AdminClient(addresses, ADMIN_DEADLINE, cluster.adminCredentials());
+    this.patientAdmin = new AdminClient(addresses, DECISION_DEADLINE, cluster.adminCredentials());
     this.watch =
         Executors.newScheduledThreadPool(
             2,

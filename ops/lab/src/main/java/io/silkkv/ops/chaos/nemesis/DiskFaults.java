@@ -186,12 +186,29 @@ final class DiskFaults {
     }
   }
 
+  /**
+   * Takes the free space but for some bytes, without writing: zeros would keep a slow volume busy
+   * for minutes. Returns the file's size.
+   */
+  static long allocateAllBut(Path file, long leftBytes) throws IOException, InterruptedException {
+    Files.write(file, new byte[0]);
+    long bytes = Files.getFileStore(file).getUsableSpace() - leftBytes;
+    // It may fail, because the node takes space meanwhile; what it got stays.
+    int unused =
+        new ProcessBuilder(
+                "fallocate", "--length", Long.toString(Math.max(1, bytes)), file.toString())
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start()
+            .waitFor();
+    return Files.size(file);
+  }
+
   /** Writes until there is no more space; bytes written. */
-  private static long fill(Path file) throws IOException {
+  private static long fill(Path file) throws IOException, InterruptedException {
     ByteBuffer zeros = ByteBuffer.allocate(FILL_BYTES);
-    long bytes = 0;
+    long bytes = allocateAllBut(file, FILL_BYTES);
     try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
       while (zeros.limit() > 0) {
         try {
           bytes += channel.write(zeros);

@@ -4,7 +4,6 @@ import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -47,8 +46,7 @@ final class FillingClient {
     scene.with(
         victims,
         () -> {
-          try (KvClient client =
-              KvClient.builder().endpoints(scene.cluster().endpoints()).build()) {
+          try (KvClient client = scene.cluster().clientBuilder().build()) {
             for (String victim : victims) {
               shrink(ballast(scene, victim));
             }
@@ -66,15 +64,9 @@ final class FillingClient {
     return scene.cluster().data(node).orElseThrow().resolve("chaos-ballast");
   }
 
-  private static void shrink(Path ballast) throws IOException {
+  private static void shrink(Path ballast) throws IOException, InterruptedException {
     FileStore disk = Files.getFileStore(ballast.getParent());
-    long left = disk.getTotalSpace() / PARTS_OF_DISK_LEFT;
-    byte[] zeros = new byte[1 << 20];
-    try (OutputStream out = Files.newOutputStream(ballast)) {
-      while (disk.getUsableSpace() > left) {
-        out.write(zeros);
-      }
-    }
+    long unused = DiskFaults.allocateAllBut(ballast, disk.getTotalSpace() / PARTS_OF_DISK_LEFT);
   }
 
   private void fillAndEmpty(List<String> victims) throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.Condition;
@@ -62,7 +63,7 @@ final class GreedyClient implements AutoCloseable {
   private final LongAdder failed = new LongAdder();
   private int largeRequests;
 
-  private GreedyClient(String address, Random random) {
+  private GreedyClient(String address, Credentials credentials, Random random) {
     this.random = random;
     byte[] value = new byte[BATCH_BYTES - 2 * (Limits.ITEM_BYTES + KEY.size())];
     random.nextBytes(value);
@@ -72,8 +73,7 @@ final class GreedyClient implements AutoCloseable {
             .build();
     for (int i = 0; i < CONNECTIONS; i++) {
       channels.add(
-          NettyChannelBuilder.forTarget("dns:///" + address)
-              .usePlaintext()
+          NettyChannelBuilder.forTarget("dns:///" + address, credentials.forChannels())
               .proxyDetector(target -> null)
               .directExecutor()
               .disableRetry()
@@ -88,7 +88,9 @@ final class GreedyClient implements AutoCloseable {
   static void strike(Scene scene) throws InterruptedException {
     String node = scene.victim();
     Random random = new Random(scene.random().nextLong());
-    try (GreedyClient client = new GreedyClient(scene.cluster().adminAddress(node), random)) {
+    try (GreedyClient client =
+        new GreedyClient(
+            scene.cluster().adminAddress(node), scene.cluster().credentials(), random)) {
       KvGrpc.newBlockingStub(client.channels.get(0))
           .withDeadlineAfter(20, TimeUnit.SECONDS)
           .write(WriteRequest.newBuilder().addMutations(client.put).build());

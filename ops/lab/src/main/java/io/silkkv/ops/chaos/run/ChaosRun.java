@@ -84,13 +84,14 @@ public final class ChaosRun {
     ChaosLoad.Options options =
         new ChaosLoad.Options(
             cluster.endpoints(),
+            cluster.credentials(),
             plan.load().ratePerSecond(),
             plan.load().workers(),
             plan.load().generation(),
             plan.seed());
     try (Crew crew = new Crew(cluster, nanoClock);
         ChaosLoad load = new ChaosLoad(options, nanoClock);
-        FeedCheck feed = new FeedCheck(cluster.endpoints(), plan.seed(), nanoClock);
+        FeedCheck feed = new FeedCheck(cluster.clientBuilder(), plan.seed(), nanoClock);
         ResourceWatch watch =
             new ResourceWatch(crew, nanoClock, load.pulse().origin(), SAMPLE_PERIOD)) {
       load.start();

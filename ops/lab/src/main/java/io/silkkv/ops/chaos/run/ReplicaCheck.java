@@ -60,7 +60,9 @@ final class ReplicaCheck {
     List<String> astray = List.of();
     try (AdminClient admin =
         new AdminClient(
-            cluster.nodes().stream().map(cluster::adminAddress).toList(), ADMIN_DEADLINE)) {
+            cluster.nodes().stream().map(cluster::adminAddress).toList(),
+            ADMIN_DEADLINE,
+            cluster.adminCredentials())) {
       while (nanoClock.getAsLong() - end < 0) {
         try {
           // Or it would merge shards while nodes are stopped to be compared.

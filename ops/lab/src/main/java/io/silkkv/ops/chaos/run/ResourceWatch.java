@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.base.LiveFiles;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.ops.chaos.nemesis.Crew;
+import io.silkkv.router.tls.ClientTls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -34,7 +36,8 @@ final class ResourceWatch implements AutoCloseable {
   private final Crew crew;
   private final LongSupplier nanoClock;
   private final long origin;
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final HttpClient http;
+  private final String scheme;
   private final ScheduledExecutorService thread;
 
   @GuardedBy("this")
@@ -48,6 +51,11 @@ final class ResourceWatch implements AutoCloseable {
 
   ResourceWatch(Crew crew, LongSupplier nanoClock, long origin, Duration period) {
     this.crew = crew;
+    Optional<ClientTls> tls = crew.cluster().adminCredentials().tls();
+    HttpClient.Builder builder = HttpClient.newBuilder();
+    tls.map(ClientTls::sslContext).ifPresent(builder::sslContext);
+    this.http = builder.build();
+    this.scheme = tls.isPresent() ? "https://" : "http://";
     this.nanoClock = nanoClock;
     this.origin = origin;
     this.thread =
@@ -190,7 +198,7 @@ final class ResourceWatch implements AutoCloseable {
   /** Empty for a node that does not answer now. */
   private String metrics(String address) throws InterruptedException {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + address + "/metrics"))
+        HttpRequest.newBuilder(URI.create(scheme + address + "/metrics"))
             .timeout(HTTP_LIMIT)
             .build();
     try {

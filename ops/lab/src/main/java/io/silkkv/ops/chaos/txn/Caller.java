@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.txn;
 
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvException;
 import io.silkkv.client.ReadMode;
@@ -30,12 +31,8 @@ final class Caller {
     this.findings = findings;
   }
 
-  static KvClient connect(List<String> endpoints) {
-    return KvClient.builder()
-        .endpoints(endpoints)
-        .deadline(Duration.ofSeconds(4))
-        .attemptTimeout(Duration.ofSeconds(1))
-        .build();
+  static KvClient connect(KvClientBuilder cluster) {
+    return cluster.deadline(Duration.ofSeconds(4)).attemptTimeout(Duration.ofSeconds(1)).build();
   }
 
   void callOn(Lists lists) {

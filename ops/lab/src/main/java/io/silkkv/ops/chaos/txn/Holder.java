@@ -3,12 +3,12 @@ package io.silkkv.ops.chaos.txn;
 import io.silkkv.client.CommitResult;
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvException;
 import io.silkkv.client.KvLock;
 import io.silkkv.client.LockOptions;
 import java.io.PrintStream;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
@@ -38,8 +38,8 @@ public final class Holder {
   }
 
   /** Runs until its thread is interrupted. */
-  public static void run(List<String> endpoints, LongSupplier nanoClock, PrintStream out) {
-    try (KvClient client = Caller.connect(endpoints)) {
+  public static void run(KvClientBuilder cluster, LongSupplier nanoClock, PrintStream out) {
+    try (KvClient client = Caller.connect(cluster)) {
       Holder holder = new Holder(client, nanoClock);
       while (!Thread.currentThread().isInterrupted()) {
         holder.takeTurn(out);

@@ -91,7 +91,7 @@ public final class TransactionCheck implements SideCheck {
   @Override
   public void start() throws IOException {
     for (int i = 0; i < CLIENTS; i++) {
-      clients.add(Caller.connect(cluster.endpoints()));
+      clients.add(Caller.connect(cluster.clientBuilder()));
     }
     for (int i = 0; i < APPENDERS; i++) {
       repeat(i, caller -> caller.callOn(lists));
@@ -106,6 +106,7 @@ public final class TransactionCheck implements SideCheck {
             .redirectError(
                 ProcessBuilder.Redirect.appendTo(
                     options.directory().resolve("holders.log").toFile()));
+    holder.environment().putAll(cluster.credentials().fileVariables());
     for (int i = 0; i < HOLDERS; i++) {
       run(holders.start(holder, seeds.split()));
     }

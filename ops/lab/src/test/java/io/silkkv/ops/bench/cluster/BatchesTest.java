@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class BatchesTest {
   private static final int BATCH = 16;
   private static final ClusterLoad LOAD =
-      new ClusterLoad(1, 32, 100, 1, 3, 0, ClusterLoad.Large.NONE, BATCH);
+      new ClusterLoad(1, 32, 100, 1, 3, 0, ClusterLoad.Large.NONE, BATCH, null);
 
   private final KeyFormat keys = new KeyFormat.Text(ClusterLoad.KEY_PREFIX);
   private final SortedMap<String, byte[]> stored = new TreeMap<>();

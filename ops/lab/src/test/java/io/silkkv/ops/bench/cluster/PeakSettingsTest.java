@@ -26,7 +26,8 @@ class PeakSettingsTest {
         0,
         Fault.NONE,
         new PeakPlan.Resources(0, 1 << 20, 0),
-        false);
+        false,
+        null);
   }
 
   @Test

@@ -16,10 +16,16 @@ public enum OpKind {
   /** A put of a large value, apart from the small ones beside it. */
   PUT_LARGE(6),
   /** A get of a large value. */
-  GET_LARGE(7);
+  GET_LARGE(7),
+  /** A put under the condition that the key exists, which every replica has to look up. */
+  UPDATE(8),
+  /** Adds one to a counter beside the key. */
+  INCREMENT(9),
+  /** A put with a TTL, beside the key. */
+  PUT_TTL(10);
 
   /** How many kinds there are. */
-  public static final int COUNT = 8;
+  public static final int COUNT = 11;
 
   private final int index;
 
@@ -30,6 +36,11 @@ public enum OpKind {
   /** Whether it only occurs beside small ones of the same kind. */
   public boolean isLarge() {
     return this == PUT_LARGE || this == GET_LARGE;
+  }
+
+  /** Whether only a cluster has it, and no engine. */
+  public boolean needsCluster() {
+    return this == UPDATE || this == INCREMENT || this == PUT_TTL;
   }
 
   /** From 0 to {@link #COUNT} - 1, for arrays. */

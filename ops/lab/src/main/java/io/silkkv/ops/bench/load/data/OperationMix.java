@@ -98,6 +98,8 @@ public final class OperationMix implements OperationSource {
       case DELETE -> Operation.delete(key);
       case SEEK -> Operation.seek(key);
       case RMW -> Operation.readModifyWrite(key, sizes.size(draw));
+      case UPDATE, PUT_TTL -> new Operation(share.kind(), key, sizes.size(draw), 0);
+      case INCREMENT -> new Operation(share.kind(), key, 0, 0);
       case SCAN ->
           Operation.scan(
               key,

@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.load.data;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +25,9 @@ public final class Oracle {
   private static final int MOST_REGISTERS = 100_000;
 
   private static final int MOST_MESSAGES = 5;
+
+  /** Follows the bytes of a key in its {@link #sideKey}s. */
+  private static final byte SIDE_MARK = '/';
 
   private final KeyFormat keys;
   private final Values values;
@@ -72,6 +76,26 @@ public final class Oracle {
   /** The bytes of a key. */
   public byte[] key(long index) {
     return keys.key(index);
+  }
+
+  /** A key right after another one, for one kind of operation. Scans pass it without a check. */
+  public byte[] sideKey(long index, OpKind kind) {
+    byte[] key = key(index);
+    return ByteBuffer.allocate(key.length + 2)
+        .put(key)
+        .put(SIDE_MARK)
+        .put((byte) ('a' + kind.index()))
+        .array();
+  }
+
+  private boolean isSideKey(byte[] key) {
+    int mark = key.length - 2;
+    return mark > 0 && key[mark] == SIDE_MARK && keys.index(Arrays.copyOf(key, mark)) >= 0;
+  }
+
+  /** A put that no read is compared with. */
+  public Write uncheckedPut(long key, long number, int bytes) {
+    return new Write(values.value(key, number, bytes), null, 0);
   }
 
   /** A write between its start and its outcome. */
@@ -133,7 +157,7 @@ public final class Oracle {
   public Write beginPut(long key, long number, int bytes) {
     Register register = register(key);
     if (register == null) {
-      return new Write(values.value(key, number, bytes), null, 0);
+      return uncheckedPut(key, number, bytes);
     }
     long version = register.beginWrite(bytes);
     return new Write(values.value(key, version, bytes), register, version);
@@ -204,7 +228,9 @@ public final class Oracle {
   void checkEntry(byte[] key, byte[] value) {
     long index = keys.index(key);
     if (index < 0) {
-      mismatch(index, "a scan found a key that was never put: " + show(key));
+      if (!isSideKey(key)) {
+        mismatch(index, "a scan found a key that was never put: " + show(key));
+      }
     } else if (value.length >= Values.HEADER_BYTES) {
       checked.increment();
       if (!Values.belongs(value, index)) {

@@ -1,0 +1,48 @@
+package io.silkkv.ops.bench.cluster;
+
+import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.device.BlockDevice;
+import java.io.IOException;
+import java.util.EnumMap;
+import java.util.Map;
+
+/**
+ * Totals of a system whose members have volumes of their own, at one moment. They show whether disk
+ * or CPU runs out, and whether SilkKV's I/O scheduler counts what the kernel does.
+ *
+ * @param countedBytes C and background I/O, by the schedulers; 0 for a system that does not tell,
+ *     as is the next
+ */
+record VolumeUse(
+    long nanos,
+    CpuTicks cpu,
+    BlockDevice.Traffic devices,
+    double countedBytes,
+    double countedRequests) {
+  static VolumeUse read(ClusterSystem system, long nanos) throws IOException, InterruptedException {
+    return new VolumeUse(
+        nanos,
+        CpuTicks.read(),
+        BlockDevice.traffic(system.dataDirectories()),
+        system instanceof SilkSystem silk ? silk.sum("silkkv_io_counted_bytes_total") : 0,
+        system instanceof SilkSystem silk ? silk.sum("silkkv_io_counted_requests_total") : 0);
+  }
+
+  /**
+   * @param restarted whether a member has lost its counts meanwhile
+   */
+  Map<Metric, Double> since(VolumeUse earlier, boolean restarted) {
+    BlockDevice.Traffic carried = devices.since(earlier.devices);
+    double memberSeconds = ClusterSystem.MEMBERS * (nanos - earlier.nanos) / 1e9;
+    Map<Metric, Double> figures = new EnumMap<>(cpu.since(earlier.cpu));
+    figures.put(Metric.DEVICE_IOPS, carried.requests() / memberSeconds);
+    figures.put(Metric.DEVICE_BYTES_PER_S, carried.bytes() / memberSeconds);
+    if (countedBytes > 0 && !restarted) {
+      figures.put(
+          Metric.COUNTED_REQUESTS,
+          (countedRequests - earlier.countedRequests) / carried.requests());
+      figures.put(Metric.COUNTED_BYTES, (countedBytes - earlier.countedBytes) / carried.bytes());
+    }
+    return figures;
+  }
+}

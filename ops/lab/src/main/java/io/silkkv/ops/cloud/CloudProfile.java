@@ -1,0 +1,67 @@
+package io.silkkv.ops.cloud;
+
+import io.silkkv.ops.device.FileSystemType;
+import io.silkkv.ops.device.VolumeLimits;
+import io.silkkv.ops.network.TcpProxy;
+import io.silkkv.ops.page.Unit;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * {@code --profile cloud}: TLS and roles, a network, more data than cache, and a cloud volume for
+ * each node. Benchmarks and chaos take all of its figures from here.
+ *
+ * @param volume of each node
+ */
+public record CloudProfile(VolumeLimits volume, FileSystemType fileSystem) {
+  /**
+   * A tenth of the common volume, which has 3,000 IOPS and 125 MiB/s. With it, three nodes on two
+   * CPUs run out of disk before they run out of CPU.
+   */
+  public static final VolumeLimits SCALED_VOLUME =
+      new VolumeLimits(1_000_000, 300, (125 << 20) / 10);
+
+  public static final int SHARDS = 6;
+  public static final int GROUPS = 3;
+
+  /** The values' bytes for each byte of block cache. */
+  public static final int DATA_PER_CACHE = 8;
+
+  /** What a compressor leaves of a value. */
+  public static final double COMPRESSED_SHARE = 0.5;
+
+  private static final Duration ROUND_TRIP = Duration.ofMillis(1);
+
+  /** The payload of a TCP segment at an MTU of 1,500. */
+  private static final int PACKET_BYTES = 1448;
+
+  /** Gives the network its delay and its packets. */
+  public static void shape(TcpProxy network) {
+    network.setHealthy(ROUND_TRIP, PACKET_BYTES);
+  }
+
+  /** Node settings, as {@code key=value}, that every release knows. */
+  public List<String> settings(long dataBytes, int shards) {
+    return List.of(
+        "cluster.groups=" + Math.min(GROUPS, shards),
+        "engine.block-cache-bytes=" + Math.max(1, dataBytes / DATA_PER_CACHE),
+        "io.device-rate=" + volume.bytesPerSecond() + "/s");
+  }
+
+  /** The conditions, for a report. */
+  @Override
+  public String toString() {
+    return String.format(
+        Locale.ROOT,
+        "profile cloud: TLS and roles, a round trip of %d ms, packets of %d bytes, %d times more data than cache;"
+            + " %s on volumes of %d ms, %s IOPS and %s",
+        ROUND_TRIP.toMillis(),
+        PACKET_BYTES,
+        DATA_PER_CACHE,
+        fileSystem,
+        volume.latencyNanos() / 1_000_000,
+        volume.iops() == 0 ? "unlimited" : volume.iops(),
+        Unit.BYTES_PER_SECOND.text((double) volume.bytesPerSecond()));
+  }
+}

@@ -1,0 +1,83 @@
+package io.silkkv.ops.device;
+
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Shows an image file with the speed of a cloud volume, as the backing file of a loop device.
+ * Control groups add no latency, limit reads and writes apart, and miss the journal and writeback;
+ * many kernels lack dm-delay. So a {@link FuseServer} answers the requests.
+ *
+ * @param image in a directory that takes further files
+ */
+record FuseVolume(Path image) {
+  /**
+   * Mounts, and becomes the server. It is scheduled first, since a disk waits for no CPU. Its own
+   * session keeps Ctrl-C from ending it before the file system above it.
+   */
+  private static final String MOUNT_AND_SERVE =
+      """
+      exec 3<>/dev/fuse
+      mount -i -t fuse -o fd=3,rootmode=100000,user_id=0,group_id=0 silkkv-volume "$0" || exit
+      echo mounted
+      chrt -f 1 true && set -- chrt -f 1 "$@"
+      exec setsid "$@" <&3 >&3
+      """;
+
+  /** The slow view of the image. Unmounting it ends the server. */
+  Path file() {
+    return image.resolveSibling("volume");
+  }
+
+  private Path limitsFile() {
+    return image.resolveSibling("limits");
+  }
+
+  /**
+   * Mounts {@link #file}, without limits.
+   *
+   * @throws OpsException when this machine has no FUSE
+   */
+  void mount() throws IOException {
+    Files.createFile(file());
+    limit(VolumeLimits.NONE);
+    Path log = image.resolveSibling("server.log");
+    Process server =
+        new ProcessBuilder(
+                "sh",
+                "-c",
+                MOUNT_AND_SERVE,
+                file().toString(),
+                Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
+                "-Xmx32m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Xlog:disable",
+                "-cp",
+                System.getProperty("java.class.path", ""),
+                FuseServer.class.getName(),
+                image.toString(),
+                limitsFile().toString())
+            .redirectError(log.toFile())
+            .start();
+    if (server.getInputStream().read() < 0) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "--profile cloud needs FUSE, which cannot be mounted here ("
+              + Files.readString(log).strip()
+              + "). Load it with 'modprobe fuse', or run the container with --privileged");
+    }
+  }
+
+  /**
+   * Holds from the next request on. The file is not truncated, because the server has mapped it.
+   */
+  void limit(VolumeLimits limits) throws IOException {
+    Files.write(
+        limitsFile(), limits.encoded(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  }
+}

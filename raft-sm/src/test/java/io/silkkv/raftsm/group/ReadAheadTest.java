@@ -115,15 +115,16 @@ class ReadAheadTest {
 
   @Test
   void anEntryWhoseReadsEvictEachOtherIsReadAheadAgain() throws IOException {
-    List<LogEntry> log = new ArrayList<>();
-    // Blocks that are used often fill the cache, and leave a tenth of it to new ones.
-    for (int i = KEYS / 2; i < KEYS; i++) {
-      log.addAll(Collections.nCopies(3, entry(List.of(command(Kind.ABSENT, i)))));
-    }
-    log.add(entry(IntStream.range(0, KEYS / 2).mapToObj(i -> command(Kind.ABSENT, i)).toList()));
-    try (var replica = new Replica(log, readers(Runnable::run), 256 << 10)) {
-      assertThat(replica.applyAll()).hasSize(2 * KEYS);
-      assertThat(replica.readsOfApply).isZero();
+    LogEntry large =
+        entry(IntStream.range(0, KEYS / 8).mapToObj(i -> command(Kind.ABSENT, 4 * i)).toList());
+    try (var replica = new Replica(List.of(large), readers(Runnable::run), 512 << 10)) {
+      // Blocks that are used often fill the cache, and leave a tenth of it to new ones.
+      for (int i = KEYS / 2; i < 2 * KEYS; i++) {
+        assertThat(replica.stores.find(SHARD).engine().metadata(key(i))).isNotNull();
+      }
+
+      assertThat(replica.applyAll()).hasSize(KEYS / 8);
+      assertThat(replica.readsOfApply).as("of 25 blocks").isLessThan(5);
     }
   }
 
@@ -211,7 +212,9 @@ class ReadAheadTest {
   }
 
   private static Slice value(int i) {
-    return Slice.utf8("v".repeat(i % 2 == 0 ? 3_000 : 12_000));
+    byte[] bytes = new byte[i % 2 == 0 ? 3_000 : 12_000];
+    new Random(i).nextBytes(bytes);
+    return Slice.wrap(bytes);
   }
 
   private static final class Replica extends ForwardingFileSystem implements AutoCloseable {

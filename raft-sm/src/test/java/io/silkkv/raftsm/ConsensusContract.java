@@ -112,8 +112,9 @@ abstract class ConsensusContract {
   @Test
   void aHandOverGoesOnToTheNextCandidate() throws IOException {
     String old = found();
+    start("n4", List.of());
 
-    assertThat(end(group(old).handOver(List.of("stranger", followers(old).get(1))))).isCompleted();
+    assertThat(end(group(old).handOver(List.of("n4", followers(old).get(1))))).isCompleted();
 
     assertThat(leader()).isEqualTo(followers(old).get(1));
   }

@@ -90,7 +90,8 @@ final class Attempt {
   }
 
   CallWindow.Sample sample(long nowNanos) {
-    return new CallWindow.Sample(sinceNanos, nowNanos - sinceNanos, ahead);
+    return new CallWindow.Sample(
+        sinceNanos, nowNanos - sinceNanos, ahead, operation.deadlineNanos() - sinceNanos);
   }
 
   /**

@@ -3,87 +3,87 @@ package io.silkkv.client;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many calls the client has in one queue of the cluster, and how long they take there.
+ * The client's concurrency limit for one queue of the cluster, and the latency there.
  *
- * <p>There is no limit until calls get slow or are refused. Then it follows Little's law: if a call
- * that had n calls ahead took twice the wanted latency, n / 2 are enough to keep the node busy.
- * Further calls wait in the client, where they cost the node nothing and their outcome stays
- * certain. The wanted latency is long, because nodes are efficient only with large batches. Each
- * quick reply raises the limit by one, which doubles it per round trip.
+ * <p>There is no limit until the queue shows congestion: a call is refused, or takes longer than
+ * its <i>target</i>. That is the latency without a queue, plus a part of the call's timeout. The
+ * limit then follows Little's law: if a call with n calls ahead took twice its target, n / 2 are
+ * enough to keep the node busy. Further calls wait in the client, where they cost the node nothing
+ * and their outcome stays certain. Each quick reply raises the limit by one, and some seconds
+ * without congestion lift it.
  *
- * <p>If even a few calls take longer than that, holding more back would only waste the node's
- * batches. Then the wanted latency is a multiple of theirs, up to a bound.
- *
- * <p>The more calls wait here, the shorter is the wanted latency, down to half. So of clients that
- * see the same latency, those with a flood give way.
- *
- * <p>Pure: times come with each call. Confined to the I/O thread.
+ * <p>Pure: times come with each call, in nanoseconds. Confined to the I/O thread.
  */
 final class CallWindow {
+  /** The lowest limit. Twice as many calls in flight are still too few to cause their latency. */
   static final int LEAST_CALLS = 8;
 
-  /** Nodes take this long in a hiccup, and a short attempt timeout does not make them quicker. */
-  private static final long LEAST_SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** A call may queue for one part in this many of its timeout. Nodes shed from a third on. */
+  private static final int QUEUE_PART = 4;
 
-  /** The wanted latency of a flood, as a part of a slow call's. */
-  private static final double FLOOD_PART = 0.6;
+  /** The queueing time that every call is allowed, because a sound node has such hiccups. */
+  private static final long LEAST_QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** The same, in latencies of a few calls, if that is longer. */
-  private static final double FLOOD_BASES = 1.25;
-
-  /** With this many windows of calls waiting, the wanted latency is half way down to that. */
-  private static final double FLOOD_WINDOWS = 8;
-
-  /** So many calls in flight are not the cause of their latency. */
-  private static final int FEW_CALLS = 2 * LEAST_CALLS;
-
-  /** The bound of the wanted latency, in slow calls. With the defaults it is 3 s of a call's 5. */
-  private static final int LONGEST_WANTED = 3;
-
-  /** What a refusal leaves of the calls in flight. */
+  /** The share of the calls in flight that a refusal leaves. */
   private static final double AFTER_REFUSAL = 0.75;
 
-  /** A latency says nothing after this many times that of a slow call. */
-  private static final int MEMORY = 8;
+  /** How long a limit and a latency hold without new evidence, in attempt timeouts. */
+  private static final int MEMORY = 2;
 
-  private final long slowNanos;
+  private final long attemptNanos;
   private final HeldCalls held = new HeldCalls();
   private int limit = Integer.MAX_VALUE;
   private int inFlight;
   private long latencyNanos;
 
-  /** What a call takes with few others ahead of it. */
+  /** The latency without a queue of this client's making; at most an attempt timeout. */
   private long baseNanos;
 
+  // When each of these last happened.
   private long measuredNanos;
   private long answeredNanos;
+  private long congestedNanos;
+  private long refusedNanos;
 
   /** When the newest call was sent that has had a quick reply. */
   private long quickSentNanos;
-
-  private long refusedNanos;
 
   /**
    * An attempt that has ended.
    *
    * @param ahead the calls in flight when it began, itself included
+   * @param leftNanos the time to its call's deadline when it was sent
    */
-  record Sample(long sentNanos, long tookNanos, int ahead) {}
+  record Sample(long sentNanos, long tookNanos, int ahead, long leftNanos) {}
 
   CallWindow(long attemptNanos, long nowNanos) {
-    this.slowNanos = Math.max(LEAST_SLOW_NANOS, attemptNanos / 2);
+    // A short attempt timeout is for finding dead nodes. Attempts at a busy one are extended.
+    this.attemptNanos = Math.max(attemptNanos, KvClientBuilder.ATTEMPT_TIMEOUT.toNanos());
+    this.baseNanos = this.attemptNanos;
     this.measuredNanos = nowNanos;
-    this.answeredNanos = nowNanos - MEMORY * slowNanos;
+    this.answeredNanos = nowNanos - MEMORY * this.attemptNanos;
+    this.congestedNanos = nowNanos;
+    this.refusedNanos = answeredNanos;
     this.quickSentNanos = nowNanos;
-    this.refusedNanos = nowNanos;
   }
 
   HeldCalls held() {
     return held;
   }
 
+  boolean isLimited() {
+    return limit != Integer.MAX_VALUE;
+  }
+
   boolean hasRoom() {
     return inFlight < limit;
+  }
+
+  /** Lifts the limit if its cause is past. */
+  void age(long nowNanos) {
+    if (isPast(congestedNanos, nowNanos)) {
+      limit = Integer.MAX_VALUE;
+    }
   }
 
   /** Returns the calls in flight, with this one. */
@@ -98,24 +98,26 @@ final class CallWindow {
   void answered(Sample call, long nowNanos) {
     answeredNanos = nowNanos;
     baseNanos =
-        call.ahead() <= FEW_CALLS ? call.tookNanos() : Math.min(baseNanos, call.tookNanos());
-    if (call.tookNanos() >= wantedNanos()) {
-      timedOut(call, nowNanos);
+        Math.min(call.ahead() <= 2 * LEAST_CALLS ? attemptNanos : baseNanos, call.tookNanos());
+    if (call.tookNanos() >= targetNanos(call)) {
+      unanswered(call, nowNanos);
       return;
     }
     measure(call, nowNanos);
     if (call.sentNanos() - quickSentNanos > 0) {
       quickSentNanos = call.sentNanos();
     }
-    if (limit < enough(call)) {
+    if (isLimited() && limit < enough(call)) {
       limit++;
     }
   }
 
-  void timedOut(Sample call, long nowNanos) {
+  /** A call has gone without an answer for as long as the sample says. */
+  void unanswered(Sample call, long nowNanos) {
     // A call that others have overtaken waited for something of its own, such as a lock.
-    if (call.sentNanos() - quickSentNanos >= 0 && call.tookNanos() >= wantedNanos()) {
+    if (call.sentNanos() - quickSentNanos >= 0 && call.tookNanos() >= targetNanos(call)) {
       measure(call, nowNanos);
+      congestedNanos = nowNanos;
       limit = enough(call);
     }
   }
@@ -124,13 +126,11 @@ final class CallWindow {
   void refused(Sample call, long nowNanos) {
     if (call.sentNanos() - refusedNanos >= 0) {
       refusedNanos = nowNanos;
-      limit = Math.max(LEAST_CALLS, (int) (AFTER_REFUSAL * used()));
+      congestedNanos = nowNanos;
+      // Amid a batch of replies few calls are in flight, but those that wait take their places.
+      int used = Math.min(limit, inFlight + held.size());
+      limit = Math.max(LEAST_CALLS, (int) (AFTER_REFUSAL * used));
     }
-  }
-
-  /** Amid a batch of replies few calls are in flight, but those that wait take their places. */
-  private int used() {
-    return Math.min(limit, inFlight + held.size());
   }
 
   private void measure(Sample call, long nowNanos) {
@@ -138,20 +138,20 @@ final class CallWindow {
     measuredNanos = nowNanos;
   }
 
-  private double wantedNanos() {
-    double flood = held.size() / (FLOOD_WINDOWS * (used() + 1));
-    double ofFlood = Math.max(slowNanos * FLOOD_PART, baseNanos * FLOOD_BASES);
-    return Math.min((double) (LONGEST_WANTED * slowNanos), ofFlood * (1 + 1 / (1 + flood)));
+  private long targetNanos(Sample call) {
+    return baseNanos
+        + Math.max(LEAST_QUEUE_NANOS, Math.min(attemptNanos, call.leftNanos()) / QUEUE_PART);
   }
 
   private int enough(Sample call) {
     // The constant part evens out the windows of clients, whoever came first.
-    return (int) (LEAST_CALLS + call.ahead() * wantedNanos() / Math.max(1, call.tookNanos()));
+    return (int)
+        (LEAST_CALLS + (double) call.ahead() * targetNanos(call) / Math.max(1, call.tookNanos()));
   }
 
   /** How long a call takes now; 0 when that is unknown. */
   long latencyNanos(long nowNanos) {
-    return isOutdated(nowNanos) ? 0 : latencyNanos;
+    return isPast(measuredNanos, nowNanos) ? 0 : latencyNanos;
   }
 
   /** Whether a node has served a call after this moment, and so is merely busy. */
@@ -159,13 +159,19 @@ final class CallWindow {
     return answeredNanos - nanos > 0;
   }
 
-  /** Whether a new window would serve as well. */
-  boolean isUnused(long nowNanos) {
-    return inFlight == 0 && held.isEmpty() && isOutdated(nowNanos);
+  boolean refusedSince(long nanos) {
+    return refusedNanos - nanos > 0;
   }
 
-  private boolean isOutdated(long nowNanos) {
-    return nowNanos - measuredNanos > MEMORY * slowNanos
-        && nowNanos - refusedNanos > MEMORY * slowNanos;
+  /** Whether a new window would serve as well. */
+  boolean isUnused(long nowNanos) {
+    return inFlight == 0
+        && held.isEmpty()
+        && isPast(measuredNanos, nowNanos)
+        && isPast(congestedNanos, nowNanos);
+  }
+
+  private boolean isPast(long eventNanos, long nowNanos) {
+    return (nowNanos - eventNanos) / MEMORY > attemptNanos;
   }
 }

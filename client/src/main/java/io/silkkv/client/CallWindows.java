@@ -52,6 +52,8 @@ final class CallWindows {
     if (window == null) {
       window = new CallWindow(attemptNanos, nanoTime.getAsLong());
       windows.put(queue, window);
+    } else if (window.isLimited()) {
+      window.age(nanoTime.getAsLong());
     }
     return window;
   }
@@ -80,14 +82,23 @@ final class CallWindows {
       if (failure.getReason() == Reason.OVERLOADED) {
         attempt.window().refused(attempt.sample(now), now);
       } else if (failure.getReason() == Reason.DEADLINE_EXCEEDED) {
-        attempt.window().timedOut(attempt.sample(now), now);
+        attempt.window().unanswered(attempt.sample(now), now);
       }
     }
     leave(attempt);
   }
 
+  /** Its call has ended. Under a short deadline, that may be the only sign of congestion. */
+  void abandoned(Attempt attempt) {
+    if (attempt.isInWindow() && attempt.isSent()) {
+      long now = nanoTime.getAsLong();
+      attempt.window().unanswered(attempt.sample(now), now);
+    }
+    leave(attempt);
+  }
+
   /** Frees the place of an attempt, unless that has been done. */
-  void leave(Attempt attempt) {
+  private void leave(Attempt attempt) {
     if (attempt.leaveWindow() && !attempt.window().held().isEmpty() && !releaseScheduled) {
       // Not from here: a caller may be in the middle of a list of replies.
       releaseScheduled = true;

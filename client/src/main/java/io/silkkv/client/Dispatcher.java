@@ -46,7 +46,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   private final MapLoader loader;
   private final NodeChoice nodes;
   private final Probes probes;
-  private final LateAttempts late;
+  private final Liveness liveness;
   private final CallWindows windows;
   private final RetryBudget budget;
   private final Hedges hedges;
@@ -86,10 +86,11 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
             this::dispatch);
     this.nodes = new NodeChoice(routes, streams, runtime.nanoTime());
     this.probes = new Probes(streams, routes, loader, loop, runtime.nanoTime());
-    this.late = new LateAttempts(options, streams, routes, loader);
+    this.liveness = new Liveness(options, streams, routes, loader);
     this.windows =
         new CallWindows(options.attemptNanos(), loop, runtime.nanoTime(), this::dispatch);
-    this.budget = new RetryBudget(options.maxInFlightCalls(), runtime.nanoTime());
+    this.budget =
+        new RetryBudget(options.maxInFlightCalls(), options.hedgePercent(), runtime.nanoTime());
     this.watches =
         new WatchStreams(
             loop,
@@ -103,7 +104,12 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     this.retries = new Retries(this, loop, routes, loader, sessions, retryPolicy);
     this.hedges =
         new Hedges(
-            options.hedgePercent(), budget, nodes, runtime.nanoTime(), loop::schedule, this::hedge);
+            options.hedgePercent() > 0,
+            budget,
+            nodes,
+            runtime.nanoTime(),
+            loop::schedule,
+            this::hedge);
   }
 
   @Nullable ShardMap map() {
@@ -321,7 +327,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
       Operation<?> operation, Shard shard, NodeInfo node, ReadMode mode, CallWindow window) {
     long now = now();
     String address = routes.address(node);
-    long timeout = late.timeoutNanos(operation, window, address, now);
+    long timeout = liveness.timeoutNanos(operation, window, now);
     long millis = TimeUnit.NANOSECONDS.toMillis(Math.min(operation.deadlineNanos() - now, timeout));
     String leader = routes.leaderOf(shard);
     RequestHeader.Builder header =
@@ -381,8 +387,8 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
         due.add(() -> expire(operation));
       }
       if (attempt != null) {
-        LateAttempts.Verdict verdict = late.judge(attempt, now);
-        if (verdict != LateAttempts.Verdict.WAIT) {
+        Liveness.Verdict verdict = liveness.judge(attempt, now);
+        if (verdict != Liveness.Verdict.WAIT) {
           due.add(() -> giveUp(attempt, verdict));
         }
       }
@@ -398,17 +404,17 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   }
 
   /** Repeats a call, unless it has ended. A silent node is avoided from now on. */
-  private void giveUp(Attempt attempt, LateAttempts.Verdict verdict) {
+  private void giveUp(Attempt attempt, Liveness.Verdict verdict) {
     NodeStream stream = attempt.stream();
     long millis =
         TimeUnit.NANOSECONDS.toMillis(
-            verdict == LateAttempts.Verdict.TIMED_OUT
+            verdict == Liveness.Verdict.TIMED_OUT
                 ? attempt.timeoutNanos()
                 : attempt.operation().attemptNanos(options));
     String why =
         "node "
             + attempt.nodeId()
-            + (verdict == LateAttempts.Verdict.DEPOSED
+            + (verdict == Liveness.Verdict.DEPOSED
                 ? " had not answered when the leader changed"
                 : " did not answer within " + millis + " ms");
     if (!attempt.hasEnded()) {
@@ -416,19 +422,18 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
       stream.abandon(attempt);
       // Other nodes would only forward the calls of a busy leader back to it.
       boolean busy =
-          verdict == LateAttempts.Verdict.TIMED_OUT
-              && attempt.nodeId().equals(attempt.awaitedLeader());
+          verdict == Liveness.Verdict.TIMED_OUT && attempt.nodeId().equals(attempt.awaitedLeader());
       Reason reason = busy ? Reason.DEADLINE_EXCEEDED : Reason.UNAVAILABLE;
-      if (verdict == LateAttempts.Verdict.TIMED_OUT) {
+      if (verdict == Liveness.Verdict.TIMED_OUT) {
         attempt.operation().chargeToken();
       }
       attemptFailed(attempt, KvErrors.detail(reason, applied, why));
-      if (verdict == LateAttempts.Verdict.DEPOSED) {
+      if (verdict == Liveness.Verdict.DEPOSED) {
         // The node that forwarded the call may be the new leader.
         attempt.operation().avoid(null);
       }
     }
-    if (verdict == LateAttempts.Verdict.SILENT) {
+    if (verdict == Liveness.Verdict.SILENT) {
       streams.markUnreachable(stream.address());
       stream.reset(why);
     }
@@ -469,7 +474,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     Attempt attempt = operation.attempt();
     if (attempt != null) {
       attempt.stream().abandon(attempt);
-      windows.leave(attempt);
+      windows.abandoned(attempt);
       operation.endAttempt();
     }
     Attempt hedge = operation.hedge();

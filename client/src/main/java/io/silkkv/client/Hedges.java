@@ -2,9 +2,10 @@ package io.silkkv.client;
 
 import io.silkkv.router.NodeInfo;
 import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.Reason;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
@@ -14,28 +15,33 @@ import java.util.function.ObjLongConsumer;
  * first attempt is hedged, so a call has one hedge at most. Confined to the I/O thread.
  */
 final class Hedges {
+  /** How long hedges avoid a node that has failed a call, or a queue that has refused one. */
+  static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final boolean on;
-  private final HedgeBudget budget;
-  private final RetryBudget extraLoad;
+  private final RetryBudget budget;
+  private final LongSupplier nanoTime;
   private final NodeChoice nodes;
   private final BiConsumer<Attempt, NodeInfo> send;
   private final Map<ReadMode.Kind, SlowReads> gets = new EnumMap<>(ReadMode.Kind.class);
   private final Map<ReadMode.Kind, SlowReads> batchGets = new EnumMap<>(ReadMode.Kind.class);
 
+  /** When each node's rest ends. Holds the nodes that failed within one rest of the last. */
+  private final Map<String, Long> resting = new HashMap<>();
+
   /**
-   * @param percent hedges per hundred reads
    * @param send repeats a slow attempt at a node
    */
   Hedges(
-      int percent,
-      RetryBudget extraLoad,
+      boolean on,
+      RetryBudget budget,
       NodeChoice nodes,
       LongSupplier nanoTime,
       ObjLongConsumer<Runnable> timer,
       BiConsumer<Attempt, NodeInfo> send) {
-    this.on = percent > 0;
-    this.budget = new HedgeBudget(percent, nanoTime);
-    this.extraLoad = extraLoad;
+    this.on = on;
+    this.budget = budget;
+    this.nanoTime = nanoTime;
     this.nodes = nodes;
     this.send = send;
     for (ReadMode.Kind kind : ReadMode.Kind.values()) {
@@ -60,30 +66,34 @@ final class Hedges {
 
   /** Told of each failure, of hedges too. */
   void failed(Attempt attempt, ErrorDetail failure) {
-    boolean overloaded = failure.getReason() == Reason.OVERLOADED;
-    // A leader that refuses writes is behind with its files: just when hedges help.
-    if (overloaded && !attempt.operation().isWrite()) {
-      budget.pause();
-    }
     boolean troubled =
         switch (RetryPolicy.advice(failure.getReason())) {
           case OTHER_NODE, OTHER_REPLICA, SECOND_OPINION, LATER -> true;
           case FAIL, NEW_ROUTE, NEW_SESSION -> false;
         };
     if (troubled) {
-      budget.rest(attempt.nodeId());
+      long now = nanoTime.getAsLong();
+      resting.values().removeIf(end -> now - end >= 0);
+      resting.put(attempt.nodeId(), now + REST_NANOS);
     }
   }
 
+  private boolean rests(String nodeId) {
+    Long end = resting.get(nodeId);
+    return end != null && nanoTime.getAsLong() - end < 0;
+  }
+
   private void hedge(Attempt slow) {
-    if (!budget.allowsOne() || slow.operation().isObsolete() || !slow.window().hasRoom()) {
+    if (!budget.allowsHedge()
+        || slow.operation().isObsolete()
+        || !slow.window().hasRoom()
+        || slow.window().refusedSince(nanoTime.getAsLong() - REST_NANOS)) {
       return;
     }
     NodeInfo node =
-        nodes.chooseSecond(
-            slow.shard(), nodeId -> !nodeId.equals(slow.nodeId()) && !budget.rests(nodeId));
-    if (node != null && extraLoad.allowsHedge()) {
-      budget.spend();
+        nodes.chooseSecond(slow.shard(), nodeId -> !nodeId.equals(slow.nodeId()) && !rests(nodeId));
+    if (node != null) {
+      budget.payHedge();
       send.accept(slow, node);
     }
   }

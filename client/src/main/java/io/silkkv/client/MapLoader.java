@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the I/O thread.
  */
 final class MapLoader {
-
   private static final long LEAST_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -46,8 +45,6 @@ final class MapLoader {
   private final LongSupplier nanoTime;
   private final RetryPolicy retryPolicy;
   private final Consumer<Operation<?>> resume;
-
-  private final MapLatency latency = new MapLatency();
 
   private List<Operation<?>> waiting = new ArrayList<>();
 
@@ -122,21 +119,8 @@ final class MapLoader {
     refreshIfOlderThan(PERIOD_NANOS);
   }
 
-  /**
-   * Reads the map again in case a leader has changed. The longer nodes take to answer, the rarer
-   * that is: such polls take the CPU that the calls of a busy node lack.
-   */
-  void poll(long leastPauseNanos) {
-    long pause = latency.pauseNanos(nanoTime.getAsLong());
-    refreshIfOlderThan(Math.max(leastPauseNanos, pause > LEAST_INTERVAL_NANOS ? pause : 0));
-  }
-
-  /** See {@link MapLatency}. */
-  long latencyNanos(long nowNanos) {
-    return latency.nanos(nowNanos);
-  }
-
-  private void refreshIfOlderThan(long nanos) {
+  /** Reads the map again, unless that was done within this time. */
+  void refreshIfOlderThan(long nanos) {
     if (nanoTime.getAsLong() - refreshedAtNanos >= nanos) {
       refresh();
     }
@@ -220,18 +204,12 @@ final class MapLoader {
       failed(verdict(failures));
       return;
     }
-    long askedNanos = nanoTime.getAsLong();
     requestMap(
         address,
         routes.fetched(),
         new StreamObserver<GetShardMapResponse>() {
           @Override
           public void onNext(GetShardMapResponse response) {
-            // The first request also loads classes and shakes hands.
-            if (loaded.isDone()) {
-              long now = nanoTime.getAsLong();
-              latency.answered(now - askedNanos, now);
-            }
             try {
               install(address, response);
             } catch (IllegalArgumentException notAMap) {
@@ -244,11 +222,6 @@ final class MapLoader {
 
           @Override
           public void onError(Throwable failure) {
-            ShardMap map = routes.map();
-            if (map != null) {
-              long now = nanoTime.getAsLong();
-              latency.failed(now - askedNanos, map.nodes().size(), now);
-            }
             ErrorDetail denial = Denials.findFinal(address, failure);
             failures.add(
                 denial != null
@@ -270,11 +243,7 @@ final class MapLoader {
       return;
     }
     MapRequest.send(
-        streams.at(address, Link.SHORT),
-        MapChanges.request(known).build(),
-        latency.timeoutNanos(nanoTime.getAsLong()),
-        loop,
-        answer);
+        streams.at(address, Link.SHORT), MapChanges.request(known).build(), loop, answer);
   }
 
   private void install(String address, GetShardMapResponse response) {

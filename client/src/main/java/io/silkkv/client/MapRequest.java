@@ -13,6 +13,9 @@ import java.util.concurrent.TimeUnit;
  * thread.
  */
 final class MapRequest implements StreamObserver<GetShardMapResponse> {
+  /** How long a node has to answer. */
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   /**
    * The timeout is counted in steps, so that a stall of the I/O thread costs the node only one. In
    * a new JVM, the thread loads classes for a second or more before the request leaves.
@@ -42,12 +45,11 @@ final class MapRequest implements StreamObserver<GetShardMapResponse> {
   static void send(
       NodeStream node,
       GetShardMapRequest request,
-      long timeoutNanos,
       ClientLoop loop,
       StreamObserver<GetShardMapResponse> answer) {
     MapRequest sent = new MapRequest(node, loop, answer);
     ClientCalls.asyncUnaryCall(sent.call, request, sent);
-    sent.giveUpAfter(timeoutNanos);
+    sent.giveUpAfter(TIMEOUT_NANOS);
   }
 
   private void giveUpAfter(long nanos) {

@@ -279,7 +279,7 @@ final class NodeStream {
     Connection opened = new Connection(call, nanoTime.getAsLong());
     connection = opened;
     Metadata headers = new Metadata();
-    headers.put(Link.TELL_RECEIVING, Link.PATIENT);
+    headers.put(Link.TELL_RECEIVING, "1");
     call.start(opened, headers);
     call.request(1);
     return opened;

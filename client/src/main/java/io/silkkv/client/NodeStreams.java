@@ -108,16 +108,6 @@ final class NodeStreams {
     return false;
   }
 
-  /** See {@link TransferTime#reportedNanos}. */
-  long reportedNanos(String address, long nowNanos) {
-    return Math.max(
-        reportedNanos(small.get(address), nowNanos), reportedNanos(bulk.get(address), nowNanos));
-  }
-
-  private static long reportedNanos(@Nullable NodeStream stream, long nowNanos) {
-    return stream == null ? 0 : stream.transfer().reportedNanos(nowNanos);
-  }
-
   /** Calls that wait there for an answer. */
   int outstanding(String address) {
     int calls = 0;

@@ -71,13 +71,11 @@ final class Retries {
       case FAIL -> calls.refuse(operation, failure);
       case NEW_ROUTE -> reroute(operation, attempt, map, failure);
       case OTHER_NODE -> {
-        if (attempt.isAbandoned()) {
-          // A late leader still leads. Other nodes would only forward its calls to it.
-          loader.poll(0);
-        } else {
+        // A late leader still leads. Other nodes would only forward its calls to it.
+        if (!attempt.isAbandoned()) {
           routes.suspect(attempt.nodeId());
-          loader.refresh();
         }
+        loader.refresh();
         operation.avoid(attempt.nodeId());
         retry(operation, failure);
       }
@@ -96,7 +94,7 @@ final class Retries {
       case LATER -> {
         if (failure.getReason() == Reason.NO_LEADER) {
           // The node may be cut off from those that know one.
-          loader.poll(0);
+          loader.refresh();
         }
         if (failure.getReason() == Reason.OVERLOADED
             || failure.getReason() == Reason.DEADLINE_EXCEEDED) {

@@ -11,28 +11,44 @@ import java.util.function.LongSupplier;
  * trouble is over. Retries that follow a leader or a shard are free, because failover needs them
  * all at once.
  *
+ * <p>Hedges are also held to their share of the reads. None is saved at first, because a new
+ * client's reads are slow for want of connections.
+ *
  * <p>A call without a token waits for one until its deadline. Confined to the I/O thread.
  */
 final class RetryBudget {
+  /** The successful calls that earn a token. */
   static final int SUCCESSES_PER_TOKEN = 5;
-  static final int TOKENS_PER_SECOND = 10;
+
+  /** The time that earns a token. */
+  static final long NANOS_PER_TOKEN = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The fewest tokens that a client starts with and can save up. */
   static final int LEAST_BURST = 100;
 
-  /** The balance counts in successes, and this much time is worth one. */
-  private static final long SUCCESS_NANOS =
-      TimeUnit.SECONDS.toNanos(1) / TOKENS_PER_SECOND / SUCCESSES_PER_TOKEN;
+  /** The most hedges that reads can save up. */
+  static final int HEDGE_BURST = 20;
 
   private final long fullBalance;
+  private final int hedgePercent;
   private final LongSupplier nanoTime;
   private final HeldCalls held = new HeldCalls();
+
+  /** The tokens, as the time that would earn them. */
   private long balance;
+
   private long creditedNanos;
+
+  /** What reads have saved up, in percent of a hedge. */
+  private int hedgeShare;
 
   /**
    * @param burst the most calls in flight. It starts with a token for each, and saves no more
+   * @param hedgePercent hedges per hundred reads
    */
-  RetryBudget(int burst, LongSupplier nanoTime) {
-    this.fullBalance = (long) Math.max(LEAST_BURST, burst) * SUCCESSES_PER_TOKEN;
+  RetryBudget(int burst, int hedgePercent, LongSupplier nanoTime) {
+    this.fullBalance = Math.max(LEAST_BURST, burst) * NANOS_PER_TOKEN;
+    this.hedgePercent = hedgePercent;
     this.nanoTime = nanoTime;
     this.balance = fullBalance;
     this.creditedNanos = nanoTime.getAsLong();
@@ -43,21 +59,33 @@ final class RetryBudget {
     if (!operation.owesToken()) {
       return true;
     }
-    if (!tryTake()) {
+    if (!hasToken()) {
       held.add(operation);
       return false;
     }
+    balance -= NANOS_PER_TOKEN;
     operation.paidToken();
     return true;
   }
 
-  /** Takes a token for a hedge, unless a call needs it more. */
+  /** A read has begun that could be hedged. */
+  void countRead() {
+    hedgeShare = Math.min(HEDGE_BURST * 100, hedgeShare + hedgePercent);
+  }
+
+  /** Whether a hedge may go now; {@link #payHedge} when it does. Retries need the tokens more. */
   boolean allowsHedge() {
-    return held.isEmpty() && tryTake();
+    return hedgeShare >= 100 && held.isEmpty() && hasToken();
+  }
+
+  void payHedge() {
+    hedgeShare -= 100;
+    balance -= NANOS_PER_TOKEN;
   }
 
   void succeeded(Operation<?> operation) {
-    credit(operation.hasPaidToken() ? 1 + SUCCESSES_PER_TOKEN : 1);
+    credit(
+        NANOS_PER_TOKEN / SUCCESSES_PER_TOKEN + (operation.hasPaidToken() ? NANOS_PER_TOKEN : 0));
   }
 
   /** Lets the calls go on for which there are tokens. */
@@ -66,22 +94,14 @@ final class RetryBudget {
     held.release(this::hasToken, nanoTime.getAsLong(), resume);
   }
 
-  private boolean tryTake() {
-    if (!hasToken()) {
-      return false;
-    }
-    balance -= SUCCESSES_PER_TOKEN;
-    return true;
-  }
-
   private boolean hasToken() {
-    long earned = (nanoTime.getAsLong() - creditedNanos) / SUCCESS_NANOS;
-    creditedNanos += earned * SUCCESS_NANOS;
-    credit(earned);
-    return balance >= SUCCESSES_PER_TOKEN;
+    long now = nanoTime.getAsLong();
+    credit(now - creditedNanos);
+    creditedNanos = now;
+    return balance >= NANOS_PER_TOKEN;
   }
 
-  private void credit(long successes) {
-    balance = Math.min(fullBalance, balance + successes);
+  private void credit(long earned) {
+    balance = Math.min(fullBalance, balance + earned);
   }
 }

@@ -3,7 +3,6 @@ package io.silkkv.client;
 import io.grpc.CallOptions;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -12,13 +11,8 @@ import java.util.function.LongSupplier;
  * a node that falls silent within a message gains none. Confined to the I/O thread.
  */
 final class TransferTime extends ClientStreamTracer.Factory {
-  /** Twice the longest pause between the reports of a busy node. */
-  private static final long REPORT_LIFE_NANOS = TimeUnit.SECONDS.toNanos(4);
-
   private final LongSupplier nanoTime;
   private long totalNanos;
-  private long reportedNanos;
-  private long reportedAt;
 
   /** The end of what is counted, so that streams that share the connection count no time twice. */
   private long countedUntil;
@@ -45,14 +39,7 @@ final class TransferTime extends ClientStreamTracer.Factory {
   /** The node has been receiving for so long. The client cannot see that: its kernel takes all. */
   void sent(long nanos) {
     long now = nanoTime.getAsLong();
-    reportedNanos = nanos;
-    reportedAt = now;
     count(now - nanos, now);
-  }
-
-  /** The time in the node's last report, which grows with its lag; 0 if that is outdated. */
-  long reportedNanos(long nowNanos) {
-    return nowNanos - reportedAt < REPORT_LIFE_NANOS ? reportedNanos : 0;
   }
 
   private void count(long from, long now) {

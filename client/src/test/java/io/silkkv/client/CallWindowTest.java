@@ -7,6 +7,8 @@ import io.silkkv.client.CallWindow.Sample;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CallWindowTest {
   private static final long MILLI = 1_000_000;
@@ -14,6 +16,11 @@ class CallWindowTest {
   private final CallWindow window = new CallWindow(2_000 * MILLI, 0);
   private final Queue<Sample> atNode = new ArrayDeque<>();
   private long now;
+  private long deadlineMillis = 5_000;
+
+  private Sample sample(long sentNanos, long tookNanos, int ahead) {
+    return new Sample(sentNanos, tookNanos, ahead, deadlineMillis * MILLI);
+  }
 
   /** A node that serves its calls in order, and a client with so many to send each millisecond. */
   private int run(int millis, int offered, int served) {
@@ -22,11 +29,11 @@ class CallWindowTest {
       now += MILLI;
       for (int call = 0; call < served && !atNode.isEmpty(); call++, answered++) {
         Sample sent = atNode.remove();
-        window.answered(new Sample(sent.sentNanos(), now - sent.sentNanos(), sent.ahead()), now);
+        window.answered(sample(sent.sentNanos(), now - sent.sentNanos(), sent.ahead()), now);
         window.leave();
       }
       for (int call = 0; call < offered && window.hasRoom(); call++) {
-        atNode.add(new Sample(now, 0, window.enter()));
+        atNode.add(sample(now, 0, window.enter()));
       }
     }
     return answered;
@@ -39,8 +46,9 @@ class CallWindowTest {
   }
 
   private void limitTo(int calls) {
-    // At exactly the wanted latency, the calls ahead and the constant part are enough.
-    window.timedOut(new Sample(0, 1_200 * MILLI, calls - CallWindow.LEAST_CALLS), 0);
+    window.answered(sample(0, 0, 1), 0);
+    // At exactly the target, the calls ahead and the constant part are enough.
+    window.unanswered(sample(0, 500 * MILLI, calls - CallWindow.LEAST_CALLS), 0);
     assertThat(room()).isEqualTo(calls);
   }
 
@@ -55,12 +63,14 @@ class CallWindowTest {
     return room;
   }
 
-  @Test
-  void aFloodKeepsTheNodeBusyWithAboutASecondOfCalls() {
+  @ParameterizedTest
+  @CsvSource({"60000, 500", "5000, 500", "1000, 250", "200, 100"})
+  void aFloodKeepsTheNodeBusyWithAQueueThatFitsItsTimeout(int deadline, int queueMillis) {
+    deadlineMillis = deadline;
     run(20_000, 10, 1);
 
     assertThat(run(10_000, 10, 1)).isEqualTo(10_000);
-    assertThat(atNode.size()).isBetween(1_000, 1_300);
+    assertThat(atNode.size()).isBetween(queueMillis, queueMillis + 3 * CallWindow.LEAST_CALLS);
   }
 
   @Test
@@ -74,14 +84,14 @@ class CallWindowTest {
 
   @Test
   void aNodeThatIsSlowEvenForFewCallsStillGetsLargeBatches() {
-    window.timedOut(new Sample(0, 2_000 * MILLI, 1), 2_000 * MILLI);
+    limitTo(20);
 
     int calls = 0;
     for (int round = 1; round <= 8; round++) {
       calls = room();
       for (int ahead = 1; ahead <= calls; ahead++) {
         now = (round + 1) * 2_000L * MILLI;
-        window.answered(new Sample(now - 2_000 * MILLI, 2_000 * MILLI, ahead), now);
+        window.answered(sample(now - 2_000 * MILLI, 2_000 * MILLI, ahead), now);
       }
     }
 
@@ -89,28 +99,32 @@ class CallWindowTest {
   }
 
   @Test
-  void atASlowNodeAModestClientDoesNotGiveWay() {
-    assertThat(roomAfterTwiceTheLeastLatency(0)).isGreaterThan(100);
+  void underALightLoadALimitEndsSecondsAfterItsCause() {
+    window.refused(sample(0, 0, 1), 0);
+    run(4_000, 1, 1);
+    window.age(now);
+    assertThat(window.isLimited()).isTrue();
+
+    run(1, 1, 1);
+    window.age(now);
+    assertThat(window.isLimited()).isFalse();
   }
 
   @Test
-  void atASlowNodeAFloodGivesWay() {
-    assertThat(roomAfterTwiceTheLeastLatency(5_000)).isLessThan(100);
-  }
+  void aDeadlineBelowTheRoundTripIsNoCongestion() {
+    deadlineMillis = 300;
+    window.unanswered(sample(0, 300 * MILLI, 50), 300 * MILLI);
+    window.answered(new Sample(0, 400 * MILLI, 50, 5_000 * MILLI), 400 * MILLI);
+    window.unanswered(sample(400 * MILLI, 300 * MILLI, 50), 700 * MILLI);
 
-  private int roomAfterTwiceTheLeastLatency(int waitingCalls) {
-    limitTo(100);
-    window.answered(new Sample(0, 1_000 * MILLI, 1), 1_000 * MILLI);
-    hold(waitingCalls);
-    window.answered(new Sample(1_000 * MILLI, 2_000 * MILLI, 100), 3_000 * MILLI);
-    return room();
+    assertThat(window.isLimited()).isFalse();
   }
 
   @Test
   void aSlowCallThatOthersHaveOvertakenLimitsNothing() {
-    window.answered(new Sample(10 * MILLI, MILLI, 2), 11 * MILLI);
+    window.answered(sample(10 * MILLI, MILLI, 51), 11 * MILLI);
 
-    window.answered(new Sample(0, 1_500 * MILLI, 1), 1_500 * MILLI);
+    window.answered(sample(0, 1_500 * MILLI, 50), 1_500 * MILLI);
 
     assertThat(room()).isEqualTo(100_000);
   }
@@ -121,7 +135,7 @@ class CallWindowTest {
     hold(200);
     window.enter();
 
-    window.refused(new Sample(0, MILLI, 100), MILLI);
+    window.refused(sample(0, MILLI, 100), MILLI);
     window.leave();
 
     assertThat(room()).isEqualTo(75);

@@ -60,9 +60,6 @@ final class FakeCluster implements AutoCloseable {
   private final Map<Long, String> leaders = new HashMap<>();
   private final List<CloseSession> closes = new ArrayList<>();
 
-  /** Set by the test's thread. */
-  volatile Runnable onMapRequest = () -> {};
-
   /** What its nodes say of their cluster. Set by the test's thread. */
   volatile String identity = CLUSTER.toString();
 
@@ -232,7 +229,6 @@ final class FakeCluster implements AutoCloseable {
   }
 
   synchronized GetShardMapResponse shardMap(FakeNode node, GetShardMapRequest request) {
-    onMapRequest.run();
     history = history.with(map);
     GetShardMapResponse.Builder response = history.answer(request, map).setNodeId(node.id());
     leaders.forEach(

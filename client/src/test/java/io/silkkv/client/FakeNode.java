@@ -85,15 +85,6 @@ final class FakeNode {
     silent = on;
   }
 
-  /** Tells all streams that the node has been behind with reading them. */
-  void reportBusy(int millis) {
-    for (StreamObserver<StreamResponse> stream : streams) {
-      synchronized (stream) {
-        stream.onNext(StreamResponse.newBuilder().setReceivingMillis(millis).build());
-      }
-    }
-  }
-
   /** Lets stream messages wait until the latch opens. */
   void gate(CountDownLatch latch) {
     gate = latch;

@@ -229,7 +229,7 @@ class KvClientHedgeTest {
     var marker = client.withDeadline(SLOW).async().get("a");
     after(2, SLOW);
     assertThatThrownBy(marker::join).hasCauseInstanceOf(KvException.DeadlineExceeded.class);
-    after(2, Duration.ofNanos(HedgeBudget.REST_NANOS));
+    after(2, Duration.ofNanos(Hedges.REST_NANOS));
     assertThatThrownBy(get::join).hasCauseInstanceOf(KvException.DeadlineExceeded.class);
     assertThat(hedgedAt()).isEmpty();
 

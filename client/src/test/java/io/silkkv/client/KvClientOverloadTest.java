@@ -76,12 +76,11 @@ class KvClientOverloadTest {
     shedWrites(Integer.MAX_VALUE);
     List<CompletableFuture<?>> puts = puts(CALLS);
     awaitWrites(2 * CALLS);
-    pass(1_000);
-    awaitWrites(2 * CALLS + RetryBudget.TOKENS_PER_SECOND);
-
+    now.addAndGet(10 * RetryBudget.NANOS_PER_TOKEN);
+    awaitWrites(2 * CALLS + 10);
     client.close();
 
-    assertThat(writes).hasValue(2 * CALLS + RetryBudget.TOKENS_PER_SECOND);
+    assertThat(writes).hasValue(2 * CALLS + 10);
     assertThat(puts).allMatch(CompletableFuture::isCompletedExceptionally);
   }
 
@@ -109,28 +108,6 @@ class KvClientOverloadTest {
 
     assertThat(former.calls()).isEqualTo(2);
     assertThat(cluster.node("n3").calls()).isOne();
-  }
-
-  @Test
-  void nodesThatAreSlowToAnswerPollsGetFewOfThem() {
-    AtomicInteger polls = new AtomicInteger();
-    cluster.onMapRequest =
-        () -> {
-          polls.incrementAndGet();
-          pass(500);
-        };
-    StreamReply.Builder none = FakeCluster.error(KvErrors.refused(Reason.NO_LEADER, "none"));
-    // The write's success asks for the map once more, to learn the new leader.
-    AtomicInteger pollsWithoutLeader = new AtomicInteger();
-    cluster.script(
-        (node, call) -> {
-          pollsWithoutLeader.set(polls.get());
-          return call.hasWrite() && writes.incrementAndGet() <= 12 ? none : null;
-        });
-
-    client.put("a", "1");
-
-    assertThat(pollsWithoutLeader).hasValueLessThanOrEqualTo(1);
   }
 
   @Test

@@ -135,23 +135,4 @@ class KvClientSlowNodeTest {
     assertThat(leader.calls() - calls).isEqualTo(cluster.calls() - calls).isEqualTo(6);
     assertThat(leader.opened()).isEqualTo(opened);
   }
-
-  @Test
-  void attemptsLastFourTimesANodesReportOfALagUntilThatIsOutdated() {
-    leader.reportBusy(1000);
-    // Its reply follows the report.
-    assertThat(client.get("a")).isPresent();
-    List<Integer> timeouts = new CopyOnWriteArrayList<>();
-    cluster.script(
-        (node, call) -> {
-          timeouts.add(call.getWrite().getHeader().getTimeoutMillis());
-          return null;
-        });
-
-    client.put("a", "1");
-    pass(4000);
-    client.put("a", "2");
-
-    assertThat(timeouts).containsExactly(4000, 2000);
-  }
 }

@@ -98,6 +98,7 @@ public final class KvNode implements AutoCloseable {
     this.closers = closers;
     Host.log(config);
     machine = new LocalMachine(config, nanoTime, closers);
+    Host.smallness(machine.cpuLimit().getAsDouble()).ifPresent(LOG::warn);
     EarlySteps early = new EarlySteps(warmUpMillis, warmedUp);
     core = new NodeCore(config, machine, faults, closers, early);
     NodeMetrics metrics = closers.add("metrics", new NodeMetrics(core.replicas()));

@@ -1,24 +1,30 @@
 package io.silkkv.raftsm;
 
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds a {@link FairQueue} by time. A call is worth queueing and serving only if its answer can
- * reach its {@link Caller} before the deadline. Otherwise a long queue would spend all its work on
- * calls that have just been given up.
+ * Forecasts the wait in a queue, so that its {@link Caller}s can tell whether an answer would reach
+ * them in time.
  *
- * <p>The queue's speed is measured only while it stays occupied and moves. So a burst or a stall
- * alone causes no refusal. Not thread-safe: the queue's lock guards it. Times are in nanoseconds.
+ * <p>The queue's speed is measured only while it stays occupied and moves: while it is a
+ * <i>standing queue</i>. A short burst gives no forecast. Not thread-safe: the queue's lock guards
+ * it. Times are in nanoseconds.
  */
 public final class Backlog {
-  /** As long as a client's default deadline, so that such a client gives up at once. */
+  /** The longest wait before a retry. A client with the default deadline then gives up at once. */
   private static final long LONGEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Several entries of a slow log, and a quarter of a client's attempt. */
+  /** The time over which the speed is measured. It spans several entries of a slow log. */
   private static final long MEASURING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The reply's way to the caller gets at least this part of the timeout. */
-  private static final int REPLY_PART = 16;
+  /**
+   * What a call must expect.
+   *
+   * @param waitNanos until it leaves the queue
+   * @param serviceNanos from then to its answer, with room for variation
+   */
+  public record Forecast(long waitNanos, long serviceNanos) {}
 
   private boolean measuring;
   private long sinceNanos;
@@ -62,18 +68,11 @@ public final class Backlog {
     serviceNanos = Math.max(tookNanos, serviceNanos - serviceNanos / 4);
   }
 
-  /** Whether a call that has this much work ahead of it would get its answer too late. */
-  public boolean isHopeless(Caller caller, long costAhead, long now) {
-    long left = caller.deadlineNanos() - now;
-    if (caller.isUrgent()) {
-      return left <= 0;
-    }
-    // A call that might just make it gives way only while others wait for its place.
-    long service = measuring ? serviceNanos + serviceNanos / 4 : 0;
-    // At most half, or one stall would keep all later calls from showing that it is over.
-    long timeout = caller.timeoutNanos();
-    long margin = Math.min(timeout / 2, service + timeout / REPLY_PART);
-    return left - (long) (costAhead * nanosPerCost) < margin;
+  /** For a call with this much work ahead of it; null unless the queue is a standing one. */
+  public @Nullable Forecast forecast(long costAhead) {
+    return nanosPerCost == 0
+        ? null
+        : new Forecast((long) (costAhead * nanosPerCost), serviceNanos + serviceNanos / 4);
   }
 
   /**

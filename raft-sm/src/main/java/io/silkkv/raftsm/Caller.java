@@ -13,11 +13,12 @@ public interface Caller {
   /** When it stops waiting, on the node's nanosecond clock. */
   long deadlineNanos();
 
-  /** How long it waits in all. */
-  long timeoutNanos();
-
-  /** Whether others depend on it, so that it is served for as long as it waits. */
-  boolean isUrgent();
+  /**
+   * Whether it is still worth serving.
+   *
+   * @param queue see {@link Backlog#forecast}
+   */
+  boolean hasTime(long nowNanos, Backlog.@Nullable Forecast queue);
 
   /**
    * Its command is about to enter the log. Until then, the caller can give up and know that nothing

@@ -18,8 +18,12 @@ public enum Link {
   public static final Metadata.Key<String> TELL_RECEIVING =
       Metadata.Key.of("silkkv-tell-receiving", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Its value if the client waits four times as long as the last report for the next one. */
-  public static final String PATIENT = "patient";
+  /**
+   * A value of that header, with which a client lets a node of 0.3.0 report less often.
+   *
+   * @deprecated later nodes ignore the header's value
+   */
+  @Deprecated public static final String PATIENT = "patient";
 
   /** What a call belongs to. */
   public static Link of(StreamCall call) {

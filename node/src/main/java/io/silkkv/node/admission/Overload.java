@@ -3,56 +3,30 @@ package io.silkkv.node.admission;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.raftsm.Backlog;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Tells from the time that foreground calls wait in sockets and queues whether the node gets more
- * than it can serve, and counts the calls that it sheds. A burst or a stall of a second is no
- * overload. Thread-safe.
+ * Detects that the node gets more calls than it can serve, and counts those that it sheds. The only
+ * evidence is waiting for what all calls share: event loops, workers and logs. A burst or a stall
+ * of a second is no overload, and neither is any number of refusals at a limit. Thread-safe.
  */
 @SuppressWarnings("EnumOrdinal") // an index in memory only
 public final class Overload {
-  /** A call that waits this long for its turn is held up. */
+  /** The wait in a socket or in queues from which a call counts as held up. */
   private static final long LONG_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  /** The time over which calls are counted. */
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** A period is crowded if one call in this many was held up or shed, and at least a few. */
+  /** A period is crowded if one call in this many was held up. */
   private static final int CROWDED_PART = 10;
 
+  /** The fewest held-up calls that make a period crowded. */
   private static final int FEW_CALLS = 3;
 
   /** This many crowded periods begin an overload, and as many others in a row end it. */
   private static final int PERIODS = 4;
-
-  /** A call is stale if it has left less than this part of its timeout. */
-  private static final int LAST_PART = 9;
-
-  /** In an overload, it gives way after this part to newer calls, which have a better chance. */
-  private static final int FIRST_PART = 3;
-
-  /** Why a call was not served. */
-  public enum Shed {
-    /** Its deadline passed before its turn. */
-    EXPIRED,
-    /** Its stream or call was closed before its turn. */
-    CLOSED,
-    /** Its answer would have come too late. */
-    WAITING,
-    /** It is a background call, and the node was overloaded. */
-    BACKGROUND,
-    /** It is a write, and flushes or compactions were behind. */
-    STALL,
-    /** A limit on calls or memory was reached. */
-    LIMIT;
-
-    /** The name in metrics. */
-    public String label() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-  }
 
   private final LongAdder[] shed = new LongAdder[Shed.values().length];
   private final LongAdder prompt = new LongAdder();
@@ -77,44 +51,28 @@ public final class Overload {
     Arrays.setAll(shed, i -> new LongAdder());
   }
 
-  /** A foreground call has been served after it had waited this long for its turn. */
+  /** A foreground call has been served after it had waited this long in queues. */
   public void served(long waitedNanos) {
     (waitedNanos < LONG_WAIT_NANOS ? prompt : heldUp).increment();
     served.increment();
   }
 
-  /** A foreground call has failed for another reason than overload, such as an election. */
-  public void failed(long socketNanos) {
-    if (socketNanos >= LONG_WAIT_NANOS) {
+  /** A foreground call has waited this long: in its socket, or in queues before it failed. */
+  public void waited(long waitedNanos) {
+    if (waitedNanos >= LONG_WAIT_NANOS) {
       heldUp.increment();
     }
   }
 
-  /** A call has been shed. */
-  public void count(Shed reason, boolean foreground) {
-    shed[reason.ordinal()].increment();
-    if (foreground && reason != Shed.CLOSED) {
-      heldUp.increment();
+  /** Calls have been shed. Only those that a standing queue left no time count as held up. */
+  public void count(Shed reason, int calls, boolean foreground) {
+    shed[reason.ordinal()].add(calls);
+    if (foreground && reason == Shed.WAITING) {
+      heldUp.add(calls);
     }
   }
 
-  /**
-   * Whether a call has waited so long in its socket that it is to be refused.
-   *
-   * @param backlog whether newer calls wait behind it there
-   */
-  public boolean isStale(long timeoutNanos, long socketNanos, boolean backlog) {
-    return (overloaded && backlog)
-        ? socketNanos > timeoutNanos / FIRST_PART
-        : socketNanos > timeoutNanos - timeoutNanos / LAST_PART;
-  }
-
-  /** The same for a call that needs another node, whose reply would wait as long again. */
-  public static boolean isStaleAtFollower(long timeoutNanos, long socketNanos) {
-    return socketNanos > timeoutNanos / FIRST_PART;
-  }
-
-  /** When stale calls should come back. After a mere pause that is at once. */
+  /** When calls that have waited too long in a socket should come back. */
   public long retryMillis(int calls, long nowNanos) {
     synchronized (sockets) {
       return sockets.retryMillis(calls, nowNanos);
@@ -154,6 +112,19 @@ public final class Overload {
         sockets.served(Math.max(1, calls), nowNanos);
       }
     }
+  }
+
+  /**
+   * What a call competes with that arrives now.
+   *
+   * @param backlog whether newer calls wait behind it in its connection
+   * @param otherwise the answer if the node is not overloaded
+   */
+  public Admission.Load load(boolean backlog, Admission.Load otherwise) {
+    if (!overloaded) {
+      return otherwise;
+    }
+    return backlog ? Admission.Load.FLOOD : Admission.Load.OVERLOAD;
   }
 
   public boolean isOverloaded() {

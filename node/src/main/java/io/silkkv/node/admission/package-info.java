@@ -1,6 +1,7 @@
 /**
- * Admission control on the client port: how many connections a node takes, and how much memory each
- * of them may hold.
+ * Admission control: which calls a node serves, delays or sheds, and how much memory a connection
+ * may hold. {@link io.silkkv.node.admission.Admission} has the policy and an overview. Nothing here
+ * knows a socket, a thread or a clock.
  */
 @NullMarked
 package io.silkkv.node.admission;

@@ -6,6 +6,7 @@ import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.admin.NodeMetrics.Distribution;
 import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.admission.Overload;
+import io.silkkv.node.admission.Shed;
 import io.silkkv.node.latency.SlowLog;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.rpc.BackgroundCalls;
@@ -48,7 +49,7 @@ final class CallMeters {
         "silkkv.node.overloaded",
         "1 while many of the node's calls wait long or are shed",
         () -> overload.isOverloaded() ? 1 : 0);
-    for (Overload.Shed reason : Overload.Shed.values()) {
+    for (Shed reason : Shed.values()) {
       FunctionCounter.builder("silkkv.calls.shed", overload, each -> each.shed(reason))
           .description("Calls that were dropped or refused to protect the node, by reason")
           .tag("reason", reason.label())

@@ -8,6 +8,8 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +21,28 @@ public final class Host {
   private static final List<String> NETTY_PREFIXES =
       List.of("io.grpc.netty.shaded", "org.apache.ratis.thirdparty");
 
+  /** The smallest CPU quota, in cores, at which a node keeps its goodput in an overload. */
+  private static final double LEAST_CPUS = 0.5;
+
   private Host() {}
+
+  /**
+   * The warning for a node with less than the smallest CPU quota that goodput is promised for.
+   *
+   * @param cpus what quota and affinity allow; 0 if unknown
+   */
+  public static Optional<String> smallness(double cpus) {
+    if (cpus <= 0 || cpus >= LEAST_CPUS) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        String.format(
+            Locale.ROOT,
+            "this node is small: it may use %.2f CPUs. Its answers stay correct, but in an overload"
+                + " it may serve few calls and recover slowly; give it at least %.1f",
+            cpus,
+            LEAST_CPUS));
+  }
 
   /** Logs what the node has, how it divides that, and what it ignores. */
   public static void log(NodeConfig config) {

@@ -1,6 +1,6 @@
 package io.silkkv.node.recorder;
 
-import io.silkkv.node.admission.Overload.Shed;
+import io.silkkv.node.admission.Shed;
 import io.silkkv.node.diagnosis.Figure;
 import io.silkkv.node.rpc.CallCounters;
 import io.silkkv.node.rpc.CallKind;

@@ -32,9 +32,6 @@ final class QueueBoard {
         return byTime != 0 ? byTime : Long.compare(a.number, b.number);
       };
 
-  /** For a connection with at most this part of a queue's requests, a queue is twice as long. */
-  private static final int MODEST_PART = 16;
-
   private final RequestOptions options;
   private final QueueChoice choice;
   private final List<WorkerQueue> queues = new ArrayList<>();
@@ -74,7 +71,7 @@ final class QueueBoard {
     Tally tally = tally(kind);
     long bytes = request.bytes();
     // A connection that fills a queue must not lock out those that ask for little.
-    int room = request.callsOfItsConnection() <= options.queueRequests() / MODEST_PART ? 2 : 1;
+    int room = request.mayOverfill() ? 2 : 1;
     boolean fits = queue.waiting.isEmpty() || (queue.bytes + bytes) / room <= options.queueBytes();
     if (!fits
         || queue.waiting.size() / room >= options.queueRequests()
@@ -102,7 +99,7 @@ final class QueueBoard {
   private static boolean sheds(
       WorkerQueue queue, QueuedRequest request, long ahead, long nowNanos) {
     Caller caller = request.caller();
-    if (caller == null || !queue.backlog.isHopeless(caller, ahead, nowNanos)) {
+    if (caller == null || caller.hasTime(nowNanos, queue.backlog.forecast(ahead))) {
       return false;
     }
     request.retryMillis = queue.backlog.retryMillis(1, nowNanos);

@@ -32,9 +32,9 @@ public abstract class QueuedRequest {
     return null;
   }
 
-  /** How many calls its connection has waiting, this one included. */
-  protected int callsOfItsConnection() {
-    return Integer.MAX_VALUE;
+  /** Whether a queue is twice as long for it, because it is urgent or its connection is light. */
+  protected boolean mayOverfill() {
+    return false;
   }
 
   /**

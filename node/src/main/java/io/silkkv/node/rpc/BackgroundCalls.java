@@ -2,9 +2,9 @@ package io.silkkv.node.rpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.node.admission.Account;
+import io.silkkv.node.admission.Admission.Load;
 import io.silkkv.node.admission.Foreground;
-import io.silkkv.router.ShardMap;
-import io.silkkv.v1.RequestHeader;
+import io.silkkv.node.admission.Priority;
 import io.silkkv.v1.StreamCall;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ import java.util.function.LongSupplier;
  * <p>Thread-safe. The lock is a leaf.
  */
 public final class BackgroundCalls {
-  /** Of a round under full pressure. Its last call may go beyond it. */
+  /** The cost of a round under full pressure. Its last call may go beyond it. */
   private static final long ROUND_BYTES = 64 << 10;
 
   /** A call costs as much as this many bytes, beside those that it moves. */
@@ -45,22 +45,22 @@ public final class BackgroundCalls {
   /** What a key of a batch get or a scan is taken to bring. */
   private static final long ENTRY_BYTES = 1 << 10;
 
-  /** So many of those fill a page. */
+  /** The entries that a scan page without a smaller limit is taken to bring. */
   private static final long PAGE_ENTRIES = 256;
 
   /** Rests under full pressure, in lengths of the round before. */
   private static final double REST = 19;
 
-  /** Under low pressure. It leaves time for the compactions that the round has caused. */
+  /** The shortest rest, in the same unit. It leaves time for the round's compactions. */
   private static final double LEAST_REST = 0.5;
 
   /** The part of a round that this node does not see: its replies, and the next requests. */
   private static final long UNSEEN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** From one round's start to the next: the floor, also while a call hangs. */
+  /** The longest time from one round's start to the next, also while a call hangs. */
   private static final long LONGEST_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** Half of the default lease of a pinned view. */
+  /** The longest delay of a call: half of the default lease of a pinned view. */
   private static final long LONGEST_HOLD_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final Foreground foreground;
@@ -97,30 +97,23 @@ public final class BackgroundCalls {
     this.start = start;
   }
 
-  /** Sees each call that arrives. False when it is to be served now; else it is taken care of. */
-  boolean holds(PendingCall call) {
-    RequestHeader header = call.header();
-    if (!isWork(call.call(), header)) {
-      return false;
+  /** Counts a call that arrives, and returns whether it meets foreground calls to give way to. */
+  Load arrived(PendingCall call) {
+    boolean background = call.priority() == Priority.BACKGROUND;
+    if (call.priority().isClientLoad()) {
+      foreground.count(background);
     }
-    foreground.count(header.getBackground());
     // A forwarded call has had its turn where it arrived.
-    if (!header.getBackground() || header.getHops() != 0 || foreground.pressure() == 0) {
-      return false;
-    }
+    return background && call.header().getHops() == 0 && foreground.pressure() > 0
+        ? Load.FOREGROUND
+        : Load.NONE;
+  }
+
+  /** Starts a call in a later round, or fails it if too many wait. */
+  void delay(PendingCall call) {
     if (inFlight.admit(call) && call.hold() && add(call)) {
       after(0, this::nextRound);
     }
-    return true;
-  }
-
-  /** Not what nodes ask for themselves, and not what frees something. */
-  static boolean isWork(StreamCall call, RequestHeader header) {
-    return header.getShardId() != ShardMap.META_SHARD_ID
-        && !call.hasReadIndex()
-        && !call.hasPart()
-        && !call.hasReleaseView()
-        && !call.getWrite().hasCloseSession();
   }
 
   /** Whether rounds are to begin. */
@@ -145,7 +138,7 @@ public final class BackgroundCalls {
   private synchronized List<PendingCall> take(long now) {
     List<PendingCall> calls = new ArrayList<>();
     for (Deque<PendingCall> queue : held.values()) {
-      for (long left = urgent(queue, now - roundNanos, now); left > 0; left--) {
+      for (long left = due(queue, now - roundNanos, now); left > 0; left--) {
         calls.add(queue.remove());
       }
     }
@@ -171,7 +164,7 @@ public final class BackgroundCalls {
    * How many calls must start in each period, for all to be gone when the time of the first is up.
    * To start each only at its last moment would let a burst through whole.
    */
-  private static long urgent(Deque<PendingCall> queue, long periodNanos, long now) {
+  private static long due(Deque<PendingCall> queue, long periodNanos, long now) {
     PendingCall first = queue.element();
     long timeout = first.deadlineNanos() - first.arrivalNanos();
     long left = Math.min(timeout - timeout / 4, LONGEST_HOLD_NANOS) - (now - first.arrivalNanos());

@@ -4,13 +4,12 @@ import com.google.protobuf.ByteString;
 import io.silkkv.node.access.Caller;
 import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.admission.Overload;
-import io.silkkv.node.admission.Overload.Shed;
+import io.silkkv.node.admission.Shed;
 import io.silkkv.node.figures.ClientLoads;
 import io.silkkv.node.latency.SlowCall;
 import io.silkkv.router.Routing;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
-import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.util.Collections;
@@ -92,22 +91,24 @@ public final class CallCounters {
 
   void count(PendingCall call, @Nullable Caller caller, StreamReply.Builder reply) {
     @Nullable Reason reason = reply.hasError() ? reply.getError().getReason() : null;
+    boolean inForeground = call.priority().isForeground();
+    long queued = 0;
     if (reason == null || reason == Reason.DEADLINE_EXCEEDED) {
       long now = nanoTime.getAsLong();
       LatencyHistogram latency = latencies.get(call.kind());
       if (latency != null) {
         latency.record(now - call.arrivalNanos());
       }
-      long queued = waits.answered(call, caller, reason != null, now);
-      if (isForeground(call)) {
+      queued = waits.answered(call, caller, reason != null, now);
+      if (inForeground) {
         foreground.answered(call.isWrite(), now - call.arrivalNanos());
-        if (reason == null) {
-          overload.served(call.socketNanos() + queued);
-        }
       }
     }
     if (reason == null) {
       served.increment();
+      if (inForeground) {
+        overload.served(queued);
+      }
       return;
     }
     LongAdder count = failed.get(reason);
@@ -116,9 +117,10 @@ public final class CallCounters {
     }
     Shed shed = call.shedFor();
     if (shed != null || (reason == Reason.OVERLOADED && call.kind() != CallKind.FORWARDED)) {
-      overload.count(shed == null ? Shed.LIMIT : shed, isForeground(call));
-    } else if (isForeground(call)) {
-      overload.failed(call.socketNanos());
+      overload.count(shed == null ? Shed.LIMIT : shed, 1, inForeground);
+    }
+    if (inForeground && shed != Shed.CLOSED) {
+      overload.waited(queued);
       if (reason == Reason.NO_LEADER || reason == Reason.UNAVAILABLE) {
         leaderless.increment();
         waits.refused(call, caller, reason, nanoTime.getAsLong());
@@ -141,7 +143,7 @@ public final class CallCounters {
     long work = ClientLoads.work(bytes, keys);
     if (clients.draws(call.arrivalNanos() + request.getCallId(), work)
         && call.header().getHops() == 0
-        && BackgroundCalls.isWork(request, call.header())
+        && call.priority().isClientLoad()
         && (!reply.hasError() || reply.getError().getReason() == Reason.OVERLOADED)) {
       clients.add(
           new ClientLoads.Call(
@@ -164,17 +166,10 @@ public final class CallCounters {
     return keys.isEmpty() ? ByteString.EMPTY : keys.get(0);
   }
 
-  /** Counts calls that were refused undecoded, and returns their error. */
-  ErrorDetail countStale(int calls) {
+  /** Counts calls that a stream has shed as it read them, and returns their error. */
+  ErrorDetail countReadTooLate(int calls) {
     Objects.requireNonNull(failed.get(Reason.OVERLOADED)).add(calls);
-    for (int i = 0; i < calls; i++) {
-      overload.count(Shed.WAITING, true);
-    }
-    return Failures.stale(overload.retryMillis(calls, nanoTime.getAsLong()));
-  }
-
-  static boolean isForeground(PendingCall call) {
-    RequestHeader header = call.header();
-    return !header.getBackground() && BackgroundCalls.isWork(call.call(), header);
+    overload.count(Shed.WAITING, calls, true);
+    return Failures.readTooLate(overload.retryMillis(calls, nanoTime.getAsLong()));
   }
 }

@@ -1,17 +1,15 @@
 package io.silkkv.node.rpc;
 
 import io.silkkv.node.access.Caller;
+import io.silkkv.node.admission.Priority;
 import io.silkkv.node.view.PinnedViews;
 import io.silkkv.v1.CloseSession;
-import io.silkkv.v1.Condition;
 import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.Mutation;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.Session;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param caller null in a server without access control
  */
 record CallGuard(@Nullable Caller caller, PinnedViews views) {
-  /** Above the largest value of a lock or an ephemeral key. */
-  private static final int RENEWED_VALUE_BYTES = 4 << 10;
-
   /** Why a call, as it arrived, is not served; null when it is. */
   @Nullable ErrorDetail refusal(StreamCall call) {
     if (caller == null) {
@@ -35,29 +30,11 @@ record CallGuard(@Nullable Caller caller, PinnedViews views) {
     if (refusal == null) {
       refusal = foreignView(caller, call, header);
     }
-    if (refusal != null || !BackgroundCalls.isWork(call, header)) {
+    Priority priority = Priority.of(call, header);
+    if (refusal != null || !priority.isClientLoad()) {
       return refusal;
     }
-    return isRenewal(call.getWrite()) ? caller.admitRenewal(call) : caller.admit(call);
-  }
-
-  /**
-   * Whether a write only touches keys, each on the condition of its small value. The shape decides
-   * and no flag, which any call could carry.
-   */
-  private static boolean isRenewal(WriteRequest write) {
-    int keys = write.getConditionsCount();
-    return keys > 0
-        && keys == write.getMutationsCount()
-        && IntStream.range(0, keys)
-            .allMatch(i -> renews(write.getConditions(i), write.getMutations(i)));
-  }
-
-  private static boolean renews(Condition condition, Mutation mutation) {
-    return mutation.hasTouch()
-        && condition.hasValueEquals()
-        && condition.getValueEquals().size() <= RENEWED_VALUE_BYTES
-        && condition.getKey().equals(mutation.getTouch().getKey());
+    return priority == Priority.RENEWAL ? caller.admitRenewal(call) : caller.admit(call);
   }
 
   private @Nullable ErrorDetail foreignView(Caller asking, StreamCall call, RequestHeader header) {
@@ -86,7 +63,8 @@ record CallGuard(@Nullable Caller caller, PinnedViews views) {
       return call;
     }
     StreamCall bound = bind(call, user);
-    return caller.isBackground() && !isRenewal(call.getWrite())
+    return caller.isBackground()
+            && Priority.of(call, PendingCall.header(call)) == Priority.FOREGROUND
         ? PendingCall.withHeader(
                 bound, PendingCall.header(bound).toBuilder().setBackground(true).build())
             .build()

@@ -119,7 +119,7 @@ public final class CallWaits {
     Breakdown waits =
         inside.withSocket(
             call.socketNanos(), pauses.within(arrival - call.socketNanos(), arrival, now));
-    if (CallCounters.isForeground(call)) {
+    if (call.priority().isForeground()) {
       slowTotals.add(waits);
     }
     if (slowLog.isSlow(waits.totalNanos())) {

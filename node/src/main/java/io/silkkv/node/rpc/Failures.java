@@ -73,7 +73,7 @@ public final class Failures {
     return KvErrors.refused(Reason.UNAVAILABLE, "the caller had gone when the call was looked at");
   }
 
-  static ErrorDetail stale(long retryMillis) {
+  static ErrorDetail readTooLate(long retryMillis) {
     return shed(retryMillis, "the call waited too long to be read");
   }
 

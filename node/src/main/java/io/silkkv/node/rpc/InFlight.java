@@ -1,6 +1,8 @@
 package io.silkkv.node.rpc;
 
-import io.silkkv.node.admission.Overload.Shed;
+import io.silkkv.node.admission.Account;
+import io.silkkv.node.admission.Priority;
+import io.silkkv.node.admission.Shed;
 import io.silkkv.v1.ErrorDetail;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,8 +23,8 @@ import org.slf4j.LoggerFactory;
 final class InFlight {
   private static final Logger LOG = LoggerFactory.getLogger(InFlight.class);
 
-  /** A connection with no more than this part of the calls is not the one that fills the node. */
-  private static final int MODEST_PART = 1024;
+  /** A light connection has at most one in this many of the calls that may wait. */
+  private static final int LIGHT_PART = 1024;
 
   private final int maxCalls;
   private final long maxBytes;
@@ -54,12 +56,14 @@ final class InFlight {
     int size = call.call().getSerializedSize();
     int calls = held.incrementAndGet();
     long total = bytes.addAndGet(size);
-    boolean modest = call.account().waitingCalls().incrementAndGet() <= maxCalls / MODEST_PART;
+    call.account().waitingCalls().incrementAndGet();
     // Background calls are refused first. Not their parts: held calls would keep them from ending.
-    int parts = call.header().getBackground() && !call.isPart() ? 2 : 1;
+    int parts = call.priority() == Priority.BACKGROUND && !call.isPart() ? 2 : 1;
     boolean tooMany = calls > maxCalls / parts;
     boolean withinTwice = calls <= 2L * maxCalls && total <= 2 * maxBytes;
-    if (!modest && (tooMany || total > maxBytes / parts) && !(withinTwice && call.isUrgent())) {
+    if ((tooMany || total > maxBytes / parts)
+        && !isLight(call.account())
+        && !(withinTwice && call.priority().isUrgent())) {
       forget(call);
       call.fail(
           Failures.overloaded(
@@ -80,35 +84,32 @@ final class InFlight {
     return true;
   }
 
+  /** Whether a connection has too few calls to be what fills the node or one of its queues. */
+  boolean isLight(Account connection) {
+    return connection.waitingCalls().get() <= maxCalls / LIGHT_PART;
+  }
+
   /** Called by a call when it is answered: its deadline does not matter any more. */
   void answered(PendingCall call) {
     waiting.remove(call);
   }
 
-  /** Ends the calls whose deadline has passed, the oldest first, and reassures those who wait. */
+  /** Ends the calls whose deadline has passed, the oldest first, and sends keepalives. */
   void expire(long nowNanos) {
     if (waiting.isEmpty()) {
       return;
     }
     List<PendingCall> late = new ArrayList<>();
     for (PendingCall call : waiting) {
-      if (isOver(call, nowNanos)) {
+      if (nowNanos - call.deadlineNanos() >= 0) {
         late.add(call);
-      } else if (nowNanos - call.arrivalNanos() + call.socketNanos() >= PendingCall.QUIET_NANOS) {
-        call.showLife(nowNanos);
+      } else if (nowNanos - call.arrivalNanos() + call.socketNanos()
+          >= PendingCall.KEEPALIVE_NANOS) {
+        call.keepAlive(nowNanos);
       }
     }
     late.sort(Comparator.comparingLong(call -> call.deadlineNanos() - nowNanos));
     late.forEach(call -> tell(call, () -> expire(call)));
-  }
-
-  /**
-   * The time in the socket is an upper bound, so the caller may wait beyond the deadline. That is
-   * worth the chance for work that cannot be saved any more.
-   */
-  private static boolean isOver(PendingCall call, long nowNanos) {
-    long overdue = nowNanos - call.deadlineNanos();
-    return overdue >= 0 && (call.withdraw() || overdue >= call.socketNanos());
   }
 
   private static void expire(PendingCall call) {

@@ -80,9 +80,7 @@ final class KvService extends KvGrpc.KvImplBase {
     Deadline deadline = Context.current().getDeadline();
     // A long scan without a deadline is fine as long as each page comes in time.
     LongSupplier pageDeadline =
-        deadline == null
-            ? () -> clock.deadlineAfter(0)
-            : constant(clock.deadlineOf(deadline) - InboundCall.current().socketNanos());
+        deadline == null ? () -> clock.deadlineAfter(0) : constant(clock.deadlineOf(deadline));
     new ScanStream(
             path,
             new ScanStream.PageTimes(clock.nanoTime(), pageDeadline),
@@ -111,11 +109,13 @@ final class KvService extends KvGrpc.KvImplBase {
       StreamCall call, StreamObserver<R> out, Function<StreamReply, R> response) {
     Deadline deadline = Context.current().getDeadline();
     long now = clock.nanoTime().getAsLong();
+    InboundCall inbound = InboundCall.current();
     UnaryCall.Times times =
         new UnaryCall.Times(
             now,
             deadline == null ? clock.deadlineAfter(now, 0) : clock.deadlineOf(deadline),
-            InboundCall.current().socketNanos());
+            inbound.socketNanos(),
+            inbound.hasBacklog());
     CallGuard guard = guard();
     ErrorDetail refusal = guard.refusal(call);
     UnaryCall<R> pending =

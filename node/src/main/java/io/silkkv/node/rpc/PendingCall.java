@@ -1,14 +1,17 @@
 package io.silkkv.node.rpc;
 
 import io.silkkv.node.admission.Account;
+import io.silkkv.node.admission.Admission;
+import io.silkkv.node.admission.Admission.Decision;
+import io.silkkv.node.admission.Admission.Load;
 import io.silkkv.node.admission.MemoryPool;
-import io.silkkv.node.admission.Overload.Shed;
+import io.silkkv.node.admission.Priority;
+import io.silkkv.node.admission.Shed;
 import io.silkkv.node.latency.Timeline;
+import io.silkkv.raftsm.Backlog.Forecast;
 import io.silkkv.raftsm.Caller;
-import io.silkkv.raftsm.command.StepCodec;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.Mutation;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
@@ -23,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * first answer wins; later ones (a result after the deadline passed) are dropped. Thread-safe.
  */
 abstract class PendingCall implements Caller {
-  /** A quarter of the time after which a client takes a silent node for dead. */
-  static final long QUIET_NANOS = 500_000_000L;
+  /** The time between keepalives: a quarter of that after which a client gives up a silent node. */
+  static final long KEEPALIVE_NANOS = 500_000_000L;
 
   private static final AtomicIntegerFieldUpdater<PendingCall> ANSWERED =
       AtomicIntegerFieldUpdater.newUpdater(PendingCall.class, "answered");
@@ -37,7 +40,7 @@ abstract class PendingCall implements Caller {
 
   /** The log and the deadline compete for a write that is {@code QUEUED}. */
   private enum Logging {
-    /** It does not wait for an entry. It may be in one. */
+    /** Not queued: either not proposed yet, or already in the log. */
     OPEN,
     QUEUED,
     /** It will never be in an entry. */
@@ -48,6 +51,7 @@ abstract class PendingCall implements Caller {
   private static final Account OWN = new Account(new MemoryPool("own", Long.MAX_VALUE), () -> {});
 
   private final StreamCall call;
+  private final Priority priority;
   private final Account account;
 
   /** For the request and the values read for it, until the last holder lets go. */
@@ -58,7 +62,7 @@ abstract class PendingCall implements Caller {
 
   private final long deadlineNanos;
 
-  /** How long it waited before its arrival. Its deadline allows for that. */
+  /** An upper bound of its wait before its arrival. */
   private final long socketNanos;
 
   /** Leaves {@code QUEUED} only through {@link #LOGGING}. */
@@ -116,14 +120,7 @@ abstract class PendingCall implements Caller {
    */
   PendingCall(
       StreamCall call, Account account, long arrivalNanos, long deadlineNanos, long socketNanos) {
-    this(
-        call,
-        account,
-        null,
-        arrivalNanos,
-        // That time is an upper bound, so it must not cost a call that others depend on.
-        socketNanos > 0 && isUrgent(call) ? deadlineNanos : deadlineNanos - socketNanos,
-        socketNanos);
+    this(call, account, null, arrivalNanos, deadlineNanos, socketNanos);
   }
 
   /**
@@ -142,6 +139,7 @@ abstract class PendingCall implements Caller {
       long deadlineNanos,
       long socketNanos) {
     this.call = call;
+    this.priority = Priority.of(call, header(call));
     this.socketNanos = socketNanos;
     this.account = account;
     this.whole = whole;
@@ -277,7 +275,7 @@ abstract class PendingCall implements Caller {
   @Override
   public final Object sender() {
     // In a line of their own, they do not wait behind the flood of their connection.
-    return isUrgent() ? account.urgentLine() : account;
+    return priority.isUrgent() ? account.urgentLine() : account;
   }
 
   @Override
@@ -286,32 +284,28 @@ abstract class PendingCall implements Caller {
   }
 
   @Override
-  public final long timeoutNanos() {
-    return deadlineNanos - arrivalNanos + socketNanos;
+  public final boolean hasTime(long nowNanos, @Nullable Forecast queue) {
+    return admission(Load.NONE, nowNanos, queue) == Decision.SERVE;
+  }
+
+  /** Asks {@link Admission#decide} about this call. */
+  final Decision admission(Load load, long nowNanos, @Nullable Forecast queue) {
+    long arrival = arrivalNanos;
+    return Admission.decide(
+        priority, load, deadlineNanos - arrival, socketNanos, nowNanos - arrival, queue);
   }
 
   final long socketNanos() {
     return socketNanos;
   }
 
-  @Override
-  public final boolean isUrgent() {
-    return isUrgent(call);
+  /** Whether newer calls waited behind it in the socket. A stream judges that as it reads. */
+  boolean hadBacklog() {
+    return false;
   }
 
-  /** Renewals, steps of transactions that hold locks, and what nodes ask or clients free. */
-  private static boolean isUrgent(StreamCall call) {
-    if (call.hasPart()) {
-      return finishes(call) || call.getPart().getHoldsLocks();
-    }
-    return !BackgroundCalls.isWork(call, header(call)) || isRenewal(call.getWrite());
-  }
-
-  /** By its shape, which all releases of the client give it: each touch has its condition. */
-  private static boolean isRenewal(WriteRequest write) {
-    return write.getConditionsCount() > 0
-        && write.getConditionsCount() >= write.getMutationsCount()
-        && write.getMutationsList().stream().allMatch(Mutation::hasTouch);
+  final Priority priority() {
+    return priority;
   }
 
   /** Whether its caller has closed the stream or call that the answer would take. */
@@ -320,10 +314,11 @@ abstract class PendingCall implements Caller {
   }
 
   /**
-   * It has waited for {@link #QUIET_NANOS} or longer. A client that heard nothing would reconnect
-   * and send all its calls again, which keeps a busy node busy. Called often, by one thread.
+   * It has waited for {@link #KEEPALIVE_NANOS} or longer. A client that heard nothing would
+   * reconnect and send all its calls again, which keeps a busy node busy. Called often, by one
+   * thread.
    */
-  void showLife(long nowNanos) {}
+  void keepAlive(long nowNanos) {}
 
   /** Its command is about to wait for a log entry. For the one thread that works on the call. */
   final void awaitsEntry() {
@@ -418,13 +413,7 @@ abstract class PendingCall implements Caller {
 
   /** Whether it brings a transaction to its end. Calls that wait for that must not crowd it out. */
   final boolean finishes() {
-    return finishes(call);
-  }
-
-  private static boolean finishes(StreamCall call) {
-    return call.hasPart()
-        && !call.getPart().getStep().isEmpty()
-        && StepCodec.finishes(call.getPart().getStep().byteAt(0));
+    return Priority.finishesTransaction(call);
   }
 
   /** The session, conditions and mutations of a call that {@link #isWrite}. */

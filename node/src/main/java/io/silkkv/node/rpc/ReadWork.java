@@ -2,7 +2,7 @@ package io.silkkv.node.rpc;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
-import io.silkkv.node.admission.Overload.Shed;
+import io.silkkv.node.admission.Shed;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.request.QueuedRequest;
 import io.silkkv.node.request.QueuedRequest.Next;
@@ -186,8 +186,8 @@ final class ReadWork {
     }
 
     @Override
-    protected int callsOfItsConnection() {
-      return call.isUrgent() ? 1 : call.account().waitingCalls().get();
+    protected boolean mayOverfill() {
+      return call.priority().isUrgent() || inFlight.isLight(call.account());
     }
 
     @Override

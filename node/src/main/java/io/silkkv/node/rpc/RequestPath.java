@@ -1,7 +1,8 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.node.admission.Admission.Load;
 import io.silkkv.node.admission.Overload;
-import io.silkkv.node.admission.Overload.Shed;
+import io.silkkv.node.admission.Shed;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Shard;
@@ -15,6 +16,7 @@ import org.slf4j.LoggerFactory;
 final class RequestPath {
   private static final Logger LOG = LoggerFactory.getLogger(RequestPath.class);
 
+  /** When a background call should come back to an overloaded node. */
   private static final long BACKGROUND_RETRY_MILLIS = 1_000;
 
   private final String nodeId;
@@ -50,13 +52,18 @@ final class RequestPath {
 
   /** Answers the call now or later, exactly once. Does not block. */
   void handle(PendingCall call) {
-    if (shuttingDown || !background.holds(call)) {
-      start(call);
+    if (call.priority().isForeground()) {
+      overload.waited(call.socketNanos());
     }
+    admit(call, background.arrived(call));
   }
 
-  /** The same for a call that has its turn. */
+  /** The same for a background call that has its turn. */
   void start(PendingCall call) {
+    admit(call, Load.NONE);
+  }
+
+  private void admit(PendingCall call, Load load) {
     long now = nanoTime.getAsLong();
     waits.arrived(call, now);
     if (shuttingDown) {
@@ -66,26 +73,22 @@ final class RequestPath {
               : Failures.shuttingDown(nodeId));
     } else if (!maps.confirmed()) {
       call.fail(Failures.mapNotLoaded(nodeId));
-    } else if (!sheds(call, now)) {
-      dispatch(call);
+    } else {
+      switch (call.admission(overload.load(call.hadBacklog(), load), now, null)) {
+        case SERVE -> {
+          if (!call.shedIfOver(now)) {
+            dispatch(call);
+          }
+        }
+        case DELAY -> background.delay(call);
+        case SHED_EXPIRED -> call.shed(Shed.EXPIRED, Failures.deadlineAlreadyPassed());
+        case SHED_WAITING ->
+            call.shed(Shed.WAITING, Failures.readTooLate(overload.retryMillis(1, now)));
+        case SHED_BACKGROUND ->
+            call.shed(
+                Shed.BACKGROUND, Failures.shed(BACKGROUND_RETRY_MILLIS, "background calls wait"));
+      }
     }
-  }
-
-  /** Whether it has refused the call for lack of time. The queues behind it do the like. */
-  private boolean sheds(PendingCall call, long now) {
-    long waited = call.socketNanos();
-    if (waited > 0 && overload.isStale(call.timeoutNanos(), waited, false) && !call.isUrgent()) {
-      call.shed(Shed.WAITING, Failures.stale(overload.retryMillis(1, now)));
-      return true;
-    }
-    if (overload.isOverloaded()
-        && call.header().getBackground()
-        && !call.isPart()
-        && !call.isUrgent()) {
-      call.shed(Shed.BACKGROUND, Failures.shed(BACKGROUND_RETRY_MILLIS, "background calls wait"));
-      return true;
-    }
-    return call.shedIfOver(now);
   }
 
   /** Handles the call, or fails it with the refusal if there is one. */
@@ -95,12 +98,6 @@ final class RequestPath {
     } else {
       call.fail(refusal);
     }
-  }
-
-  /** Whether the shard exists, and this node does not lead it. */
-  boolean follows(long shardId) {
-    Shard shard = maps.map().byId(shardId);
-    return shard != null && !nodeId.equals(leaders.leaderOf(shard));
   }
 
   /** The node that the replica here follows; null if there is none. */

@@ -1,7 +1,7 @@
 package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.node.admission.Overload.Shed;
+import io.silkkv.node.admission.Shed;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.replica.Replica;
@@ -166,7 +166,7 @@ final class ShardLocator {
       case CLOSED -> notServed(call, shardId, error);
       default -> {
         if (refusal.isShed()) {
-          call.shed(call.isAbandoned() ? Shed.CLOSED : Shed.WAITING, error);
+          call.shed(Shed.WAITING, error);
         } else if (refusal.isStall()) {
           call.shed(Shed.STALL, error);
         } else {

@@ -3,13 +3,17 @@ package io.silkkv.node.rpc;
 import com.google.common.collect.Lists;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.silkkv.node.admission.Overload;
+import io.silkkv.node.admission.Admission;
+import io.silkkv.node.admission.Admission.Decision;
+import io.silkkv.node.admission.Admission.Load;
+import io.silkkv.node.admission.Priority;
 import io.silkkv.node.transport.InboundCall;
-import io.silkkv.node.transport.StaleCalls;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.ReadMode;
+import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.StreamRequest;
@@ -34,12 +38,10 @@ import org.slf4j.LoggerFactory;
  * replies are gone. The same holds while its connection has used up its share of memory.
  */
 final class StreamSession
-    implements StreamObserver<StreamRequest>,
-        Outbox.Transport<ReplyMemory.Reserved>,
-        StaleCalls.Session {
+    implements StreamObserver<StreamRequest>, Outbox.Transport<ReplyMemory.Reserved> {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSession.class);
 
-  /** Well within {@link Limits#PACKED_BYTES}. */
+  /** The most early refusals in one message. They stay well within {@link Limits#PACKED_BYTES}. */
   private static final int REFUSALS_PER_MESSAGE = 4096;
 
   private final RequestPath path;
@@ -59,14 +61,17 @@ final class StreamSession
   /** Calls whose answer has not been given to gRPC. */
   private final AtomicInteger unsent = new AtomicInteger();
 
-  /** The calls that were refused undecoded in this turn of the loop. Confined to the loop. */
-  private final List<StaleCalls.Call> stale = new ArrayList<>();
+  /** A call that was shed as it was read, and the node that should get it; empty if this one. */
+  private record Refusal(long callId, String leader) {}
+
+  /** Those that have not been sent yet, up to a message full. Confined to the loop. */
+  private final List<Refusal> refusals = new ArrayList<>();
 
   /** Set while no message is asked for because of {@link #outboundBytes}. */
   private final AtomicBoolean paused = new AtomicBoolean();
 
-  /** When {@link Call#showLife} last had an effect. Confined to the thread that ends deadlines. */
-  private long shownNanos;
+  /** When {@link Call#keepAlive} last had an effect. Confined to the thread that ends deadlines. */
+  private long keptAliveNanos;
 
   /** Whether replies or other news have been sent since then. */
   private volatile boolean heard;
@@ -93,7 +98,7 @@ final class StreamSession
     this.memory = memory;
     this.counters = counters;
     this.inbound = InboundCall.current();
-    this.shownNanos = clock.nanoTime().getAsLong() - PendingCall.QUIET_NANOS;
+    this.keptAliveNanos = clock.nanoTime().getAsLong() - PendingCall.KEEPALIVE_NANOS;
     this.callsPerStream = options.callsPerStream();
     this.outboundBytes = options.outboundBytesPerStream();
     this.outbox =
@@ -111,7 +116,6 @@ final class StreamSession
     out.setOnReadyHandler(outbox::wake);
     out.setOnCancelHandler(this::end);
     inbound.tellReceiving(clock.nanoTime(), this::sendReceiving);
-    inbound.refuseStale(this);
     out.request(1);
     return this;
   }
@@ -126,10 +130,15 @@ final class StreamSession
     boolean held = outbox.hold();
     try {
       long now = clock.nanoTime().getAsLong();
+      Load load = counters.overload().load(inbound.hasBacklog(), Load.NONE);
       for (int i = 0; i < message.getCallsCount() && !inbound.isEvicted(); i++) {
         StreamCall call = message.getCalls(i);
-        ErrorDetail why = refusal == null ? guard.refusal(call) : refusal;
-        accept(new Call(guard.bind(call), now), why);
+        if (isReadTooLate(call, load)) {
+          refuseEarly(call);
+        } else {
+          ErrorDetail why = refusal == null ? guard.refusal(call) : refusal;
+          accept(new Call(guard.bind(call), now), why);
+        }
       }
     } finally {
       outbox.letGo(held);
@@ -137,41 +146,56 @@ final class StreamSession
     readOnUnlessFull();
   }
 
-  /** Only the usual way limits the replies to a client that does not read them. */
-  @Override
-  public boolean isStale(StaleCalls.Call call, long waitedNanos, boolean backlog) {
-    long timeout = clock.deadlineAfter(0, call.timeoutMillis());
-    boolean tooLateToForward =
-        Overload.isStaleAtFollower(timeout, waitedNanos)
-            && call.needsLeader()
-            && path.follows(call.shardId());
-    return (tooLateToForward || counters.overload().isStale(timeout, waitedNanos, backlog))
-        && out.isReady();
-  }
-
-  @Override
-  public void refuse(List<StaleCalls.Call> calls) {
-    if (stale.isEmpty()) {
-      memory.loop().execute(this::answerStale);
+  /** A client that does not read takes the usual path, which bounds the memory of its replies. */
+  private boolean isReadTooLate(StreamCall call, Load load) {
+    if (load == Load.NONE) {
+      return false;
     }
-    unsent.addAndGet(calls.size());
-    stale.addAll(calls);
+    RequestHeader header = PendingCall.header(call);
+    long timeout = clock.deadlineAfter(0, header.getTimeoutMillis());
+    Decision decision =
+        Admission.decide(Priority.of(call, header), load, timeout, inbound.socketNanos(), 0, null);
+    return decision == Decision.SHED_WAITING && out.isReady();
   }
 
-  /** Names the leader, because a request for the map would wait here as long as the calls did. */
-  private void answerStale() {
+  /**
+   * Sheds a call without a {@link PendingCall}, in one message with the others of this turn of the
+   * loop. On the usual path, the refusals of a flood would take half of the node's capacity. A
+   * follower names the leader, because a request for the map would wait here as long as the call
+   * did.
+   */
+  private void refuseEarly(StreamCall call) {
+    if (refusals.isEmpty()) {
+      memory.loop().execute(this::sendRefusals);
+    }
+    RequestHeader header = PendingCall.header(call);
+    String leader =
+        header.getRead() == ReadMode.READ_LEADER ? path.otherLeader(header.getShardId()) : null;
+    unsent.incrementAndGet();
+    refusals.add(new Refusal(call.getCallId(), leader == null ? "" : leader));
+    if (refusals.size() == REFUSALS_PER_MESSAGE) {
+      sendRefusals();
+    }
+  }
+
+  private void sendRefusals() {
+    if (refusals.isEmpty()) {
+      return;
+    }
+    ErrorDetail error = counters.countReadTooLate(refusals.size());
+    // Encodes the text once for all replies.
     StreamReply.Builder reply =
-        StreamReply.newBuilder().setError(counters.countStale(stale.size()));
-    List<StreamReply> replies = new ArrayList<>(stale.size());
-    for (StaleCalls.Call call : stale) {
-      String leader = call.needsLeader() ? path.otherLeader(call.shardId()) : null;
-      replies.add(reply.setCallId(call.id()).setLeaderNodeId(leader == null ? "" : leader).build());
+        StreamReply.newBuilder()
+            .setError(error.toBuilder().setMessageBytes(error.getMessageBytes()));
+    List<StreamReply> replies = new ArrayList<>(refusals.size());
+    for (Refusal each : refusals) {
+      replies.add(reply.setCallId(each.callId()).setLeaderNodeId(each.leader()).build());
     }
-    stale.clear();
-    Lists.partition(replies, REFUSALS_PER_MESSAGE).forEach(this::write);
+    refusals.clear();
+    write(replies);
   }
 
-  /** On the loop, which also sends. A client that does not read needs no news. */
+  /** Sends a message without replies; with a time of 0 it is a keepalive. On the loop. */
   private void sendReceiving(int millis) {
     try {
       if (!ended && out.isReady()) {
@@ -196,7 +220,8 @@ final class StreamSession
     int calls = inFlight.incrementAndGet();
     if (refusal != null) {
       call.fail(refusal);
-    } else if (calls > callsPerStream && !(call.isUrgent() && calls <= 2L * callsPerStream)) {
+    } else if (calls > callsPerStream
+        && !(call.priority().isUrgent() && calls <= 2L * callsPerStream)) {
       call.fail(
           Failures.overloaded(
               "this stream has " + callsPerStream + " calls in flight, its limit; wait for some"));
@@ -300,11 +325,11 @@ final class StreamSession
     }
 
     @Override
-    void showLife(long nowNanos) {
-      if (nowNanos - shownNanos < QUIET_NANOS || !inbound.takesNews()) {
+    void keepAlive(long nowNanos) {
+      if (nowNanos - keptAliveNanos < KEEPALIVE_NANOS || !inbound.takesKeepalives()) {
         return;
       }
-      shownNanos = nowNanos;
+      keptAliveNanos = nowNanos;
       if (heard) {
         heard = false;
         return;

@@ -19,11 +19,12 @@ final class UnaryCall<R> extends PendingCall {
   private static final Logger LOG = LoggerFactory.getLogger(UnaryCall.class);
 
   /** As {@link PendingCall} takes them. */
-  record Times(long arrivalNanos, long deadlineNanos, long socketNanos) {}
+  record Times(long arrivalNanos, long deadlineNanos, long socketNanos, boolean backlog) {}
 
   private final StreamObserver<R> out;
   private final Function<StreamReply, R> response;
   private final ReplyMemory replies;
+  private final boolean backlog;
 
   /** Set by the event loop. */
   private volatile boolean cancelled;
@@ -39,6 +40,12 @@ final class UnaryCall<R> extends PendingCall {
     this.out = out;
     this.response = response;
     this.replies = replies;
+    this.backlog = times.backlog();
+  }
+
+  @Override
+  boolean hadBacklog() {
+    return backlog;
   }
 
   void cancel() {

@@ -321,7 +321,7 @@ final class WritePath {
       call.fail(Failures.internal(call, "a write to shard " + shard.shardId()));
     } else if (refusal.reason() == ProposalException.Reason.NOT_LEADER && !refusal.maybeApplied()) {
       forwarder.forward(call, shard);
-    } else {
+    } else if (!refusal.isShed() || !call.shedIfOver(work.now())) {
       locator.refused(call, shard.shardId(), refusal);
     }
   }

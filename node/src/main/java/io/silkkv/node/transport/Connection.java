@@ -1,6 +1,5 @@
 package io.silkkv.node.transport;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
@@ -8,7 +7,6 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
-import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.silkkv.node.admission.Account;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
@@ -32,12 +30,9 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the channel's event loop, but for {@link #overdraft}, {@link #evict} and the
  * accounts.
  */
-final class Connection extends ChannelInboundHandlerAdapter implements BusySigns.Client {
+final class Connection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
   private static final long ROUND_MILLIS = 1_000;
-
-  /** After this wait, a client may have closed its socket, which takes a system call to see. */
-  private static final long GIVE_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** Idle rounds after which a spare connection is closed; a JVM needs some for its first call. */
   private static final int SPARE_ROUNDS = 3;
@@ -54,7 +49,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements BusySigns
   private final AtomicBoolean evicted = new AtomicBoolean();
   private final AtomicBoolean overdraftPending = new AtomicBoolean();
   private @Nullable InboundFrames inbound;
-  private @Nullable CancelledCalls cancelled;
 
   /** Whether it has neither a client's place nor shown that it comes from a node. */
   private boolean spare;
@@ -87,7 +81,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements BusySigns
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    channel.config().setRecvByteBufAllocator(new ReadBuffers(this::isLate, all::open));
+    EventLoop loop = channel.eventLoop();
+    channel.config().setRecvByteBufAllocator(new SocketReads(loop, all.lagOf(loop), socketWait));
   }
 
   @Override
@@ -97,65 +92,20 @@ final class Connection extends ChannelInboundHandlerAdapter implements BusySigns
             .executor()
             .scheduleWithFixedDelay(
                 this::endRound, ROUND_MILLIS, ROUND_MILLIS, TimeUnit.MILLISECONDS);
-    BusySigns signs = all.of(channel.eventLoop()).signs();
-    signs.add(this);
-    var unused =
-        channel
-            .closeFuture()
-            .addListener(closed -> rounds.cancel(false))
-            .addListener(closed -> signs.remove(this));
+    var unused = channel.closeFuture().addListener(closed -> rounds.cancel(false));
     context.fireChannelActive();
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
     // gRPC has added its handler by now, and has not seen a byte yet.
-    if (cancelled == null) {
+    if (inbound == null) {
       Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
       inbound = InboundFrames.watch(http2, this);
-      cancelled = CancelledCalls.watch(http2, this::isLate);
+
       channel.pipeline().addLast(outbound);
     }
-    EventLoop loop = channel.eventLoop();
-    long now = loop.ticker().nanoTime();
-    Connections.LoopState state = all.of(loop);
-    long lag = state.lag().nanos(now);
-    if (bytes instanceof ByteBuf buffer) {
-      socketWait.read(now, buffer.writerIndex(), !buffer.isWritable(), lag);
-    }
-    // The loop's timers wait for the end of a turn, which may take seconds.
-    state.signs().tick(now, lag);
-    if (socketWait.nanos() >= GIVE_UP_NANOS && Connections.isGivenUp(channel)) {
-      ReferenceCountUtil.release(bytes);
-      close();
-      return;
-    }
     context.fireChannelRead(bytes);
-    cancelled.endRead();
-  }
-
-  @Override
-  public void channelReadComplete(ChannelHandlerContext context) {
-    context.fireChannelReadComplete();
-    if (isLate() && channel.eventLoop() instanceof InterleavingLoop loop) {
-      loop.runWaitingTasks();
-    }
-  }
-
-  private boolean isLate() {
-    return socketWait.nanos() >= LoopLag.PERIOD_NANOS;
-  }
-
-  @Override
-  public boolean wasReadSince(long nanos) {
-    return socketWait.wasReadSince(nanos);
-  }
-
-  @Override
-  public void tellBusy(long forNanos, long lagNanos) {
-    if (inbound != null) {
-      inbound.tellBusy(forNanos, lagNanos);
-    }
   }
 
   /** Learns from the headers of a call who has connected. */

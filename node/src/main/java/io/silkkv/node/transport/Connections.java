@@ -11,7 +11,6 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannelRecvByteBufAllocator;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.router.Link;
@@ -37,10 +36,7 @@ public final class Connections {
   /** How the gRPC user agent of a node begins. */
   public static final String NODE_AGENT = "silkkv-node";
 
-  /** Linux' number for the state of a socket that neither side has closed. */
-  private static final int TCP_ESTABLISHED = 1;
-
-  /** Even a loop with slow turns must accept sockets as fast as impatient clients open them. */
+  /** The most sockets that a loop accepts in one turn, which is long in an overload. */
   private static final int ACCEPTS_PER_TURN = 256;
 
   private final ClientLimits limits;
@@ -51,7 +47,7 @@ public final class Connections {
   private final Semaphore lateBulk;
   private final LongAdder refused = new LongAdder();
   private final LongAdder evicted = new LongAdder();
-  private final Map<EventLoop, LoopState> loops = new ConcurrentHashMap<>();
+  private final Map<EventLoop, LoopLag> loops = new ConcurrentHashMap<>();
 
   public Connections(ClientLimits limits) {
     this.limits = limits;
@@ -126,33 +122,22 @@ public final class Connections {
     return true;
   }
 
-  /** Only for that loop. Its timer runs from the first call on, and ends with the loop. */
-  LoopState of(EventLoop loop) {
+  /** The lag of the calling thread's loop. Its timer starts here, and ends with the loop. */
+  LoopLag lagOf(EventLoop loop) {
     return loops.computeIfAbsent(
         loop,
         first -> {
-          var state = new LoopState(new LoopLag(loop.ticker().nanoTime()), new BusySigns());
-          keepTime(loop, state);
-          return state;
+          LoopLag lag = new LoopLag(loop.ticker().nanoTime());
+          keepTime(loop, lag);
+          return lag;
         });
   }
 
-  private static void keepTime(EventLoop loop, LoopState state) {
-    long now = loop.ticker().nanoTime();
-    state.signs().tick(now, state.lag().nanos(now));
-    long pause = state.lag().fired(now);
+  private static void keepTime(EventLoop loop, LoopLag lag) {
+    long pause = lag.fired(loop.ticker().nanoTime());
     if (!loop.isShuttingDown()) {
-      var unused = loop.schedule(() -> keepTime(loop, state), pause, TimeUnit.NANOSECONDS);
+      var unused = loop.schedule(() -> keepTime(loop, lag), pause, TimeUnit.NANOSECONDS);
     }
-  }
-
-  /**
-   * Clients that wait too long connect again. A node that worked on the sockets that they left
-   * behind would never get to the one that a client still waits on.
-   */
-  static boolean isGivenUp(Channel channel) {
-    return channel instanceof EpollSocketChannel socket
-        && (!socket.isOpen() || socket.tcpInfo().state() != TCP_ESTABLISHED);
   }
 
   void countRefused() {
@@ -163,28 +148,19 @@ public final class Connections {
     evicted.increment();
   }
 
-  /** What the connections of one event loop share. Confined to that loop. */
-  record LoopState(LoopLag lag, BusySigns signs) {}
-
   /** Sees each accepted socket before gRPC does. */
   private final class Acceptor extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
       Channel channel = (Channel) accepted;
-      if (isGivenUp(channel)) {
-        drop(channel);
-      } else if (take(sockets, channel)) {
+      if (take(sockets, channel)) {
         channel.pipeline().addLast(new Connection(Connections.this, channel));
         context.fireChannelRead(channel);
       } else {
         countRefused();
-        drop(channel);
+        // It has no event loop yet, which close() needs.
+        channel.unsafe().closeForcibly();
       }
-    }
-
-    private static void drop(Channel channel) {
-      // It has no event loop yet, which close() needs.
-      channel.unsafe().closeForcibly();
     }
   }
 }

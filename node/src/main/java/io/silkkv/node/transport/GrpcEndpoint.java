@@ -30,7 +30,9 @@ public final class GrpcEndpoint implements AutoCloseable {
   /** Streams of one connection: a client that packs its calls needs one. */
   private static final int CALLS_PER_CONNECTION = 4096;
 
-  /** Clients probe a node with it. On a node that lacks CPU, each hand-off would add a wait. */
+  /**
+   * The call with which clients begin a connection. It must not wait behind operators' commands.
+   */
   private static final String GET_SHARD_MAP = AdminGrpc.getGetShardMapMethod().getFullMethodName();
 
   private static final int OTHER_THREADS = 4;

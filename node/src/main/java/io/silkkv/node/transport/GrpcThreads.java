@@ -4,7 +4,6 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.IoEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
@@ -53,11 +52,6 @@ public final class GrpcThreads implements EventLoops, AutoCloseable {
     EvenLoops(int threads, IoHandlerFactory polling) {
       super(threads, Threads.numbered("silkkv-grpc"), polling);
       members = StreamSupport.stream(spliterator(), false).map(EventLoop.class::cast).toList();
-    }
-
-    @Override
-    protected IoEventLoop newChild(Executor thread, IoHandlerFactory polling, Object... unused) {
-      return new InterleavingLoop(this, thread, polling);
     }
 
     @Override

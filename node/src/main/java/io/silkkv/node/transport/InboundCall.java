@@ -4,8 +4,6 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.router.KvErrors;
@@ -36,10 +34,12 @@ public final class InboundCall {
   /** What gRPC and the service keep for an open call. */
   static final long OPEN_BYTES = 6 << 10;
 
-  /** The objects around a buffered frame. */
-  private static final int FRAME_BYTES = 256;
+  /** The heap of the objects around a buffered frame. */
+  static final int FRAME_BYTES = 256;
 
-  private static final int PREFIX_BYTES = StaleCalls.PREFIX_BYTES;
+  /** A message's flag and length. */
+  private static final int PREFIX_BYTES = 5;
+
   private static final Context.Key<InboundCall> CURRENT = Context.key("silkkv-inbound-call");
 
   /** W3C Trace Context: version, trace id, parent id and flags, with hyphens between them. */
@@ -53,7 +53,6 @@ public final class InboundCall {
         public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
           InboundCall call = current();
           call.asksReceiving = headers.containsKey(Link.TELL_RECEIVING);
-          call.patient = Link.PATIENT.equals(headers.get(Link.TELL_RECEIVING));
           call.traceParent = headers.get(TRACE_PARENT);
           return new ServerStreamTracer() {
             @Override
@@ -84,10 +83,8 @@ public final class InboundCall {
 
   // Set while the call opens.
   private volatile boolean asksReceiving;
-  private volatile boolean patient;
   private volatile @Nullable String traceParent;
   private volatile @Nullable ReceivingTime receiving;
-  private volatile @Nullable StaleCalls stale;
 
   /** Confined to the serving thread. */
   private @Nullable ErrorDetail refusal;
@@ -112,6 +109,11 @@ public final class InboundCall {
     return connection.socketWait().nanos();
   }
 
+  /** Whether more bytes may wait behind the latest message. Only for the event loop. */
+  public boolean hasBacklog() {
+    return connection.socketWait().mayHaveBacklog();
+  }
+
   /** Of the trace that the call belongs to; empty if it names none. */
   public String traceId() {
     String header = traceParent;
@@ -133,7 +135,7 @@ public final class InboundCall {
   }
 
   /** Whether the client expects messages without replies. */
-  public boolean takesNews() {
+  public boolean takesKeepalives() {
     return asksReceiving;
   }
 
@@ -142,37 +144,6 @@ public final class InboundCall {
     if (asksReceiving) {
       receiving = new ReceivingTime(nanoTime, millis);
     }
-  }
-
-  /** See {@link BusySigns}. */
-  void tellBusy(long forNanos, long lagNanos) {
-    ReceivingTime time = receiving;
-    if (time != null) {
-      time.busy(forNanos, patient ? lagNanos : 0);
-    }
-  }
-
-  /** For a {@code Kv.Stream}: lets messages that waited too long be refused undecoded. */
-  public void refuseStale(StaleCalls.Session session) {
-    stale = new StaleCalls(session, connection.socketWait());
-  }
-
-  /** A frame that has arrived, without the stale messages in it. The result needs no release. */
-  ByteBuf sift(ByteBuf frame) {
-    StaleCalls calls = stale;
-    if (calls == null || !calls.areLikely() || (arriving != null && prefixRead < PREFIX_BYTES)) {
-      return frame;
-    }
-    int first = arriving == null ? 0 : missing;
-    return first >= frame.readableBytes()
-        ? frame
-        : Unpooled.wrappedBuffer(calls.sift(ByteBufUtil.getBytes(frame), first));
-  }
-
-  /** Whether a message of several frames was stale, and has been refused. */
-  boolean refusesStale(byte[] message, int length) {
-    StaleCalls calls = stale;
-    return calls != null && calls.areLikely() && calls.refuses(message, length);
   }
 
   Connection connection() {

@@ -15,7 +15,6 @@ import io.silkkv.router.KvErrors;
 import io.silkkv.v1.ErrorDetail;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -62,13 +61,6 @@ final class InboundFrames extends Http2FrameListenerDecorator {
     return calls.size();
   }
 
-  /** See {@link BusySigns}. */
-  void tellBusy(long forNanos, long lagNanos) {
-    for (InboundCall call : List.copyOf(calls.values())) {
-      call.tellBusy(forNanos, lagNanos);
-    }
-  }
-
   /** Whether a message was unfinished for the whole round that ends. */
   boolean endRound() {
     boolean stalled = false;
@@ -113,26 +105,24 @@ final class InboundFrames extends Http2FrameListenerDecorator {
       ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean last)
       throws Http2Exception {
     if (connection.socketWait().pings()) {
+      // Netty flushes at the end of the read.
       var unused = http2.encoder().writePing(context, false, PING, context.newPromise());
-      context.flush();
     }
     int bytes = data.readableBytes();
     InboundCall call = calls.get(id);
-    ByteBuf fresh = call == null ? data : call.sift(data);
-    int kept = fresh.readableBytes();
-    if (call == null || (kept == 0 && !last)) {
+    if (call == null || (bytes == 0 && !last)) {
       return bytes + padding;
     }
-    if (!call.receive(fresh)) {
+    if (!call.receive(data)) {
       // To gRPC the client has cancelled, so it drops what it has of the call.
       super.onRstStreamRead(context, id, Http2Error.CANCEL.code());
       refuse(context, id, call.overloaded());
       return bytes + padding;
     }
     // A slice would keep the socket's whole read buffer alive.
-    ByteBuf copy = context.alloc().buffer(kept, kept).writeBytes(fresh);
+    ByteBuf copy = context.alloc().buffer(bytes, bytes).writeBytes(data);
     try {
-      return bytes - kept + super.onDataRead(context, id, copy, padding, last);
+      return super.onDataRead(context, id, copy, padding, last);
     } finally {
       copy.release();
     }

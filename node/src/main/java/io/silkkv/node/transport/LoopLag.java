@@ -8,13 +8,11 @@ import java.util.concurrent.TimeUnit;
  * call. Confined to the loop.
  */
 final class LoopLag {
-  /** Of the timer. Shorter lags are not seen. */
-  static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  /** The period of the timer while it is punctual. A shorter lag may fall between two firings. */
+  private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** Long enough for the loop to read its sockets in between. */
-  private static final long NEXT_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
-  static final long PUNCTUAL_NANOS = PERIOD_NANOS / 10;
+  /** The shortest delay that counts as a lag. Timers are this late on a sound machine too. */
+  static final long RESOLUTION_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private long dueNanos;
 
@@ -26,11 +24,11 @@ final class LoopLag {
     this.behindNanos = nowNanos;
   }
 
-  /** The timer has fired. Returns the time until it is to fire again. */
+  /** The timer has fired. Returns the time until it is to fire again; 0 for the next turn. */
   long fired(long nowNanos) {
     // What arrived during a long turn is read only in the next one.
-    boolean late = nowNanos - dueNanos > PUNCTUAL_NANOS;
-    long pause = late ? NEXT_TURN_NANOS : PERIOD_NANOS;
+    boolean late = nowNanos - dueNanos > RESOLUTION_NANOS;
+    long pause = late ? 0 : PERIOD_NANOS;
     behindNanos = late ? dueNanos : nowNanos + pause;
     dueNanos = nowNanos + pause;
     return pause;

@@ -11,9 +11,6 @@ import io.silkkv.node.admission.Account;
  * without a limit while the client does not read. Confined to the channel's event loop.
  */
 final class OutboundFrames extends ChannelOutboundHandlerAdapter {
-  /** The objects around a buffer that waits. */
-  private static final int FRAME_BYTES = 256;
-
   private final Account.Reservation memory;
   private int round;
 
@@ -29,7 +26,7 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext context, Object command, ChannelPromise promise) {
     if (command instanceof ByteBufHolder frame) {
-      int bytes = FRAME_BYTES + frame.content().capacity();
+      int bytes = InboundCall.FRAME_BYTES + frame.content().capacity();
       int since = round;
       young++;
       memory.add(bytes);

@@ -9,17 +9,14 @@ import java.util.function.LongSupplier;
  * far its bytes have come, and would take a slow link for a dead node. Confined to the event loop.
  */
 final class ReceivingTime {
+  /** The shortest time that is worth a report. */
   private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LongSupplier nanoTime;
   private final IntConsumer millis;
   private boolean waiting;
   private long lastNanos;
   private long untoldNanos;
-  private long untoldBusyNanos;
-  private long lastToldNanos;
 
   ReceivingTime(LongSupplier nanoTime, IntConsumer millis) {
     this.nanoTime = nanoTime;
@@ -38,29 +35,8 @@ final class ReceivingTime {
     waiting = unfinished;
     lastNanos = now;
     if (untoldNanos >= LEAST_NANOS) {
-      tell(untoldNanos);
+      millis.accept((int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(untoldNanos)));
       untoldNanos = 0;
     }
-  }
-
-  /**
-   * The event loop has lagged for a further time. A report costs as much as several calls, so at a
-   * fixed rate they would take all of a loop that has little CPU or many clients.
-   *
-   * @param pauseNanos wanted between reports. It is reached by doubling, because the client's
-   *     patience follows the last report
-   */
-  void busy(long forNanos, long pauseNanos) {
-    untoldBusyNanos += forNanos;
-    if (untoldBusyNanos >= Math.min(pauseNanos, Math.min(2 * lastToldNanos, LONGEST_PAUSE_NANOS))) {
-      tell(untoldBusyNanos);
-      untoldBusyNanos = 0;
-    }
-  }
-
-  /** The client counts no time twice, so stretches may overlap. */
-  private void tell(long nanos) {
-    lastToldNanos = nanos;
-    millis.accept((int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(nanos)));
   }
 }

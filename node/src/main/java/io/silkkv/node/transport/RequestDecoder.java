@@ -30,7 +30,7 @@ final class RequestDecoder<T extends Message> implements MethodDescriptor.Marsha
   private static final int OBJECT_BYTES = 48;
 
   /** Calls in a refused message that are answered one by one; with more, the stream ends. */
-  static final int REFUSED_CALLS = 1 << 16;
+  private static final int REFUSED_CALLS = 1 << 16;
 
   /** Reused, so that a large request is not allocated twice. */
   private static final ThreadLocal<WeakReference<byte[]>> BUFFER =
@@ -82,9 +82,6 @@ final class RequestDecoder<T extends Message> implements MethodDescriptor.Marsha
   private T parse(byte[] bytes, int size) throws IOException {
     InboundCall call = InboundCall.current();
     call.beginDecoding();
-    if (call.refusesStale(bytes, size)) {
-      return empty;
-    }
     if (size > uncountedBytes) {
       long objects =
           objects(CodedInputStream.newInstance(bytes, 0, size), empty.getDescriptorForType());

@@ -9,25 +9,28 @@ import java.util.Queue;
  * empty. While it never is, the node sends HTTP/2 pings: what follows the answer to a ping was sent
  * after that ping.
  *
- * <p>An empty socket proves nothing while the loop lags: TCP's window may be smaller than a read,
- * and keep seconds of calls at the sender. Then only the answer to a ping ends a backlog.
+ * <p>A short read proves nothing while the loop lags: TCP's window may be smaller than a read, and
+ * keep seconds of calls at the sender. Then only the answer to a ping ends a backlog, or a turn
+ * that finds nothing to read.
  *
  * <p>Pure: times come with each call, in nanoseconds. Confined to the connection's event loop, but
  * for {@link #nanos}.
  */
 final class SocketWait {
-  /** With one per period, the bound is close for waits of up to 6 s. */
-  private static final int MOST_PINGS = 64;
+  /** The most pings without an answer. Beyond them, the bound only gets coarser. */
+  private static final int MOST_PINGS = 256;
 
-  /** A read of this size may have been all that TCP's window allowed. */
+  /** The size from which a read may have been all that TCP's window allowed. */
   private static final int WINDOW_BYTES = 16 << 10;
 
   /** When the pings without an answer were sent, the oldest first. */
   private final Queue<Long> pings = new ArrayDeque<>(0);
 
   private boolean everRead;
-  private boolean full;
-  private boolean large;
+
+  /** The size of the last read; 0 once the socket has been found empty. */
+  private int readBytes;
+
   private boolean lagging;
   private long readNanos;
   private long sentAfterNanos;
@@ -39,42 +42,40 @@ final class SocketWait {
   /**
    * Bytes have been read.
    *
-   * @param filled whether they filled the buffer, so that the socket may have more
    * @param lagNanos see {@link LoopLag}
    */
-  void read(long now, int bytes, boolean filled, long lagNanos) {
-    lagging = lagNanos > LoopLag.PUNCTUAL_NANOS;
-    boolean backlog = mayHaveBacklog();
-    // If there had been more, the loop would have read it in its next turn.
-    if (!backlog || now - readNanos > lagNanos + 2 * LoopLag.PERIOD_NANOS) {
-      sentAfterNanos =
-          now - (everRead && !backlog ? Math.min(lagNanos, now - readNanos) : lagNanos);
+  void read(long now, int bytes, long lagNanos) {
+    if (!mayHaveBacklog()) {
+      sentAfterNanos = now - (everRead ? Math.min(lagNanos, now - readNanos) : lagNanos);
       pingedNanos = sentAfterNanos;
     }
     everRead = true;
-    full = filled;
-    large = lagging && bytes >= WINDOW_BYTES;
+    readBytes = bytes;
+    lagging = lagNanos > LoopLag.RESOLUTION_NANOS;
     readNanos = now;
     waitNanos = now - sentAfterNanos;
   }
 
-  boolean wasReadSince(long nanos) {
-    return everRead && readNanos - nanos > 0;
+  /** The loop has polled the socket after the last read, and it had nothing. */
+  void foundEmpty() {
+    readBytes = 0;
+    lagging = false;
   }
 
-  /** Whether the socket or the sender had more than was read last. */
-  boolean hasBacklog() {
-    return full || (lagging && !pings.isEmpty() && pings.element() - readNanos < 0);
+  /** Whether the socket or the sender may have had more than was read last. */
+  boolean mayHaveBacklog() {
+    return readBytes >= SocketReads.READ_BYTES
+        || (lagging && (readBytes >= WINDOW_BYTES || awaitsEarlierPing()));
   }
 
-  private boolean mayHaveBacklog() {
-    return hasBacklog() || (lagging && large);
+  private boolean awaitsEarlierPing() {
+    return !pings.isEmpty() && pings.element() - readNanos < 0;
   }
 
   /** Whether to send a ping now. */
   boolean pings() {
     if (!mayHaveBacklog()
-        || readNanos - pingedNanos < LoopLag.PERIOD_NANOS
+        || readNanos - pingedNanos < LoopLag.RESOLUTION_NANOS
         || pings.size() == MOST_PINGS) {
       return false;
     }

@@ -2,9 +2,10 @@ package io.silkkv.node.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.node.admission.Overload.Shed;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class OverloadTest {
   private final Overload overload = new Overload(0);
@@ -41,15 +42,25 @@ class OverloadTest {
     assertThat(overload.isOverloaded()).isFalse();
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"LIMIT", "STALL", "EXPIRED", "CLOSED"})
+  void refusalsWithoutWaitingAreNone(Shed reason) {
+    periods(
+        20,
+        () -> {
+          overload.count(reason, 1, true);
+          overload.waited(0);
+        });
+
+    assertThat(overload.isOverloaded()).isFalse();
+    assertThat(overload.shed(reason)).isEqualTo(2_000);
+  }
+
   @Test
-  void aCallGivesWayEarlyOnlyInAnOverloadAndToNewerCalls() {
-    assertThat(overload.isStale(900, 800, true)).isFalse();
-    assertThat(overload.isStale(900, 801, false)).isTrue();
+  void longWaitsCountAlsoIfTheirCallsFail() {
+    periods(4, () -> overload.waited(Duration.ofSeconds(1).toNanos()));
 
-    periods(4, () -> overload.failed(Duration.ofSeconds(1).toNanos()));
-
-    assertThat(overload.isStale(900, 301, true)).isTrue();
-    assertThat(overload.isStale(900, 800, false)).isFalse();
+    assertThat(overload.isOverloaded()).isTrue();
   }
 
   @Test
@@ -84,10 +95,10 @@ class OverloadTest {
 
   @Test
   void shedBackgroundCallsAreCountedButDoNotKeepItUp() {
-    periods(4, () -> overload.count(Shed.WAITING, true));
+    periods(4, () -> overload.count(Shed.WAITING, 1, true));
     assertThat(overload.isOverloaded()).isTrue();
 
-    periods(4, () -> overload.count(Shed.BACKGROUND, false));
+    periods(4, () -> overload.count(Shed.BACKGROUND, 1, false));
 
     assertThat(overload.isOverloaded()).isFalse();
     assertThat(overload.shed(Shed.BACKGROUND)).isEqualTo(400);

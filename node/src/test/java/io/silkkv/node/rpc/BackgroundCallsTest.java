@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.silkkv.node.admission.Account;
+import io.silkkv.node.admission.Admission.Decision;
 import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.raftsm.sim.Host;
@@ -111,7 +112,9 @@ class BackgroundCallsTest {
               }
             }
           };
-      if (!background.holds(pending)) {
+      if (pending.admission(background.arrived(pending), sent, null) == Decision.DELAY) {
+        background.delay(pending);
+      } else {
         serve(pending);
       }
     }

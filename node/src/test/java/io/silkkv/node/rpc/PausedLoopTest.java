@@ -2,19 +2,16 @@ package io.silkkv.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.silkkv.node.admission.Overload.Shed;
+import io.silkkv.node.admission.Overload;
+import io.silkkv.node.admission.Shed;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,8 +62,34 @@ class PausedLoopTest {
         .build();
   }
 
+  /**
+   * Reports long waits for periods far in the future, so that the node's own ticks change nothing.
+   */
+  private void overload() {
+    Overload overload = node.services.overload();
+    for (int day = 1; !overload.isOverloaded(); day++) {
+      for (int call = 0; call < 100; call++) {
+        overload.waited(Long.MAX_VALUE);
+      }
+      overload.tick(System.nanoTime() + Duration.ofDays(day).toNanos());
+    }
+  }
+
   @Test
-  void staleCallsAreRefusedWithACertainOutcomeAndTheStreamGoesOn() throws Exception {
+  void aPauseAloneShedsNothing() throws Exception {
+    TestStream stream = node.stream();
+    assertThat(stream.call(put(1, 60_000)).hasWrite()).isTrue();
+    pause();
+    Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(500));
+    stream.send(put(2, 300));
+    resumed.complete(null);
+
+    assertThat(stream.next(1).get(0).getError().getReason()).isNotEqualTo(Reason.OVERLOADED);
+  }
+
+  @Test
+  void inAnOverloadLateCallsAreRefusedWithACertainOutcomeAndTheStreamGoesOn() throws Exception {
+    overload();
     TestStream stream = node.stream();
     assertThat(stream.call(put(1, 60_000)).hasWrite()).isTrue();
     pause();
@@ -94,14 +117,15 @@ class PausedLoopTest {
   }
 
   @Test
-  void aFollowerShedsEarlyWhatItWouldForwardAndNamesTheLeader() throws Exception {
+  void aFollowerThatShedsACallNamesItsLeader() throws Exception {
+    overload();
     TestStream stream = node.stream();
     assertThat(stream.call(put(1, 60_000)).hasWrite()).isTrue();
     pause();
-    stream.send(get(2, "z", 3, ReadMode.READ_LEADER, 1_500));
+    stream.send(get(2, "z", 3, ReadMode.READ_LEADER, 1));
     stream.send(get(3, "z", 3, ReadMode.READ_ANY_REPLICA, 1));
     stream.send(get(4, "a", 2, ReadMode.READ_LEADER, 1));
-    Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(800));
+    Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(500));
 
     resumed.complete(null);
 
@@ -153,21 +177,6 @@ class PausedLoopTest {
 
       late.join();
       assertThat(peer.takesProbe()).isTrue();
-    }
-  }
-
-  @Test
-  void aSocketThatItsClientHasClosedGetsNoHandshake() throws Exception {
-    assumeTrue(Epoll.isAvailable());
-    pause();
-    try (Socket closed = new Socket(InetAddress.getLoopbackAddress(), node.endpoint.port());
-        Socket waiting = new Socket(InetAddress.getLoopbackAddress(), node.endpoint.port())) {
-      closed.shutdownOutput();
-
-      resumed.complete(null);
-
-      assertThat(closed.getInputStream().read()).isEqualTo(-1);
-      assertThat(waiting.getInputStream().read()).isNotEqualTo(-1);
     }
   }
 }

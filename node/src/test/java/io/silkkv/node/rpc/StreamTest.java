@@ -8,7 +8,6 @@ import static io.silkkv.node.rpc.Requests.writeCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.silkkv.raftsm.command.CommandResult;
@@ -21,9 +20,7 @@ import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
-import io.silkkv.v1.StreamResponse;
 import io.silkkv.v1.WriteRequest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -78,24 +75,6 @@ class StreamTest {
     assertThat(stream.next()).isEmpty();
     log.complete(new CommandResult.Applied(1));
     assertThat(stream.next(1).get(0).hasWrite()).isTrue();
-  }
-
-  @Test
-  void theTimeInWhichTheLoopWasBusyIsReported() throws Exception {
-    cluster.shard(2).proposals =
-        command -> {
-          Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(300));
-          return new CompletableFuture<>();
-        };
-    TestStream stream = streamWithNews();
-
-    stream.send(StreamCall.newBuilder().setWrite(Requests.write("a", "1")).build());
-
-    StreamResponse news;
-    do {
-      news = stream.nextMessage();
-    } while (news.equals(StreamResponse.getDefaultInstance()));
-    assertThat(news.getReceivingMillis()).isGreaterThanOrEqualTo(300);
   }
 
   private TestStream streamWithNews() {

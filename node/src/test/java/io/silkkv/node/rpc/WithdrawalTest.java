@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.MemoryPool;
-import io.silkkv.node.admission.Overload.Shed;
+import io.silkkv.node.admission.Shed;
+import io.silkkv.raftsm.Backlog;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.ErrorDetail;
@@ -95,9 +96,11 @@ class WithdrawalTest {
   }
 
   @Test
-  void timeInTheSocketCountsTowardsTheDeadline() {
-    assertThat(new Write(Requests.write("k", "v"), DEADLINE - 1).shedIfOver(0)).isFalse();
-    assertThat(new Write(Requests.write("k", "v"), DEADLINE).shedIfOver(0)).isTrue();
+  void timeInTheSocketCountsOnlyInAStandingQueue() {
+    Write late = new Write(Requests.write("k", "v"), DEADLINE);
+
+    assertThat(late.hasTime(0, null)).isTrue();
+    assertThat(late.hasTime(0, new Backlog.Forecast(0, 0))).isFalse();
   }
 
   @Test
@@ -106,14 +109,14 @@ class WithdrawalTest {
     Write renewal =
         new Write(
             WriteRequest.newBuilder()
-                .addConditions(Condition.newBuilder().setKey(Requests.bytes("k")).setPresent(true))
+                .addConditions(Condition.newBuilder().setValueEquals(Requests.bytes("holder")))
                 .addMutations(Mutation.newBuilder().setTouch(Mutation.Touch.getDefaultInstance()))
                 .build(),
             DEADLINE);
 
     assertThat(inFlight.admit(new Write(Requests.write("k", "v"), 0))).isFalse();
     assertThat(inFlight.admit(renewal)).isTrue();
-    assertThat(renewal.shedIfOver(0)).isFalse();
+    assertThat(renewal.hasTime(0, new Backlog.Forecast(DEADLINE, 0))).isTrue();
     assertThat(renewal.sender()).isNotSameAs(flood.sender());
   }
 }

@@ -5,6 +5,7 @@ import io.silkkv.node.config.Setting;
 import io.silkkv.raftsm.sim.Processor;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.router.Feature;
+import io.silkkv.v1.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,20 @@ public final class ScriptedSimulation implements AutoCloseable {
     } else {
       leader.stop(how.equals("a power cut"), DOWNTIME);
     }
+  }
+
+  /** Each node stands still with a chance of two in three. */
+  public void pauseNodes(Duration time) {
+    cluster.running().stream()
+        .filter(up -> world.random().nextInt(3) > 0)
+        .forEach(up -> up.host().pause(time));
+  }
+
+  /** The calls that the running nodes have refused with {@code OVERLOADED}. */
+  public long refusedCalls() {
+    return cluster.running().stream()
+        .mapToLong(up -> up.core().data().counters().failed(Reason.OVERLOADED))
+        .sum();
   }
 
   /** For when the caller's writes have ended: all that was acknowledged must be on all replicas. */

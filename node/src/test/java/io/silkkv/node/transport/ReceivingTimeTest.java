@@ -30,25 +30,4 @@ class ReceivingTimeTest {
     frame(5_000, false);
     assertThat(told).containsExactly(120, 700);
   }
-
-  private void busy(int halfSeconds, int pauseMillis) {
-    for (int i = 0; i < halfSeconds; i++) {
-      time.busy(TimeUnit.MILLISECONDS.toNanos(500), TimeUnit.MILLISECONDS.toNanos(pauseMillis));
-    }
-  }
-
-  @Test
-  void thePauseBetweenReportsOfALagDoublesUpToTwoSeconds() {
-    busy(11, 9_000);
-
-    assertThat(told).containsExactly(500, 1_000, 2_000, 2_000);
-  }
-
-  @Test
-  void aShorterPauseHoldsAtOnceAndLosesNoTime() {
-    busy(5, 9_000);
-    busy(3, 0);
-
-    assertThat(told).containsExactly(500, 1_000, 1_500, 500, 500);
-  }
 }

@@ -23,14 +23,15 @@ class SocketWaitTest {
   }
 
   private long read(boolean more) {
-    wait.read(now, more ? 64 << 10 : 600, more, lag.nanos(now));
+    wait.read(now, more ? 64 << 10 : 600, lag.nanos(now));
     return wait.nanos() / MILLI;
   }
 
   @Test
   void anIdleConnectionHasNoWaitEvenIfItsLastReadFilledTheBuffer() {
     assertThat(read(true)).isZero();
-    run(60_000);
+    wait.foundEmpty();
+    run(150);
 
     assertThat(read(false)).isZero();
   }
@@ -64,7 +65,7 @@ class SocketWaitTest {
       run(10);
       long waited = read(true);
       if (turn > 200) {
-        assertThat(waited).isBetween(backlogMillis, backlogMillis + 110);
+        assertThat(waited).isBetween(backlogMillis, backlogMillis + 10);
       }
       if (!answersDue.isEmpty() && answersDue.element() <= now) {
         answersDue.remove();
@@ -79,13 +80,12 @@ class SocketWaitTest {
   @Test
   void aBacklogAtTheSenderCountsThoughEachReadEmptiesTheSocket() {
     assertThat(waitAfterSlowTurns(4_000)).isBetween(4_000L, 4_400L);
-    assertThat(wait.hasBacklog()).isTrue();
+    assertThat(wait.mayHaveBacklog()).isTrue();
   }
 
   @Test
   void aSenderWithoutABacklogWaitsForOneTurn() {
     assertThat(waitAfterSlowTurns(0)).isEqualTo(200);
-    assertThat(wait.hasBacklog()).isFalse();
   }
 
   /** Turns of 200 ms, in which a small TCP window never lets the buffer fill. */
@@ -93,7 +93,7 @@ class SocketWaitTest {
     Queue<Long> answersDue = new ArrayDeque<>();
     for (int turn = 0; turn < 100; turn++) {
       now += 200 * MILLI;
-      wait.read(now, turn % 3 == 2 ? 6_000 : 45_000, false, 200 * MILLI);
+      wait.read(now, turn % 3 == 2 ? 6_000 : 45_000, 200 * MILLI);
       if (!answersDue.isEmpty() && answersDue.element() <= now) {
         answersDue.remove();
         wait.pingAnswered();
@@ -114,6 +114,6 @@ class SocketWaitTest {
       pings += wait.pings() ? 1 : 0;
     }
 
-    assertThat(pings).isEqualTo(64);
+    assertThat(pings).isEqualTo(256);
   }
 }

@@ -207,7 +207,8 @@ final class ProposalLane implements AutoCloseable {
         !hasRoom(bytes, 1) && !((command.finishes() || isModest(sender)) && hasRoom(bytes, 2));
     if (full
         || (caller != null
-            && backlog.isHopeless(caller, queue.costAhead(sender, bytes), command.sinceNanos))) {
+            && !caller.hasTime(
+                command.sinceNanos, backlog.forecast(queue.costAhead(sender, bytes))))) {
       return shed(command, command.sinceNanos);
     }
     return null;

@@ -68,7 +68,10 @@ final class QueuedCommand {
   boolean claim(Backlog backlog, long nowNanos) {
     return first == null
         || (last.updateAndGet(
-                    known -> known == null || backlog.isHopeless(known, 0, nowNanos) ? null : known)
+                    known ->
+                        known != null && known.hasTime(nowNanos, backlog.forecast(0))
+                            ? known
+                            : null)
                 != null
             && first.claim());
   }

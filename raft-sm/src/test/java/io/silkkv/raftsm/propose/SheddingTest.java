@@ -188,18 +188,6 @@ class SheddingTest extends BatcherFixture {
   }
 
   @Test
-  void anUrgentCommandIsServedUntilItsDeadline() {
-    occupyLog();
-    var unused = propose(command("plain", 10), caller(TIMEOUT));
-    unused = propose(command("renewal", 10), caller(TIMEOUT).urgent());
-    nanos += TIMEOUT.toNanos() - 1;
-
-    drainLog();
-
-    assertThat(drained).containsExactly(List.of("first"), List.of("renewal"));
-  }
-
-  @Test
   void aBurstThatFitsItsDeadlineLosesNothing() {
     Tally burst = new Tally();
     for (int i = 0; i < 100; i++) {

@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.sim;
 
+import io.silkkv.raftsm.Backlog;
 import io.silkkv.raftsm.Caller;
 import java.time.Duration;
 
@@ -7,20 +8,14 @@ import java.time.Duration;
 public final class TestCaller implements Caller {
   private final Object sender;
   private final long deadlineNanos;
-  private final long timeoutNanos;
-  private boolean urgent;
+
   private boolean claimed;
   private boolean gone;
 
   public TestCaller(Object sender, long nowNanos, Duration timeout) {
     this.sender = sender;
-    this.timeoutNanos = timeout.toNanos();
-    this.deadlineNanos = nowNanos + timeoutNanos;
-  }
 
-  public TestCaller urgent() {
-    urgent = true;
-    return this;
+    this.deadlineNanos = nowNanos + timeout.toNanos();
   }
 
   /** Returns whether it is certain that its command will not be logged. */
@@ -40,13 +35,9 @@ public final class TestCaller implements Caller {
   }
 
   @Override
-  public long timeoutNanos() {
-    return timeoutNanos;
-  }
-
-  @Override
-  public boolean isUrgent() {
-    return urgent;
+  public boolean hasTime(long nowNanos, Backlog.Forecast queue) {
+    return deadlineNanos - nowNanos
+        > (queue == null ? 0 : queue.waitNanos() + queue.serviceNanos());
   }
 
   @Override

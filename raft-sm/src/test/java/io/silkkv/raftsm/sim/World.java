@@ -44,6 +44,7 @@ public final class World {
   /** One direction between two machines. It keeps the order of what it does not drop. */
   private static final class Link {
     long lastArrival;
+    long leastNanos;
     boolean cut;
     int mostBytes = Integer.MAX_VALUE;
   }
@@ -128,13 +129,19 @@ public final class World {
       return false;
     }
     long latency = random.nextLong(random.nextInt(100) == 0 ? 50_000_000 : 1_000_000);
-    link.lastArrival = Math.max(link.lastArrival, now + latency);
+    link.lastArrival = Math.max(link.lastArrival, now + link.leastNanos + latency);
     at(link.lastArrival, () -> to.run(delivery));
     return true;
   }
 
   private Link link(String from, String to) {
     return links.computeIfAbsent(from + ">" + to, name -> new Link());
+  }
+
+  /** Adds a round trip time to the messages between two machines. */
+  public void separate(String one, String other, Duration roundTrip) {
+    link(one, other).leastNanos = roundTrip.toNanos() / 2;
+    link(other, one).leastNanos = roundTrip.toNanos() / 2;
   }
 
   /** Drops what one machine sends to another from now on. */

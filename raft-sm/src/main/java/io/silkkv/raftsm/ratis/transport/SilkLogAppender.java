@@ -1,7 +1,6 @@
 package io.silkkv.raftsm.ratis.transport;
 
 import io.silkkv.raftsm.consensus.FollowerAcks;
-import io.silkkv.raftsm.consensus.HeartbeatPace;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.io.IOException;
@@ -39,7 +38,6 @@ final class SilkLogAppender extends GrpcLogAppender {
 
   private final ReplicationMeter meter;
   private final FollowerAcks acks;
-  private final HeartbeatPace pace;
   private final ReadGate gate;
   private final LeaderTransfer transfer;
   private final SilentPeers silentPeers;
@@ -89,7 +87,6 @@ final class SilkLogAppender extends GrpcLogAppender {
     this.nanoTime = transport.nanoTime();
     this.transfer = transport.transfer(server.getMemberId().getGroupId());
     this.pausedUntil = nanoTime.getAsLong();
-    this.pace = new HeartbeatPace(acks, server.properties().minRpcTimeoutMs(), pausedUntil);
   }
 
   /** Called when a leader starts or adds a peer, and for the successor of a lost appender. */
@@ -232,9 +229,7 @@ final class SilkLogAppender extends GrpcLogAppender {
     recoverAcknowledgement();
     boolean full = !heartbeat && entries != null && entries.isFull();
     AppendEntriesRequestProto request =
-        createdAt - pausedUntil < 0
-                || (heartbeat && pace.pauseMillis(createdAt) > 0)
-                || (full && getHeartbeatWaitTimeMs() > 0)
+        createdAt - pausedUntil < 0 || (full && getHeartbeatWaitTimeMs() > 0)
             ? null
             : super.newAppendEntriesRequest(callId, heartbeat || full);
     nothingToSend = request == null;
@@ -244,9 +239,6 @@ final class SilkLogAppender extends GrpcLogAppender {
           request.getEntriesCount() == 0 && request.hasPreviousLog()
               ? request.getPreviousLog().getIndex()
               : RaftLog.INVALID_LOG_INDEX;
-      if (request.getEntriesCount() == 0) {
-        pace.sent(createdAt);
-      }
       acks.sending(callId, createdAt);
       silentPeers.asked(getFollowerId(), createdAt);
       meter.appendSent(request.getSerializedSize());
@@ -344,16 +336,7 @@ final class SilkLogAppender extends GrpcLogAppender {
   }
 
   @Override
-  public long getHeartbeatWaitTimeMs() {
-    return Math.max(super.getHeartbeatWaitTimeMs(), pace.pauseMillis(nanoTime.getAsLong()));
-  }
-
-  @Override
   public long getWaitTimeMs() {
-    long pause = pace.pauseMillis(nanoTime.getAsLong());
-    if (pause > 0 && !hasAppendEntries()) {
-      return pause;
-    }
     if (!owesCommit() && hasNewsForWatchers()) {
       long left = TimeUnit.NANOSECONDS.toMillis(news.nanosLeft(nanoTime.getAsLong()));
       if (left > 0) {

@@ -1,19 +1,17 @@
 package io.silkkv.client;
 
 /**
- * Decides how long an attempt is waited for. It tells a busy node from a dead one by the latency of
- * the attempt's {@link CallWindow}, and by the {@link MapLatency}: resets, polls and retries would
- * only add to a backlog. Confined to the I/O thread.
+ * Tells a busy node from a dead one, since resets, polls and retries would only add to a backlog. A
+ * node lives while anything arrives from it. How long the client waits for that, and for each
+ * reply, follows from one estimate: the latency of the call's {@link CallWindow}. Confined to the
+ * I/O thread.
  */
-final class LateAttempts {
+final class Liveness {
   /** After this part of its timeout, the client doubts that an attempt's leader still leads. */
   private static final int DOUBT_PART = 8;
 
-  /** With the defaults, the longest attempt lasts until the call's deadline. */
+  /** An attempt may take this many times the latency, and as many times its usual timeout. */
   private static final int EXTENSION = 4;
-
-  /** A call passes a leader and a follower, and a request for the map only one node. */
-  private static final int HOPS = 2;
 
   /** What to do about an attempt that has no reply yet. */
   enum Verdict {
@@ -31,7 +29,7 @@ final class LateAttempts {
   private final RouteCache routes;
   private final MapLoader loader;
 
-  LateAttempts(ClientOptions options, NodeStreams streams, RouteCache routes, MapLoader loader) {
+  Liveness(ClientOptions options, NodeStreams streams, RouteCache routes, MapLoader loader) {
     this.options = options;
     this.streams = streams;
     this.routes = routes;
@@ -39,9 +37,8 @@ final class LateAttempts {
   }
 
   /** The timeout of an attempt that begins now. */
-  long timeoutNanos(Operation<?> operation, CallWindow window, String address, long now) {
-    return timeoutNanos(
-        operation, Math.max(latencyNanos(window, now), streams.reportedNanos(address, now)));
+  long timeoutNanos(Operation<?> operation, CallWindow window, long now) {
+    return timeoutNanos(operation, window.latencyNanos(now));
   }
 
   private long timeoutNanos(Operation<?> operation, long latency) {
@@ -49,20 +46,13 @@ final class LateAttempts {
     return operation.isUrgent() ? usual : Math.max(usual, EXTENSION * Math.min(usual, latency));
   }
 
-  /** Where all nodes lack CPU, a call may get no answer from which its window would learn that. */
-  private long latencyNanos(CallWindow window, long now) {
-    return Math.max(window.latencyNanos(now), HOPS * loader.latencyNanos(now));
-  }
-
   /** Call it once per tick for each attempt. */
   Verdict judge(Attempt attempt, long now) {
     Operation<?> operation = attempt.operation();
     long usual = operation.attemptNanos(options);
-    long latency = latencyNanos(attempt.window(), now);
+    long latency = attempt.window().latencyNanos(now);
     long waited = attempt.waitedNanos(now);
-    long reported = streams.reportedNanos(attempt.stream().address(), now);
-    // Not even an urgent call may end the connection between two reports of a busy node.
-    long silence = Math.max(timeoutNanos(operation, latency), EXTENSION * reported);
+    long silence = timeoutNanos(operation, latency);
     // Calls with a short deadline never reach the timeout, but their connection does.
     boolean expiresUnheard =
         now - operation.deadlineNanos() >= 0 && attempt.stream().isSilentSince(now - silence);
@@ -83,7 +73,7 @@ final class LateAttempts {
       // At most half a timeout: no election ends sooner.
       long doubt = Math.max(usual / DOUBT_PART, Math.min(usual / 2, 2 * latency));
       if (waited >= doubt && !attempt.window().answeredSince(now - doubt)) {
-        loader.poll(usual / DOUBT_PART);
+        loader.refreshIfOlderThan(usual / DOUBT_PART);
       }
     }
     return Verdict.WAIT;

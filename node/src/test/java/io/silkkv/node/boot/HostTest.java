@@ -1,0 +1,14 @@
+package io.silkkv.node.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class HostTest {
+  @Test
+  void onlyANodeBelowHalfACoreSaysThatItIsSmall() {
+    assertThat(Host.smallness(0.25).orElseThrow()).contains("small", "0.25 CPUs", "at least 0.5");
+    assertThat(Host.smallness(0.5)).isEmpty();
+    assertThat(Host.smallness(0)).as("an unknown quota").isEmpty();
+  }
+}

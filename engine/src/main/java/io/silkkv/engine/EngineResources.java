@@ -3,7 +3,9 @@ package io.silkkv.engine;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.engine.api.Strain;
+import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.FileSystem;
@@ -246,6 +248,22 @@ public final class EngineResources implements AutoCloseable {
    */
   public void countTraffic(LongSupplier logged, LongSupplier replicated) {
     io.countTraffic(logged, replicated);
+  }
+
+  /**
+   * Tells the I/O scheduler what an fsync costs this volume, and where those of its logs are
+   * counted.
+   *
+   * @param logSyncs their total
+   * @param logExtensions how many of them made a file longer
+   */
+  public void countSyncs(SyncCost cost, LongSupplier logSyncs, LongSupplier logExtensions) {
+    io.countSyncs(cost, logSyncs, logExtensions);
+  }
+
+  /** How the volume's requests are shared now. */
+  public IopsFigures iops() {
+    return io.iops();
   }
 
   /**

@@ -12,14 +12,15 @@ import io.silkkv.engine.api.SilkSettings;
  *
  * <pre>
  * policy = "none" | "fixed:" rate | "auto-tuned:" rate | "silk" [":" option {"," option}]
- * option = "budget=" rate | "read=" rate | "write=" rate | "floor=" rate | "threshold=" rate | "epsilon=" rate | "period-millis=" duration
+ * option = "budget=" rate | "read=" rate | "write=" rate | "iops=" number | "floor=" rate | "threshold=" rate | "epsilon=" rate | "period-millis=" duration
  *        | "replication-weight=" decimal | "pace-seconds=" duration | "learn=" ("on" | "off") | "parts=" ("all" | "bandwidth-only" | "priorities-only")
  * </pre>
  *
  * <p>Rates and durations are those of {@link io.silkkv.engine.api.Quantities}. {@code budget} is
  * what the volume carries of reads and writes together, {@code read} and {@code write} are bounds
- * for one of them alone. Without a budget the volume has to be measured ({@link VolumeProbe}). The
- * other options have the defaults of {@link SilkSettings}.
+ * for one of them alone, and {@code iops} is that of their requests. Without a budget the volume
+ * has to be measured ({@link VolumeProbe}). The other options have the defaults of {@link
+ * SilkSettings}.
  */
 public sealed interface IoPolicy {
   /** No limit: internal work takes what the volume gives. The lanes still keep flushes apart. */

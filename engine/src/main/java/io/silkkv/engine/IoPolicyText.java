@@ -21,6 +21,7 @@ final class IoPolicyText {
           "budget",
           "read",
           "write",
+          "iops",
           "floor",
           "threshold",
           "epsilon",
@@ -79,9 +80,24 @@ final class IoPolicyText {
         throw new IllegalArgumentException(
             "policy 'silk' takes read and write only beside budget, which is both together");
       }
+      if (given.containsKey("iops")) {
+        throw new IllegalArgumentException("policy 'silk' takes iops only beside budget");
+      }
       return null;
     }
-    return new DeviceBudget(read == null ? total : read, write == null ? total : write, total);
+    return new DeviceBudget(
+        read == null ? total : read,
+        write == null ? total : write,
+        total,
+        iops(given.getOrDefault("iops", "0")));
+  }
+
+  private static long iops(String text) {
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException("iops '" + text + "' is not a whole number", e);
+    }
   }
 
   private static Map<String, String> options(String text) {
@@ -170,6 +186,7 @@ final class IoPolicyText {
       options.add("budget=" + total);
       add(options, "read", budget.readBytesPerSecond(), total);
       add(options, "write", budget.writeBytesPerSecond(), total);
+      add(options, "iops", budget.iops(), 0L);
     }
     add(options, "floor", settings.floorBytesPerSecond(), null);
     add(options, "threshold", settings.thresholdBytesPerSecond(), null);

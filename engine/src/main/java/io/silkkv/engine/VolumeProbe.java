@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,10 +22,11 @@ import java.util.random.RandomGenerator;
 
 /**
  * Measures what a volume carries, in requests like those of the engine (128 KiB, past the page
- * cache, some at a time): writes alone, reads alone, then both. Each of the three ends after the
- * time given or after {@value #MOST_BYTES} bytes, so it is done in a few seconds and takes half a
- * gigabyte of space for as long, at most. Nothing else should use the volume meanwhile; what does,
- * is missing in the result. For one thread.
+ * cache, some at a time): writes alone, reads alone, then both. Last come many small random reads
+ * at once, for its IOPS. Each of the four ends after the time given or after {@value #MOST_BYTES}
+ * bytes, so it is done in a few seconds and takes half a gigabyte of space for as long, at most.
+ * Nothing else should use the volume meanwhile; what does, is missing in the result. For one
+ * thread.
  */
 public final class VolumeProbe {
   /** Most bytes that each part moves. */
@@ -40,6 +42,11 @@ public final class VolumeProbe {
 
   private static final int ATTEMPTS = 3;
 
+  private static final int SMALL_BYTES = 4 << 10;
+
+  /** Small reads at a time. At a millisecond each, they find a limit of up to 32,000 IOPS. */
+  private static final int SMALL_DEPTH = 32;
+
   private final FileSystem files;
   private final LongSupplier nanoTime;
   private final RandomGenerator random;
@@ -50,11 +57,23 @@ public final class VolumeProbe {
    * @param writes of writes alone
    * @param reads of reads alone
    * @param both of both at the same time, together
+   * @param iops small reads per second; 0 when they were not measured
    */
-  public record Result(double writes, double reads, double both) {
+  public record Result(double writes, double reads, double both, double iops) {
+    /** Without IOPS. */
+    public Result(double writes, double reads, double both) {
+      this(writes, reads, both, 0);
+    }
+
     /** The same as a budget. */
     public DeviceBudget budget() {
-      return DeviceBudget.measured(reads, writes, both);
+      return DeviceBudget.measured(reads, writes, both)
+          .withIops(
+              iops > 0
+                  ? (long)
+                      Math.max(
+                          DeviceBudget.MIN_IOPS, Math.min(iops, (double) DeviceBudget.MAX_RATE))
+                  : 0);
     }
   }
 
@@ -73,7 +92,7 @@ public final class VolumeProbe {
    * Measures. The files that it needs are gone afterwards, also after a failure.
    *
    * @param directory a directory of the volume that exists
-   * @param millis how long each of the three parts may take
+   * @param millis how long each of the four parts may take
    * @throws IOException when the volume fails or is full
    */
   public Result run(Path directory, int millis) throws IOException {
@@ -104,10 +123,36 @@ public final class VolumeProbe {
                   room -> read(first.get(1), room),
                   room -> write(second.get(0), room),
                   room -> write(second.get(1), room)));
-      return new Result(writes, reads, both);
+      return new Result(writes, reads, both, iops(first, millis));
     } finally {
       for (Path file : made) {
         deleteIfThere(file);
+      }
+    }
+  }
+
+  /**
+   * The first round is not counted: it loads code, and uses up what the volume has saved for a
+   * burst.
+   */
+  private double iops(List<Path> written, int millis) throws IOException {
+    List<Part> parts = new ArrayList<>();
+    for (int i = 0; i < SMALL_DEPTH; i++) {
+      Path file = written.get(i % written.size());
+      SplittableRandom places = new SplittableRandom(random.nextLong());
+      parts.add(room -> readSmall(file, places, room));
+    }
+    runTogether(parts, new Room(millis / 2));
+    return measure(millis / 2, parts) / SMALL_BYTES;
+  }
+
+  private void readSmall(Path path, RandomGenerator places, Room room) throws IOException {
+    ByteBuffer target = ByteBuffer.allocate(SMALL_BYTES);
+    try (ReadableFile file = files.openUncached(path)) {
+      long blocks = file.size() / SMALL_BYTES;
+      while (blocks > 0 && room.isLeft()) {
+        file.read(places.nextLong(blocks) * SMALL_BYTES, target.clear(), IoClass.METADATA);
+        room.moved.add(SMALL_BYTES);
       }
     }
   }

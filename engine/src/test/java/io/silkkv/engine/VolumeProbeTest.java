@@ -47,7 +47,9 @@ class VolumeProbeTest {
     assertThat(found.writes()).isBetween(80e6, 140e6);
     assertThat(found.reads()).isBetween(80e6, 140e6);
     assertThat(found.both()).isBetween(80e6, 140e6);
-    assertThat(time.get()).isBetween(3 * MILLIS * 1_000_000L, 4 * MILLIS * 1_000_000L);
+    // The last look of each of the many readers is followed by no request.
+    assertThat(found.iops()).isBetween(500.0, 1000.0);
+    assertThat(time.get()).isBetween(4 * MILLIS * 1_000_000L, 5 * MILLIS * 1_000_000L);
     assertThat(files.list(DIRECTORY)).isEmpty();
   }
 

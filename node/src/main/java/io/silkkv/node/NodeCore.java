@@ -239,6 +239,12 @@ public final class NodeCore implements AutoCloseable {
     started.hintExpiryIf(allowed(Feature.EXPIRY_HINTS));
     resources.countTraffic(
         countsLog ? listener::logWrites : () -> 0, () -> started.replication().appendBytesSent());
+    if (countsLog) {
+      resources.countSyncs(volumes.syncCost(), listener::logFsyncs, listener::logExtensions);
+      started.limitLogSyncs(() -> resources.iops().logSyncs());
+    } else {
+      resources.countSyncs(volumes.syncCost(), () -> 0, () -> 0);
+    }
     return started;
   }
 

@@ -153,6 +153,7 @@ final class VolumeCommand implements Runnable {
       console.out().println("writes  " + rate(found.writeBytesPerSecond()));
       console.out().println("reads   " + rate(found.readBytesPerSecond()));
       console.out().println("both    " + rate(found.bothBytesPerSecond()));
+      console.out().println("iops    " + found.iops());
       console.out().println("stored in " + root.resolve("VOLUME"));
       return ExitCode.OK;
     }

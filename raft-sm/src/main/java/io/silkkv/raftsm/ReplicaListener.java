@@ -64,4 +64,12 @@ public interface ReplicaListener {
    *     times their size
    */
   default void logWritten(long bytes) {}
+
+  /**
+   * The same, and whether the fsync changed the length of a file, for which the file system writes
+   * metadata too.
+   */
+  default void logWritten(long bytes, boolean extended) {
+    logWritten(bytes);
+  }
 }

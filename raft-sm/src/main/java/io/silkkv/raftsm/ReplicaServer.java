@@ -15,6 +15,7 @@ import io.silkkv.raftsm.history.NodeHistory;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.LogLimits;
 import io.silkkv.raftsm.host.ReplicaThreads;
+import io.silkkv.raftsm.propose.EntrySpacing;
 import io.silkkv.raftsm.propose.ProposalThreads;
 import io.silkkv.raftsm.ratis.RatisConsensus;
 import io.silkkv.raftsm.repair.FetchedCopies;
@@ -78,6 +79,11 @@ public final class ReplicaServer implements AutoCloseable {
 
   /** Set while the node starts. */
   private volatile Supplier<@Nullable Executor> callersLoop = () -> null;
+
+  /** Set while the node starts. */
+  private volatile LongSupplier logSyncs = () -> 0;
+
+  private final EntrySpacing entrySpacing = new EntrySpacing();
 
   /** Set while the node starts. */
   private volatile BooleanSupplier countsDowntime = () -> false;
@@ -247,6 +253,10 @@ public final class ReplicaServer implements AutoCloseable {
     started.everyTick("looking after the replicas", open::tick);
     started.everyTick("sharing memory", () -> ticks.shareMemory(sessionBytes, logLimits));
     started.everyTick(
+        "sharing fsyncs",
+        () ->
+            ticks.shareSyncs(entrySpacing, logSyncs.getAsLong(), platform.nanoTime().getAsLong()));
+    started.everyTick(
         "reading wall clocks", () -> ticks.followWallClocks(walls, countsDowntime.getAsBoolean()));
     Expirer expirer =
         new Expirer(
@@ -318,7 +328,8 @@ public final class ReplicaServer implements AutoCloseable {
                   sessionBytes,
                   // Appending takes Ratis' lock, under which a vote is fsynced. A lease excludes
                   // one.
-                  () -> gate.leaseHeld() ? callersLoop.get() : null));
+                  () -> gate.leaseHeld() ? callersLoop.get() : null,
+                  entrySpacing::nanos));
       open.add(group);
       return group;
     } catch (IOException e) {
@@ -444,6 +455,16 @@ public final class ReplicaServer implements AutoCloseable {
    */
   public void closeEntriesOn(Supplier<@Nullable Executor> loop) {
     callersLoop = loop;
+  }
+
+  /**
+   * From now on leaders put more commands into each entry when the logs of this node would need
+   * more fsyncs than this.
+   *
+   * @param perSecond for all logs together, and 0 for no limit; must not wait
+   */
+  public void limitLogSyncs(LongSupplier perSecond) {
+    logSyncs = perSecond;
   }
 
   /**

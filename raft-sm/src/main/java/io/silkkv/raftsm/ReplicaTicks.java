@@ -5,8 +5,11 @@ import io.silkkv.raftsm.expiry.WallClocks;
 import io.silkkv.raftsm.group.FairShare;
 import io.silkkv.raftsm.group.StagedSweeper;
 import io.silkkv.raftsm.host.LogLimits;
+import io.silkkv.raftsm.propose.EntrySpacing;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,15 @@ record ReplicaTicks(Consensus consensus, OpenReplicas open) {
     sessionBytes.update(open.shards().stream().mapToLong(shard -> shard.store().sessionBytes()));
     logLimits.update(
         open.groups().stream().mapToLong(group -> group.hosted().state().unflushedEntries()));
+  }
+
+  /** Divides the fsyncs per second that the volume allows among the groups. */
+  void shareSyncs(EntrySpacing spacing, long perSecond, long now) {
+    Map<Long, Long> indexes = new HashMap<>();
+    if (perSecond > 0) {
+      open.groups().forEach(group -> indexes.put(group.number(), group.lastLogIndex()));
+    }
+    spacing.update(perSecond, indexes, now);
   }
 
   /** Also without lifetimes: the first may be followed by a power cut at once. */

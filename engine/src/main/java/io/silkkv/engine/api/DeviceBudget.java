@@ -13,15 +13,19 @@ import java.util.List;
  * @param writeBytesPerSecond writes alone
  * @param totalBytesPerSecond both together: T. At least the larger of the two, and not more than
  *     their sum
+ * @param iops requests per second, reads and writes together; 0 when unknown
  */
 public record DeviceBudget(
-    long readBytesPerSecond, long writeBytesPerSecond, long totalBytesPerSecond) {
+    long readBytesPerSecond, long writeBytesPerSecond, long totalBytesPerSecond, long iops) {
 
   /** Least rate: below it a single request would take longer than a second. */
   public static final long MIN_RATE = 1 << 20;
 
   /** Largest rate, far beyond any volume: sums of rates stay exact. */
   public static final long MAX_RATE = 1L << 50;
+
+  /** Least IOPS, which any disk has. */
+  public static final long MIN_IOPS = 50;
 
   /** Nothing is known, so nothing is held up. */
   public static final DeviceBudget UNKNOWN = shared(MAX_RATE);
@@ -33,6 +37,9 @@ public record DeviceBudget(
     List<String> violations = new ArrayList<>();
     check(violations, "read", readBytesPerSecond, MIN_RATE, MAX_RATE);
     check(violations, "write", writeBytesPerSecond, MIN_RATE, MAX_RATE);
+    if (iops != 0) {
+      check(violations, "iops", iops, MIN_IOPS, MAX_RATE);
+    }
     if (violations.isEmpty()) {
       long larger = Math.max(readBytesPerSecond, writeBytesPerSecond);
       long sum = Math.min(MAX_RATE, readBytesPerSecond + writeBytesPerSecond);
@@ -41,6 +48,16 @@ public record DeviceBudget(
     if (!violations.isEmpty()) {
       throw new IllegalArgumentException(String.join("; ", violations));
     }
+  }
+
+  /** A volume whose IOPS are unknown. */
+  public DeviceBudget(long readBytesPerSecond, long writeBytesPerSecond, long totalBytesPerSecond) {
+    this(readBytesPerSecond, writeBytesPerSecond, totalBytesPerSecond, 0);
+  }
+
+  /** The same bandwidth with other IOPS. */
+  public DeviceBudget withIops(long other) {
+    return new DeviceBudget(readBytesPerSecond, writeBytesPerSecond, totalBytesPerSecond, other);
   }
 
   static void check(List<String> violations, String name, long value, long min, long max) {

@@ -12,6 +12,7 @@ package io.silkkv.engine.scheduler;
  * @param l0Floor what of it is kept for compactions of level 0
  * @param deepPaused whether deeper compactions wait
  * @param cores processors that compactions, transfers and scrubs may keep busy
+ * @param requests how the IOPS are shared
  */
 record Allotment(
     long trustedRate,
@@ -22,7 +23,19 @@ record Allotment(
     long flushFloor,
     long l0Floor,
     boolean deepPaused,
-    double cores) {
+    double cores,
+    Requests requests) {
+  /**
+   * Requests per second.
+   *
+   * @param clients C
+   * @param internal I
+   * @param logSyncs the fsyncs that all logs together may make
+   */
+  record Requests(long clients, long internal, long logSyncs) {
+    /** For a volume whose IOPS are unknown. */
+    static final Requests UNLIMITED = new Requests(0, 0, 0);
+  }
 
   /**
    * Bounds of what may move.

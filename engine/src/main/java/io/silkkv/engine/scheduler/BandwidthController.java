@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * SILK's rule (Balmau et al., USENIX ATC '19, algorithm 1): internal work gets {@code I =
  * max(floor, T - C - epsilon)}, and deeper compactions pause while that leaves nothing for them.
  * The rule holds for all that moves, for reads alone and for writes alone, each with its own bound
- * ({@link VolumeShare}), and the tightest counts.
+ * ({@link VolumeShare}), and for the number of requests ({@link RequestShare}). The tightest
+ * counts.
  *
  * <p>The floor is what flushes and L0 compactions need, measured ({@link EngineDemand}), and at
  * least what is configured; both share that evenly unless one needs more. A flush writes; an L0
@@ -36,6 +37,7 @@ final class BandwidthController {
    * Totals since any start, at one moment.
    *
    * @param time nanoseconds of a clock that never goes back
+   * @param requests of clients and of internal work
    * @param clients client reads that reached the volume, the log, and all else that never waits
    * @param internal what internal work moved
    * @param replicationBytes sent to followers
@@ -45,6 +47,7 @@ final class BandwidthController {
    */
   record Sample(
       long time,
+      RequestShare.Totals requests,
       Moved clients,
       Moved internal,
       long replicationBytes,
@@ -73,6 +76,11 @@ final class BandwidthController {
   record Verdicts(Verdict reads, Verdict writes) {
     static final Verdicts UNKNOWN = new Verdicts(Verdict.UNKNOWN, Verdict.UNKNOWN);
 
+    /** A limit on IOPS delays reads and writes alike, and one kind may be too rare to judge. */
+    Verdict ofRequests() {
+      return reads == Verdict.UNKNOWN ? writes : writes == Verdict.UNKNOWN ? reads : both();
+    }
+
     /** Both ways suffer, or none does. */
     Verdict both() {
       return reads == writes ? reads : Verdict.UNKNOWN;
@@ -88,6 +96,9 @@ final class BandwidthController {
 
   /** The share of replication in C; it has no bound of its own. */
   private final VolumeShare replication;
+
+  /** Null while the IOPS are unknown. */
+  private final @Nullable RequestShare requests;
 
   private @Nullable Sample last;
   private Allotment current;
@@ -105,6 +116,7 @@ final class BandwidthController {
     this.reads = share(budget.readBytesPerSecond());
     this.writes = share(budget.writeBytesPerSecond());
     this.replication = share(budget.totalBytesPerSecond());
+    this.requests = budget.iops() == 0 ? null : new RequestShare(share(budget.iops()));
     this.current = allotment(Needs.NONE, processors, false);
   }
 
@@ -167,9 +179,12 @@ final class BandwidthController {
     all.judge(now.verdicts().both(), elapsed);
     reads.judge(now.verdicts().reads(), elapsed);
     writes.judge(now.verdicts().writes(), elapsed);
+    if (requests != null) {
+      requests.follow(before.requests(), now.requests(), now.verdicts().ofRequests(), elapsed);
+    }
   }
 
-  private static double progress(long before, long now) {
+  static double progress(long before, long now) {
     long difference = now - before;
     // Totals may be so far apart that their difference overflows.
     return now <= before ? 0 : difference < 0 ? Long.MAX_VALUE : difference;
@@ -211,7 +226,8 @@ final class BandwidthController {
         (long) flush,
         (long) Math.min(l0, Math.max(l0Need, cores * BYTES_PER_CORE)),
         pauses && leavesNothing && !idle,
-        cores);
+        cores,
+        requests == null ? Allotment.Requests.UNLIMITED : requests.allot(floor));
   }
 
   private static long rate(double left, double floor) {
@@ -252,6 +268,7 @@ final class BandwidthController {
         floor,
         floor,
         false,
-        processors);
+        processors,
+        Allotment.Requests.UNLIMITED);
   }
 }

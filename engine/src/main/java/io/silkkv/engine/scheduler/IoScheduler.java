@@ -2,8 +2,10 @@ package io.silkkv.engine.scheduler;
 
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.api.SilkSettings;
+import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
@@ -154,6 +156,23 @@ public final class IoScheduler implements AutoCloseable {
     if (control != null) {
       control.countTraffic(logged, replicated);
     }
+  }
+
+  /**
+   * Tells what an fsync costs this volume, and where those of its logs are counted.
+   *
+   * @param logSyncs their total
+   * @param logExtensions how many of them made a file longer
+   */
+  public void countSyncs(SyncCost cost, LongSupplier logSyncs, LongSupplier logExtensions) {
+    if (control != null) {
+      control.traffic().countSyncs(cost, logSyncs, logExtensions);
+    }
+  }
+
+  /** How the volume's requests are shared now. */
+  public IopsFigures iops() {
+    return control == null ? IopsFigures.NONE : control.iops();
   }
 
   /** Tells where the calls of clients are counted. */

@@ -9,11 +9,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Token buckets in a hierarchy: three for all internal work of a volume (for reads, for writes, and
- * for both together), and below them one for what is reserved for each class. A request is granted
- * from the common buckets when no class above it waits for one of them, or from its class' own
- * bucket whatever the others do. Both ways it is charged to the common ones, so all together never
- * get more than the whole rate.
+ * Token buckets in a hierarchy: four for all internal work of a volume (for the bytes of reads, of
+ * writes and of both, and for the number of requests), and below them one for what is reserved for
+ * each class. A request is granted from the common buckets when no class above it waits for one of
+ * them, or from its class' own bucket whatever the others do. Both ways it is charged to the common
+ * ones, so all together never get more than the whole rate.
  *
  * <p>Within a class, the job of the engine that suffers most goes first, then the one with the
  * fewest bytes left (Luo and Carey, VLDB '19: greedy scheduling leaves the fewest components), then
@@ -61,6 +61,9 @@ final class PriorityLedger implements TokenLedger {
   private final TokenBucket reads;
   private final TokenBucket writes;
 
+  /** One token for each request. Without a rate it limits nothing. */
+  private final TokenBucket requests;
+
   /** In the order of priority. Without priorities, all classes share one. */
   private final Map<IoClass, Queue> queues = new EnumMap<>(IoClass.class);
 
@@ -74,6 +77,7 @@ final class PriorityLedger implements TokenLedger {
     this.common = new TokenBucket(BURST_NANOS, IoRequest.MAX_BYTES, now);
     this.reads = new TokenBucket(BURST_NANOS, IoRequest.MAX_BYTES, now);
     this.writes = new TokenBucket(BURST_NANOS, IoRequest.MAX_BYTES, now);
+    this.requests = new TokenBucket(BURST_NANOS, 2, now);
     Queue shared = new Queue(now);
     for (IoClass why : IoClass.values()) {
       if (why.isThrottled()) {
@@ -95,6 +99,15 @@ final class PriorityLedger implements TokenLedger {
     common.setRate((double) rates.total(), now);
     reads.setRate((double) rates.reads(), now);
     writes.setRate((double) rates.writes(), now);
+  }
+
+  /** The requests per second of all internal work together; 0 for no limit. */
+  void limitRequests(long perSecond, long now) {
+    requests.setRate((double) perSecond, now);
+  }
+
+  private long nanosUntilRequest() {
+    return requests.ratePerSecond() == 0 ? 0 : requests.nanosUntil(1);
   }
 
   private TokenBucket oneWay(IoRequest request) {
@@ -157,6 +170,7 @@ final class PriorityLedger implements TokenLedger {
     common.advance(now);
     reads.advance(now);
     writes.advance(now);
+    requests.advance(now);
     for (Queue queue : queues.values()) {
       queue.reserved.advance(now);
       if (queue.cpu != null) {
@@ -178,7 +192,7 @@ final class PriorityLedger implements TokenLedger {
       TokenBucket oneWay = oneWay(first);
       boolean isRead = oneWay == reads;
       boolean mayUse = commonIsFree && (isRead ? readsAreFree : writesAreFree) && queue.runs();
-      boolean enough = common.level() >= bytes;
+      boolean enough = common.level() >= bytes && nanosUntilRequest() == 0;
       boolean enoughOneWay = oneWay.level() >= bytes;
       if (mayUse && enough && enoughOneWay) {
         queue.reserved.takeUpTo(bytes);
@@ -204,6 +218,7 @@ final class PriorityLedger implements TokenLedger {
   private boolean grant(Queue queue, IoRequest request) {
     int bytes = request.ungranted();
     common.takeOnCredit(bytes);
+    requests.takeOnCredit(1);
     oneWay(request).takeOnCredit(bytes);
     queue.waiting.remove(request);
     request.grant(bytes);
@@ -244,7 +259,7 @@ final class PriorityLedger implements TokenLedger {
     if (own.cpu != null) {
       fromCommon = Math.max(fromCommon, own.cpu.nanosUntil(0));
     }
-    return Math.min(fromReserve, fromCommon);
+    return Math.min(fromReserve, Math.max(fromCommon, nanosUntilRequest()));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.silkkv.engine.scheduler;
 
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.api.SilkSettings;
 import io.silkkv.engine.io.IoClass;
@@ -36,8 +37,6 @@ final class SilkControl implements AutoCloseable {
 
   private static final int TRICKLE_PART = 100;
 
-  private static final List<IoClass> CLASSES = List.of(IoClass.values());
-
   /** Changes of floors and of processor shares below this part are not worth waking anybody. */
   private static final double WORTHWHILE = 0.05;
 
@@ -46,6 +45,7 @@ final class SilkControl implements AutoCloseable {
 
   private final SilkSettings settings;
   private final IoCounters counters;
+  private final VolumeTraffic traffic;
   private final CpuClock cpu;
   private final CpuShare cpuShare;
   private final int processors;
@@ -69,9 +69,7 @@ final class SilkControl implements AutoCloseable {
   /** Internal I/O as of the last look. Confined to the thread. */
   private BandwidthController.Moved moved = BandwidthController.Moved.NOTHING;
 
-  /** Totals that are counted elsewhere: bytes written to logs, bytes sent to followers, calls. */
-  private volatile LongSupplier logged = () -> 0;
-
+  /** Totals that are counted elsewhere: bytes sent to followers, and calls. */
   private volatile LongSupplier replicated = () -> 0;
 
   private volatile LongSupplier calls = () -> 0;
@@ -110,6 +108,7 @@ final class SilkControl implements AutoCloseable {
       LongSupplier nanoTime) {
     this.settings = settings;
     this.counters = counters;
+    this.traffic = new VolumeTraffic(counters);
     this.cpu = cpu;
     this.cpuShare = new CpuShare(cpu, processors);
     this.processors = processors;
@@ -181,8 +180,12 @@ final class SilkControl implements AutoCloseable {
   }
 
   void countTraffic(LongSupplier loggedBytes, LongSupplier replicatedBytes) {
-    logged = loggedBytes;
+    traffic.countLogBytes(loggedBytes);
     replicated = replicatedBytes;
+  }
+
+  VolumeTraffic traffic() {
+    return traffic;
   }
 
   void countCalls(LongSupplier total) {
@@ -228,7 +231,7 @@ final class SilkControl implements AutoCloseable {
 
   private boolean awaitClose() {
     BandwidthController.Moved before = moved;
-    moved = moved(true, 0);
+    moved = traffic.background();
     boolean rests = moved.equals(before) && needs.due() == 0 && needs.flush() == 0;
     resting.set(rests);
     long period = TimeUnit.MILLISECONDS.toNanos(options.periodMillis());
@@ -268,8 +271,9 @@ final class SilkControl implements AutoCloseable {
             : first.latest.cores();
     return new BandwidthController.Sample(
         now,
-        moved(false, logged.getAsLong()),
-        moved(true, 0),
+        traffic.requests(),
+        traffic.foreground(),
+        traffic.background(),
         bytes(IoClass.REPLICATION, Direction.READ)
             + bytes(IoClass.REPLICATION, Direction.WRITE)
             + replicated.getAsLong(),
@@ -277,19 +281,6 @@ final class SilkControl implements AutoCloseable {
         needs,
         new BandwidthController.Verdicts(
             watch.look(Direction.READ, now), watch.look(Direction.WRITE, now)));
-  }
-
-  /** What throttled classes have moved, or all others but replication. */
-  private BandwidthController.Moved moved(boolean throttled, long writtenElsewhere) {
-    long read = 0;
-    long written = writtenElsewhere;
-    for (IoClass why : CLASSES) {
-      if (why.isThrottled() == throttled && why != IoClass.REPLICATION) {
-        read += bytes(why, Direction.READ);
-        written += bytes(why, Direction.WRITE);
-      }
-    }
-    return new BandwidthController.Moved(read, written);
   }
 
   private long bytes(IoClass why, Direction direction) {
@@ -301,6 +292,7 @@ final class SilkControl implements AutoCloseable {
         || next.deepPaused() != applied.deepPaused()
         || differs((double) next.flushFloor(), (double) applied.flushFloor())
         || differs((double) next.l0Floor(), (double) applied.l0Floor())
+        || differs((double) next.requests().internal(), (double) applied.requests().internal())
         || differs(next.cores(), applied.cores());
   }
 
@@ -313,6 +305,7 @@ final class SilkControl implements AutoCloseable {
     limiter.update(
         (ledger, now) -> {
           ledger.setRates(next.internal(), now);
+          ledger.limitRequests(next.requests().internal(), now);
           if (controlled.parts() != SilkOptions.Parts.BANDWIDTH_ONLY) {
             ledger.reserve(IoClass.FLUSH, next.flushFloor(), now);
             ledger.reserve(IoClass.L0, next.l0Floor(), now);
@@ -342,6 +335,20 @@ final class SilkControl implements AutoCloseable {
         pauses.get(),
         now.cores(),
         limiter.figures());
+  }
+
+  IopsFigures iops() {
+    Allotment.Requests now = latest.requests();
+    RequestShare.Totals requests = traffic.requests();
+    BandwidthController.Moved foreground = traffic.foreground();
+    BandwidthController.Moved background = traffic.background();
+    return new IopsFigures(
+        options.budget().iops(),
+        now.clients(),
+        now.internal(),
+        now.logSyncs(),
+        requests.logs() + requests.others() + requests.background(),
+        foreground.read() + foreground.written() + background.read() + background.written());
   }
 
   /** Ends the thread. Idempotent. */

@@ -1,8 +1,8 @@
 package io.silkkv.engine.scheduler;
 
 /**
- * One bound of a volume (of its reads, of its writes, or of both together), what clients use of it
- * and what they leave.
+ * One bound of a volume (of its reads, of its writes, of both together, or of its requests, which
+ * then stand for the bytes below), what clients use of it and what they leave.
  *
  * <p>C goes up with the latest look and down with the average of the last {@value #WINDOW} looks.
  * What was moved beyond the bound meanwhile waits in the volume now, before every new request; it

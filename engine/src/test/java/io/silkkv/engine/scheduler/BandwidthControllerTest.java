@@ -53,6 +53,7 @@ class BandwidthControllerTest {
     return controller.look(
         new Sample(
             time,
+            RequestShare.Totals.NONE,
             new Moved(clientBytes, writtenBytes),
             new Moved(ownRead, ownWritten),
             replicationBytes,

@@ -91,6 +91,7 @@ class ControllerFuzzTest {
     boolean wild = random.nextBoolean();
     return new Sample(
         time,
+        RequestShare.Totals.NONE,
         anyMoved(random),
         anyMoved(random),
         any(random),
@@ -160,7 +161,14 @@ class ControllerFuzzTest {
       Needs needs = new Needs(demand.flushNeed(), demand.l0Need(), demand.dueBytes(), false);
       controller.look(
           new Sample(
-              time, new Moved(read, written), Moved.NOTHING, 0, 1.3, needs, Verdicts.UNKNOWN));
+              time,
+              RequestShare.Totals.NONE,
+              new Moved(read, written),
+              Moved.NOTHING,
+              0,
+              1.3,
+              needs,
+              Verdicts.UNKNOWN));
     }
     Allotment calm = controller.current();
     assertThat((double) calm.clientRate())

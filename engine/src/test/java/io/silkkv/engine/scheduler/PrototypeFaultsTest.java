@@ -125,6 +125,7 @@ class PrototypeFaultsTest {
         other.look(
             new BandwidthController.Sample(
                 i * TICK,
+                RequestShare.Totals.NONE,
                 new BandwidthController.Moved(bytes, 0),
                 BandwidthController.Moved.NOTHING,
                 0,

@@ -143,6 +143,7 @@ final class VirtualTree {
         controller.look(
             new Sample(
                 now,
+                RequestShare.Totals.NONE,
                 new Moved((long) clientRead, (long) written),
                 new Moved(0, (long) moved),
                 0,

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.system.DiskSpaceMetrics;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.node.admin.NodeMetrics;
@@ -18,6 +19,7 @@ import io.silkkv.v1.Reason;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
@@ -109,6 +111,7 @@ public final class Meters {
     rate(metrics, resources, "flush.floor", "Part of I kept for flushes", IoFigures::flushFloor);
     rate(metrics, resources, "l0.floor", "Part of I kept for level 0", IoFigures::l0Floor);
     rate(metrics, resources, "pace", "Deprecated: the same as I", IoFigures::paceRate);
+    addIops(metrics, resources::iops);
     addRetired(metrics);
     metrics.gauge(
         "silkkv.io.deep.paused",
@@ -124,6 +127,33 @@ public final class Meters {
     for (IoFigures.Requests requests : resources.io().requests()) {
       addRequests(metrics, resources, requests.why());
     }
+  }
+
+  private static void addIops(NodeMetrics metrics, Supplier<IopsFigures> now) {
+    metrics.gauge(
+        "silkkv.io.device.iops",
+        "IOPS of the volume (T); 0 if unknown",
+        () -> now.get().deviceIops());
+    metrics.gauge(
+        "silkkv.io.client.iops",
+        "IOPS of client reads, logs and fsyncs (C)",
+        () -> now.get().clientIops());
+    metrics.gauge(
+        "silkkv.io.internal.iops",
+        "IOPS left for internal work (I)",
+        () -> now.get().internalIops());
+    metrics.gauge(
+        "silkkv.io.log.sync.budget",
+        "Fsyncs per second that all Raft logs may make",
+        () -> now.get().logSyncs());
+    metrics.counter(
+        "silkkv.io.counted.requests",
+        "Requests to the volume, by the scheduler's count",
+        () -> now.get().countedRequests());
+    metrics.counter(
+        "silkkv.io.counted.bytes",
+        "Bytes of those requests, with the file system's metadata",
+        () -> now.get().countedBytes());
   }
 
   /** Promised to the dashboards of earlier releases. */

@@ -4,6 +4,7 @@ import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.SeveralVolumes;
 import io.silkkv.engine.VolumeProbe;
 import io.silkkv.engine.api.DeviceBudget;
+import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.volume.Pool;
@@ -118,6 +119,11 @@ public final class NodeVolumes {
 
   public LogVolume logs() {
     return logs;
+  }
+
+  /** What an fsync costs the first volume. */
+  public SyncCost syncCost() throws IOException {
+    return files.syncCost(data.root());
   }
 
   /** Counts the I/O of all volumes. */
@@ -285,7 +291,10 @@ public final class NodeVolumes {
     LongSupplier nanoTime = platform.nanoTime();
     var probe = new VolumeProbe(system, nanoTime, new SplittableRandom(nanoTime.getAsLong()));
     new Volume(directory, probe, platform.wallClock())
-        .calibrate(config.ioPolicy(), config.get(Setting.IO_PROBE_MILLIS), scheduler);
+        .calibrate(
+            config.ioPolicy(),
+            config.get(Setting.IO_PROBE_MILLIS),
+            found -> scheduler.accept(found.withIops(config.deviceIops().orElse(found.iops()))));
   }
 
   private void warnOfSharedDevices() throws IOException {

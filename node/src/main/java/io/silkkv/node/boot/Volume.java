@@ -45,7 +45,7 @@ public final class Volume {
    * Measures the volume of a data directory that no node uses, and stores what was found.
    *
    * @param root a data directory, or another volume of a node
-   * @param millis length of each of the three parts
+   * @param millis length of each of the four parts
    * @throws io.silkkv.node.storage.DataDirectoryException when it is in use or no data directory
    * @throws IOException when the volume fails or is full
    */
@@ -84,7 +84,7 @@ public final class Volume {
   /**
    * Tells the scheduler what the volume carries, if its policy asks for that.
    *
-   * @param probeMillis length of each of the three parts, should it have to be measured; 0: not now
+   * @param probeMillis length of each of the four parts, should it have to be measured; 0: not now
    */
   void calibrate(IoPolicy policy, int probeMillis, Consumer<DeviceBudget> scheduler)
       throws IOException {
@@ -104,10 +104,11 @@ public final class Volume {
     }
     DeviceBudget budget = facts.result().budget();
     LOG.info(
-        "the volume carries {} MB/s written, {} MB/s read, {} MB/s together ({}, measured {})",
+        "the volume carries {} MB/s written, {} MB/s read, {} MB/s together, and {} IOPS ({}, measured {})",
         budget.writeBytesPerSecond() / 1_000_000,
         budget.readBytesPerSecond() / 1_000_000,
         budget.totalBytesPerSecond() / 1_000_000,
+        budget.iops() == 0 ? "unknown" : budget.iops(),
         directory.root(),
         facts.measuredAt());
     scheduler.accept(budget);

@@ -4,6 +4,7 @@ import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.TierCompression;
+import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.TlsMode;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -185,7 +187,10 @@ public final class NodeConfig {
         && (get(Setting.TLS_CLIENT_AUTH) == ClientAuth.REQUIRED || get(Setting.ACCESS_ENFORCE));
   }
 
-  /** {@code io.policy}, with {@code io.device-rate} as the budget that it leaves open. */
+  /**
+   * {@code io.policy}, with {@code io.device-rate} and {@code io.device-iops} as the budget that it
+   * leaves open.
+   */
   public IoPolicy ioPolicy() {
     String policy = get(Setting.IO_POLICY).strip();
     String rate = get(Setting.IO_DEVICE_RATE).strip();
@@ -195,7 +200,35 @@ public final class NodeConfig {
     } else if (known && policy.startsWith("silk:") && !policy.contains("budget=")) {
       policy = "silk:budget=" + rate + "," + policy.substring("silk:".length());
     }
-    return IoPolicy.parse(policy);
+    IoPolicy parsed = IoPolicy.parse(policy);
+    long iops = deviceIops().orElse(0);
+    if (parsed instanceof IoPolicy.Silk silk) {
+      DeviceBudget budget = silk.settings().budget();
+      if (budget != null && budget.iops() == 0) {
+        return new IoPolicy.Silk(silk.settings().withBudget(budget.withIops(iops)));
+      }
+    }
+    return parsed;
+  }
+
+  /** {@code io.device-iops}: 0 for no limit, and empty if they are to be measured. */
+  public OptionalLong deviceIops() {
+    String text = get(Setting.IO_DEVICE_IOPS).strip();
+    if (text.equals("measured")) {
+      return OptionalLong.empty();
+    }
+    if (text.equals("unlimited")) {
+      return OptionalLong.of(0);
+    }
+    if (!text.matches("[0-9]{1,9}") || Long.parseLong(text) < DeviceBudget.MIN_IOPS) {
+      throw new IllegalArgumentException(
+          "io.device-iops must be measured, unlimited, or a number from "
+              + DeviceBudget.MIN_IOPS
+              + " on, such as 3000, not '"
+              + text
+              + "'");
+    }
+    return OptionalLong.of(Long.parseLong(text));
   }
 
   /** What engines start with: the settings for them, overridden by {@code engine.options}. */

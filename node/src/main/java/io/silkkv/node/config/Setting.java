@@ -432,12 +432,19 @@ public final class Setting<T> {
           text(),
           "measured",
           "Sustained bandwidth of the data volume, reads plus writes, e.g. `200MB/s`.");
+  public static final Setting<String> IO_DEVICE_IOPS =
+      of(
+          "io.device-iops",
+          text(),
+          "measured",
+          "Sustained IOPS of the data volume, reads plus writes, e.g. `3000`, or `unlimited`."
+              + " `measured`: measured with the bandwidth; unlimited if that is configured.");
   public static final Setting<Integer> IO_PROBE_MILLIS =
       of(
           "io.probe-millis",
           millis(0, 60_000),
           "500ms",
-          "Duration of each disk bandwidth measurement: writes, reads, and both. 0: no"
+          "Duration of each disk measurement: writes, reads, both, and IOPS. 0: no"
               + " measurement, and so no throttling.");
   public static final Setting<String> IO_POLICY =
       of(

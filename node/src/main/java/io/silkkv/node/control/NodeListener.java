@@ -20,6 +20,8 @@ public final class NodeListener implements ReplicaListener {
   private final EventLog events;
   private final LongConsumer logSyncs;
   private final LongAdder logWrites = new LongAdder();
+  private final LongAdder logFsyncs = new LongAdder();
+  private final LongAdder logExtensions = new LongAdder();
   private final SyncTimes syncTimes = new SyncTimes();
   private volatile LongPredicate expected = group -> false;
   private volatile LongPredicate isShard = id -> true;
@@ -94,8 +96,20 @@ public final class NodeListener implements ReplicaListener {
   }
 
   @Override
-  public void logWritten(long bytes) {
+  public void logWritten(long bytes, boolean extended) {
     logWrites.add(bytes);
+    logFsyncs.increment();
+    logExtensions.add(extended ? 1 : 0);
+  }
+
+  /** The fsyncs of all Raft logs. */
+  public long logFsyncs() {
+    return logFsyncs.sum();
+  }
+
+  /** Those of them that changed the length of a file. */
+  public long logExtensions() {
+    return logExtensions.sum();
   }
 
   /** The estimated bytes that syncs of all Raft logs have written to the device. */

@@ -1,5 +1,6 @@
 package io.silkkv.node.runtime;
 
+import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.ForwardingFileSystem;
 import io.silkkv.engine.io.IoCounters;
@@ -65,6 +66,12 @@ public final class LocalMount extends ForwardingFileSystem implements Mount {
   @Override
   public Object device(Path path) throws IOException {
     return Files.getAttribute(path, "unix:dev");
+  }
+
+  @Override
+  public SyncCost syncCost(Path directory) throws IOException {
+    long device = ((Number) device(directory)).longValue();
+    return new SyncCosts(Path.of("/sys")).of(Files.getFileStore(directory).type(), device);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.silkkv.node.runtime;
 
+import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.io.FileSystem;
 import java.io.Closeable;
 import java.io.IOException;
@@ -26,6 +27,11 @@ public interface Mount extends FileSystem {
 
   /** A value that is equal for all paths on one device, whatever their mount points. */
   Object device(Path path) throws IOException;
+
+  /** What an fsync costs the volume of a directory. */
+  default SyncCost syncCost(Path directory) throws IOException {
+    return SyncCost.UNKNOWN;
+  }
 
   boolean isDirectory(Path path);
 

@@ -20,6 +20,7 @@ import java.util.Map;
  * write RATE
  * read RATE
  * both RATE
+ * iops NUMBER         optional
  * </pre>
  *
  * @param device name, type of the file system and size in bytes: when they differ, the data was
@@ -34,7 +35,10 @@ public record VolumeFacts(String device, Instant measuredAt, VolumeProbe.Result 
   public VolumeFacts {
     result =
         new VolumeProbe.Result(
-            Math.round(result.writes()), Math.round(result.reads()), Math.round(result.both()));
+            Math.round(result.writes()),
+            Math.round(result.reads()),
+            Math.round(result.both()),
+            Math.round(result.iops()));
   }
 
   /** The identity of the volume that holds a directory. */
@@ -58,6 +62,11 @@ public record VolumeFacts(String device, Instant measuredAt, VolumeProbe.Result 
     return (long) result.both();
   }
 
+  /** The small reads that it answers in a second; 0 when unknown. */
+  public long iops() {
+    return (long) result.iops();
+  }
+
   String format() {
     return HEAD
         + "\ndevice "
@@ -70,6 +79,7 @@ public record VolumeFacts(String device, Instant measuredAt, VolumeProbe.Result 
         + readBytesPerSecond()
         + "\nboth "
         + bothBytesPerSecond()
+        + (iops() == 0 ? "" : "\niops " + iops())
         + "\n";
   }
 
@@ -87,7 +97,10 @@ public record VolumeFacts(String device, Instant measuredAt, VolumeProbe.Result 
           field(fields, "device"),
           Instant.parse(field(fields, "measured")),
           new VolumeProbe.Result(
-              rate(fields, "write"), rate(fields, "read"), rate(fields, "both")));
+              rate(fields, "write"),
+              rate(fields, "read"),
+              rate(fields, "both"),
+              fields.containsKey("iops") ? rate(fields, "iops") : 0));
     } catch (DateTimeException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
@@ -107,7 +120,13 @@ public record VolumeFacts(String device, Instant measuredAt, VolumeProbe.Result 
       return (double) Long.parseLong(text);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "the line '" + name + "' holds '" + text + "', which is no number of bytes", e);
+          "the line '"
+              + name
+              + "' holds '"
+              + text
+              + "', which is no number"
+              + (name.equals("iops") ? "" : " of bytes"),
+          e);
     }
   }
 }

@@ -40,6 +40,10 @@ import org.slf4j.LoggerFactory;
  * <p>Under a light load there is nobody to share an entry with, so nobody waits: up to {@value
  * #FEW} commands travel in entries of their own.
  *
+ * <p>Near the volume's limit on IOPS, entries that are not full keep a distance ({@link
+ * EntryPace}). Commands then gather here, and not in the volume's queue, where reads would wait
+ * with them.
+ *
  * <p>Steps that finish transactions have no caller who waits and returns. They go first in an
  * entry, so that its other commands find their locks gone, and count neither as load nor as
  * callers. Alone they wait a moment for any other command, even under a light load: one entry then
@@ -114,6 +118,9 @@ final class ProposalLane implements AutoCloseable {
   private final SendWindow window;
 
   @GuardedBy("lock")
+  private final EntryPace pace;
+
+  @GuardedBy("lock")
   private final WorkInFlight work;
 
   /** When the present wait ends. */
@@ -160,6 +167,7 @@ final class ProposalLane implements AutoCloseable {
     this.group = group;
     this.options = options;
     this.window = window;
+    this.pace = new EntryPace(threads.now());
     this.work = new WorkInFlight(options.entryBytes());
     this.sink = sink;
     this.clock = clock;
@@ -362,15 +370,43 @@ final class ProposalLane implements AutoCloseable {
   private @Nullable Batch take() {
     List<Runnable> refusals = new ArrayList<>(0);
     Batch batch = null;
+    int pauseMicros = 0;
+    long spacingNanos = threads.entrySpacingNanos().getAsLong();
     long now = threads.now();
     synchronized (lock) {
       if (mayLeave()) {
         batch = fill(now, refusals);
       }
       draining = batch != null;
+      if (draining) {
+        pauseMicros = pace.sent(spacingNanos, now);
+      }
+    }
+    if (pauseMicros > 0) {
+      pauseFor(pauseMicros);
     }
     refusals.forEach(Runnable::run);
     return batch;
+  }
+
+  private void pauseFor(int micros) {
+    try {
+      threads.after(micros, this::resume);
+    } catch (RejectedExecutionException shutDown) {
+      resume();
+    }
+  }
+
+  private void resume() {
+    boolean wake;
+    synchronized (lock) {
+      pace.resume();
+      wake = !draining && mayLeave();
+      draining |= wake;
+    }
+    if (wake) {
+      schedule();
+    }
   }
 
   /**
@@ -433,6 +469,9 @@ final class ProposalLane implements AutoCloseable {
       return false;
     }
     boolean held = wait.holds(queue.size());
+    if (pace.isPausing() && queuedBytes < work.entryBytes()) {
+      return false;
+    }
     if (queuedBytes >= work.entryBytes()
         || (isLight() && commandsInFlight + queue.size() <= FEW && !(held && queue.isEmpty()))) {
       return inFlight < options.entriesInFlight() || window.hasRoom(inFlight);

@@ -17,17 +17,19 @@ import org.jspecify.annotations.Nullable;
  *     io.silkkv.raftsm.command.ShardEntry}
  * @param callersLoop the event loop of the calling thread, if it has one and appending cannot block
  *     it now; else null
+ * @param entrySpacingNanos see {@link EntrySpacing}
  */
 public record ProposalThreads(
     Executor executor,
     Timer timer,
     LongSupplier nanoTime,
     LongSupplier sessionBytes,
-    Supplier<@Nullable Executor> callersLoop) {
-  /** For callers without an event loop. */
+    Supplier<@Nullable Executor> callersLoop,
+    LongSupplier entrySpacingNanos) {
+  /** For callers without an event loop, on a volume without a limit. */
   public ProposalThreads(
       Executor executor, Timer timer, LongSupplier nanoTime, LongSupplier sessionBytes) {
-    this(executor, timer, nanoTime, sessionBytes, () -> null);
+    this(executor, timer, nanoTime, sessionBytes, () -> null, () -> 0);
   }
 
   /** Runs a short task later. */

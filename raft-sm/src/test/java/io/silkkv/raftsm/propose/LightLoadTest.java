@@ -55,7 +55,7 @@ class LightLoadTest extends BatcherFixture {
     ProposalThreads plain = now();
     var threads =
         new ProposalThreads(
-            plain.executor(), plain.timer(), plain.nanoTime(), () -> 0, () -> loop::add);
+            plain.executor(), plain.timer(), plain.nanoTime(), () -> 0, () -> loop::add, () -> 0);
     var onLoop =
         new ProposalBatcher(7, WAITING, shardId -> null, log::add, () -> Instant.EPOCH, threads);
 

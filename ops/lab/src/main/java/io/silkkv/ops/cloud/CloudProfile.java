@@ -49,6 +49,11 @@ public record CloudProfile(VolumeLimits volume, FileSystemType fileSystem) {
         "io.device-rate=" + volume.bytesPerSecond() + "/s");
   }
 
+  /** The node setting for the IOPS, which releases before 0.4.0 do not know. */
+  public String iopsSetting() {
+    return "io.device-iops=" + (volume.iops() == 0 ? "unlimited" : volume.iops());
+  }
+
   /** The conditions, for a report. */
   @Override
   public String toString() {

@@ -411,6 +411,7 @@ final class ChaosCommand implements Callable<Integer> {
     CloudProfile cloud = profile.chosen();
     if (cloud != null) {
       all.addAll(cloud.settings(ColdKeys.DATA_BYTES, shards));
+      all.add(cloud.iopsSetting());
     }
     if (groups != null) {
       all.add("cluster.groups=" + groups);

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
-import java.util.function.LongConsumer;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -25,17 +24,23 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The lock is taken under that of Ratis' log, so nothing here calls Ratis.
  */
 public final class LogWatch implements StateMachine.DataApi {
-  /**
-   * What a sync writes besides the segment's growth: the last page again, and about one page of
-   * entries over zeros or of the file system's metadata.
-   */
-  private static final int SYNC_BYTES = 2 * 4096;
+  /** What a sync writes beside its entries, on average: the rest of their first and last page. */
+  private static final int SYNC_BYTES = 4096;
+
+  /** Is told of each sync. */
+  public interface Writes {
+    /**
+     * @param bytes an estimate of the segment's pages that it wrote
+     * @param extended whether the file system had to commit metadata too
+     */
+    void accept(long bytes, boolean extended);
+  }
 
   private final FileSystem files;
   private final Path log;
   private final LogEndMarker endMarker;
   private final LogSyncs syncs;
-  private final LongConsumer written;
+  private final Writes written;
   private final BiConsumer<String, Throwable> fatal;
 
   /** The segment that is being written, once its name is durable. */
@@ -51,7 +56,6 @@ public final class LogWatch implements StateMachine.DataApi {
   private @Nullable Object truncation;
 
   /**
-   * @param written told the estimated bytes that each sync writes to the device
    * @param fatal told when the process has to end
    */
   public LogWatch(
@@ -59,7 +63,7 @@ public final class LogWatch implements StateMachine.DataApi {
       Path log,
       LogEndMarker endMarker,
       LogSyncs syncs,
-      LongConsumer written,
+      Writes written,
       BiConsumer<String, Throwable> fatal) {
     this.files = files;
     this.log = log;
@@ -87,10 +91,10 @@ public final class LogWatch implements StateMachine.DataApi {
   private synchronized void synced(long index) throws IOException {
     long before = segment == null ? 0 : segment.writtenBytes();
     if (segment != null && segment.synced()) {
-      written.accept(segment.writtenBytes() - before + SYNC_BYTES);
+      written.accept(segment.writtenBytes() - before + SYNC_BYTES, segment.extended());
     } else {
       // The growth is unknown: the segment may hold entries from before the start.
-      written.accept(SYNC_BYTES);
+      written.accept(SYNC_BYTES, true);
       Path open = Segment.open(files, log);
       if (open == null) {
         throw new IOException("the open segment in " + log + " was deleted");

@@ -46,6 +46,16 @@ final class ZerosAhead {
 
   private long writtenBytes;
 
+  /** The length that the last sync made durable. */
+  private long syncedLength;
+
+  private boolean extended;
+
+  /** Syncs since Ratis last extended the file, and the mean size of those before. */
+  private int syncs;
+
+  private long meanSyncBytes;
+
   /** Where the entries ended when Ratis last extended the file. */
   private long entriesEnd = SegmentScan.FIRST_ENTRY;
 
@@ -56,6 +66,7 @@ final class ZerosAhead {
     this.files = files;
     this.segment = segment;
     this.length = files.size(segment);
+    this.syncedLength = length;
   }
 
   /**
@@ -70,14 +81,29 @@ final class ZerosAhead {
     } catch (NoSuchFileException rolled) {
       return false;
     }
+    extended = length != syncedLength;
+    syncedLength = length;
+    syncs++;
     if (length > before) {
+      long end = entriesEnd;
       writtenBytes += length - before;
       fitZeros(length - before <= SMALL_BYTES);
+      meanSyncBytes = Math.min(SMALL_BYTES, (entriesEnd - end) / syncs);
+      syncs = 0;
+    } else {
+      writtenBytes += meanSyncBytes;
     }
     return true;
   }
 
-  /** The segment's growth in total, and what large entries write over zeros. */
+  /** Whether the last sync had to make a new length durable. */
+  boolean extended() {
+    return extended;
+  }
+
+  /**
+   * The segment's growth in total, and what entries write over zeros; for small ones, an estimate.
+   */
   long writtenBytes() {
     return writtenBytes;
   }

@@ -23,7 +23,7 @@ class LogWatchTest {
   @RegisterExtension final Seeded seeded = new Seeded();
   @TempDir Path directory;
   private final MemFileSystem disk = new MemFileSystem();
-  private final List<Long> written = new ArrayList<>();
+  private final List<String> written = new ArrayList<>();
   private LogFiles log;
   private LogEndMarker witness;
   private LogWatch watch;
@@ -40,7 +40,7 @@ class LogWatchTest {
             LogFiles.LOG,
             witness,
             new LogSyncs(() -> 0, nanos -> {}),
-            written::add,
+            (bytes, extended) -> written.add(bytes + (extended ? " and metadata" : "")),
             (what, cause) -> {
               throw new AssertionError(what, cause);
             });
@@ -125,6 +125,8 @@ class LogWatchTest {
     watch.flush(2_000).get();
     watch.flush(2_000).get();
 
-    assertThat(written).containsExactly(8192L, disk.size(segment) - before + 8192, 8192L);
+    assertThat(written)
+        .containsExactly(
+            "4096 and metadata", (disk.size(segment) - before + 4096) + " and metadata", "4096");
   }
 }

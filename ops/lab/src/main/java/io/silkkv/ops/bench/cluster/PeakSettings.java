@@ -61,7 +61,7 @@ final class PeakSettings {
     List<String> settings = new ArrayList<>(cloud.settings(load.dataBytes(), load.shards()));
     // Another build may not know this setting.
     if (variants.libraries(system).isEmpty()) {
-      settings.add("node.warm-up-after-outage=false");
+      settings.add(cloud.iopsSetting());
     }
     return settings;
   }

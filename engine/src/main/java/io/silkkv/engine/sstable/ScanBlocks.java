@@ -5,16 +5,16 @@ import io.silkkv.engine.cache.BlockCache.Kind;
 import io.silkkv.engine.io.IoClass;
 
 /**
- * Data blocks for a cursor. Single ones are read through the cache. After {@value #SINGLE_BLOCKS}
- * in file order it expects more and reads ahead: 32 KiB, then twice as much each time, up to 256
- * KiB. Beyond {@value #CACHED_BYTES} bytes in order it puts nothing into the cache any more:
- * whoever reads that much hardly comes back for it, and others would lose what they come back for.
- * What is in the cache is taken from there all the same. Background work reads ahead from its first
- * block, and caches none.
+ * Data blocks for a cursor. A miss reads ahead, because a request costs a cloud volume more than
+ * its bytes: 16 KiB, which hold a short scan, then twice as much each time, up to 256 KiB. Beyond
+ * {@value #CACHED_BYTES} bytes in order it puts nothing into the cache any more: whoever reads that
+ * much hardly comes back for it, and others would lose what they come back for. What is in the
+ * cache is taken from there all the same. A cursor that goes back reads single blocks. Background
+ * work caches none.
  */
 final class ScanBlocks implements BlockSource {
-  private static final int SINGLE_BLOCKS = 2;
-  private static final int FIRST_WINDOW_BYTES = 32 << 10;
+
+  private static final int FIRST_WINDOW_BYTES = 16 << 10;
   private static final long CACHED_BYTES = 256 << 10;
 
   private final SSTableReader table;
@@ -24,9 +24,7 @@ final class ScanBlocks implements BlockSource {
   /** Where the block behind the last one begins. */
   private long next = -1;
 
-  /** Blocks in order, and their bytes, since the last jump. */
-  private int blocks;
-
+  /** Bytes of the blocks in order since the last jump. */
   private long bytes;
 
   ScanBlocks(SSTableReader table, IoClass why) {
@@ -38,17 +36,19 @@ final class ScanBlocks implements BlockSource {
   @Override
   public void load(BlockHandle handle, BlockIterator target) {
     if (handle.offset() != next) {
-      blocks = 0;
+
       bytes = 0;
       ahead.restart();
     }
-    if (blocks < SINGLE_BLOCKS && !why.isThrottled()) {
+    boolean single =
+        handle.offset() < next || (bytes == 0 && handle.length() >= FIRST_WINDOW_BYTES);
+    if (single && !why.isThrottled()) {
       target.open(table.blocks().get(handle, Kind.DATA, why), handle.offset());
     } else {
       loadAhead(handle, target);
     }
     next = handle.end();
-    blocks++;
+
     bytes += handle.length();
   }
 

@@ -79,6 +79,33 @@ public final class RequestQueues implements AutoCloseable {
     refuse(request, kind);
   }
 
+  /**
+   * For a worker: makes independent reads, together with half of the idle workers for disk reads.
+   * The other half stays free for calls that arrive meanwhile. Throws what the first failed read
+   * threw.
+   */
+  public void readTogether(List<Runnable> reads) {
+    SharedReads shared = new SharedReads(reads);
+    int others = reads.size() < 2 ? 0 : Math.min(reads.size() - 1, idleDiskReaders() / 2);
+    for (int i = 0; i < others; i++) {
+      submit(shared.share(nanoTime.getAsLong()), RequestClass.DISK_READ);
+    }
+    shared.finish();
+  }
+
+  private int idleDiskReaders() {
+    lock.lock();
+    try {
+      int idle = 0;
+      for (int worker = 0; options.separation() && worker < board.workers(); worker++) {
+        idle += board.affinity(worker) == RequestClass.DISK_READ && !awake.get(worker) ? 1 : 0;
+      }
+      return idle;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private void refuse(QueuedRequest request, RequestClass kind) {
     boolean ends;
     lock.lock();

@@ -2,18 +2,26 @@ package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.node.request.RequestQueues;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.GetResponse;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The values of a batch get in one shard while they are read. Each is counted and reserved before
- * the next one is read, so the read stops at the first that is too much. For one thread at a time.
+ * its reader reads the next one, so the read stops at the first that is too much. For one thread at
+ * a time, which shares {@link #readRest} with other workers.
  */
 final class BatchRead {
+  /**
+   * The most parts into which the reads of files are divided; one for each worker that can join.
+   */
+  private static final int MOST_PARTS = 32;
+
   private final PendingCall call;
   private final ReadSite site;
   private final AtomicLong replyBytes;
@@ -24,6 +32,8 @@ final class BatchRead {
   private final List<Integer> missing = new ArrayList<>();
 
   private int probed;
+
+  /** Written under the monitor, and read while no part is under way. */
   private long bytes;
 
   /**
@@ -63,20 +73,34 @@ final class BatchRead {
    *
    * @throws CallRefusedException when a value is too much
    */
-  void readRest() {
+  void readRest(RequestQueues workers) {
     while (probed < values.length) {
       missing.add(probed++);
     }
-    List<@Nullable VersionedValue> found =
+    // Neighbours stay in one part, where they share blocks.
+    missing.sort(Comparator.comparing(keys::get, ByteString.unsignedLexicographicalComparator()));
+    int size = 1 + missing.size() / MOST_PARTS;
+    @Nullable VersionedValue[] found = new VersionedValue[values.length];
+    List<Runnable> parts = new ArrayList<>();
+    for (int from = 0; from < missing.size(); from += size) {
+      List<Integer> part = missing.subList(from, Math.min(missing.size(), from + size));
+      parts.add(() -> read(part, found));
+    }
+    workers.readTogether(parts);
+    missing.forEach(i -> values[i] = GetPath.response(call, site, found[i]));
+  }
+
+  private void read(List<Integer> positions, @Nullable VersionedValue[] found) {
+    List<@Nullable VersionedValue> read =
         site.replica()
             .engine()
-            .getAll(missing.stream().map(i -> Bytes.slice(keys.get(i))).toList(), this::count);
-    for (int i = 0; i < found.size(); i++) {
-      values[missing.get(i)] = GetPath.response(call, site, found.get(i));
+            .getAll(positions.stream().map(i -> Bytes.slice(keys.get(i))).toList(), this::count);
+    for (int i = 0; i < read.size(); i++) {
+      found[positions.get(i)] = read.get(i);
     }
   }
 
-  private void count(int length) {
+  private synchronized void count(int length) {
     bytes += length;
     if (replyBytes.addAndGet(length) > Limits.REPLY_BYTES) {
       throw new CallRefusedException(Failures.replyTooLarge(replyBytes.get()));

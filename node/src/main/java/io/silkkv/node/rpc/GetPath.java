@@ -230,7 +230,7 @@ final class GetPath {
         call,
         site.replica(),
         () -> {
-          batch.readRest();
+          batch.readRest(work.queues());
           answer(call, site, batch.values());
         });
   }

@@ -4,10 +4,13 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.node.request.RequestQueues;
 import io.silkkv.router.Routing;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.Mutation;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Brings what applying a write looks up into the cache. All shards of the group wait while an entry
@@ -35,29 +38,41 @@ record Prefetch(PendingCall call, StorageEngine engine, String noRoom) {
   }
 
   /**
-   * Reads files. It fetches only the values that apply needs, because a small request may name
-   * gigabytes of them.
+   * Reads files, for several keys at once. It fetches only the values that apply needs, because a
+   * small request may name gigabytes of them.
    *
    * @throws CallRefusedException for the touch of a large value on a full disk
    */
-  void run() {
-    for (Condition condition : call.write().getConditionsList()) {
-      int length = lengthOf(condition.getKey());
-      if (condition.hasValueEquals() && length == condition.getValueEquals().size()) {
-        fetch(condition.getKey());
+  void run(RequestQueues workers) {
+    List<Runnable> reads = new ArrayList<>();
+    call.write().getConditionsList().forEach(condition -> reads.add(() -> read(condition)));
+    workers.readTogether(List.copyOf(reads));
+    // Afterwards, because mutations mostly name the same keys, whose blocks are cached by now.
+    reads.clear();
+    AtomicLong touchedBytes = new AtomicLong();
+    for (Mutation mutation : call.write().getMutationsList()) {
+      if (Commands.readsItsKey(mutation)) {
+        reads.add(() -> read(mutation, touchedBytes));
       }
     }
-    long touchedBytes = 0;
-    for (Mutation mutation : call.write().getMutationsList()) {
-      int length = Commands.readsItsKey(mutation) ? lengthOf(Routing.key(mutation)) : -1;
-      if (mutation.hasTouch() && length > 0) {
-        if (length > SMALL_TOUCH_BYTES && !noRoom.isEmpty()) {
-          throw new CallRefusedException(Failures.diskFull(noRoom));
-        }
-        touchedBytes += length;
-        if (touchedBytes <= MOST_TOUCHED_BYTES) {
-          fetch(Routing.key(mutation));
-        }
+    workers.readTogether(reads);
+  }
+
+  private void read(Condition condition) {
+    int length = lengthOf(condition.getKey());
+    if (condition.hasValueEquals() && length == condition.getValueEquals().size()) {
+      fetch(condition.getKey());
+    }
+  }
+
+  private void read(Mutation mutation, AtomicLong touchedBytes) {
+    int length = lengthOf(Routing.key(mutation));
+    if (mutation.hasTouch() && length > 0) {
+      if (length > SMALL_TOUCH_BYTES && !noRoom.isEmpty()) {
+        throw new CallRefusedException(Failures.diskFull(noRoom));
+      }
+      if (touchedBytes.addAndGet(length) <= MOST_TOUCHED_BYTES) {
+        fetch(Routing.key(mutation));
       }
     }
   }

@@ -185,7 +185,7 @@ final class WritePath {
         call.call().getSerializedSize(),
         () -> {
           call.became(CallKind.SHORT_WRITE);
-          prefetch.run();
+          prefetch.run(work.queues());
           if (!call.isAnswered()) {
             submit(call, shard, replica);
           }

@@ -5,14 +5,19 @@ import static io.silkkv.node.request.RequestClass.LONG_READ;
 import static io.silkkv.node.request.RequestClass.LONG_WRITE;
 import static io.silkkv.node.request.RequestClass.SHORT_READ;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.node.request.QueuedRequest.Next;
 import io.silkkv.raftsm.runtime.Platform;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -255,5 +260,36 @@ class RequestQueuesTest {
   private static RequestOptions options(int diskWorkers, int requests) {
     return new RequestOptions(
         true, 100, 1, 1, diskWorkers, requests, 1 << 20, 100, Duration.ofMillis(1));
+  }
+
+  @Test
+  void halfOfTheIdleWorkersShareTheReadsOfOneRequest() {
+    try (var six = new RequestQueues(options(6, 1_000), Platform.system(System::nanoTime))) {
+      Phaser fourAtOnce = new Phaser(4);
+      List<Thread> readers = new CopyOnWriteArrayList<>();
+
+      six.readTogether(
+          Collections.nCopies(
+              12,
+              () -> {
+                fourAtOnce.arriveAndAwaitAdvance();
+                readers.add(Thread.currentThread());
+              }));
+
+      assertThat(readers).hasSize(12);
+      assertThat(Set.copyOf(readers)).hasSize(4);
+    }
+  }
+
+  @Test
+  void aFailedReadEndsThoseAfterIt() {
+    AtomicInteger made = new AtomicInteger();
+    Runnable failing =
+        () -> {
+          throw new IllegalStateException("read " + made.incrementAndGet());
+        };
+
+    assertThatThrownBy(() -> queues.readTogether(List.of(failing, failing))).hasMessage("read 1");
+    assertThat(made).hasValue(1);
   }
 }

@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.propose;
 
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -21,9 +22,31 @@ public final class EntrySpacing {
   private static final long LONGEST_NANOS = 100_000_000;
 
   /**
-   * The last index of each group at the last update, and its time. Confined to the updating thread.
+   * The time over which a group's rate falls. Between two updates, one of many groups has only an
+   * entry or two.
    */
-  private Map<Long, Long> indexes = Map.of();
+  private static final double SMOOTHING_SECONDS = 0.5;
+
+  /**
+   * A group's last index, and its entries per second: since the update before, and as a moving
+   * average.
+   */
+  private record Log(long index, double rate, double average) {
+    Log at(long next, double seconds) {
+      long entries = Math.max(0, next - index);
+      return new Log(
+          next,
+          entries / seconds,
+          (average * SMOOTHING_SECONDS + entries) / (SMOOTHING_SECONDS + seconds));
+    }
+
+    double wanted() {
+      return GROWTH * Math.max(rate, average);
+    }
+  }
+
+  /** By group. Confined to the updating thread, as is the time of its last update. */
+  private final Map<Long, Log> logs = new HashMap<>();
 
   private long updatedNanos;
 
@@ -36,21 +59,16 @@ public final class EntrySpacing {
 
   /**
    * @param syncsPerSecond that all logs together may make; 0 for no limit
-   * @param latest how far the log of each group has come; is kept
+   * @param latest how far the log of each group has come
    */
   public void update(long syncsPerSecond, Map<Long, Long> latest, long now) {
     double seconds = Math.max(1, now - updatedNanos) / 1e9;
-    double[] wanted =
-        latest.entrySet().stream()
-            .mapToDouble(
-                log ->
-                    GROWTH
-                        * Math.max(
-                            0, log.getValue() - indexes.getOrDefault(log.getKey(), log.getValue()))
-                        / seconds)
-            .sorted()
-            .toArray();
-    indexes = latest;
+    logs.keySet().retainAll(latest.keySet());
+    latest.forEach(
+        (group, index) ->
+            logs.compute(
+                group, (same, log) -> log == null ? new Log(index, 0, 0) : log.at(index, seconds)));
+    double[] wanted = logs.values().stream().mapToDouble(Log::wanted).sorted().toArray();
     updatedNanos = now;
     nanos =
         syncsPerSecond == 0

@@ -16,11 +16,11 @@ import java.util.Locale;
  */
 public record CloudProfile(VolumeLimits volume, FileSystemType fileSystem) {
   /**
-   * A tenth of the common volume, which has 3,000 IOPS and 125 MiB/s. With it, three nodes on two
-   * CPUs run out of disk before they run out of CPU.
+   * A twentieth of the common volume, which has 3,000 IOPS and 125 MiB/s. With it, three nodes on
+   * two CPUs run out of disk before they run out of CPU.
    */
   public static final VolumeLimits SCALED_VOLUME =
-      new VolumeLimits(1_000_000, 300, (125 << 20) / 10);
+      new VolumeLimits(1_000_000, 3_000 / 20, (125 << 20) / 20);
 
   public static final int SHARDS = 6;
   public static final int GROUPS = 3;

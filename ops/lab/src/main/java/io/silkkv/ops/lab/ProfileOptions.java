@@ -16,8 +16,8 @@ final class ProfileOptions {
       paramLabel = "NAME",
       description =
           "cloud: TLS and roles, 1 ms between nodes, packets of ordinary size, eight times more data"
-              + " than cache in 6 shards and 3 groups, and for each node a volume of 1 ms, 300 IOPS and"
-              + " 12.5 MiB/s. Needs root and FUSE.")
+              + " than cache in 6 shards and 3 groups, and for each node a volume of 1 ms, 150 IOPS and"
+              + " 6.25 MiB/s. Needs root and FUSE.")
   private @Nullable String name;
 
   @Option(

@@ -166,4 +166,19 @@ class ZerosAheadTest {
     assertThat(closed).hasSize(bytes);
     assertThat(segment).doesNotExist();
   }
+
+  @Test
+  void entriesOverZerosAreCountedAndNeedNoMetadata() throws IOException {
+    int extended = 0;
+    for (int i = 0; i < 400; i++) {
+      append(4 * SMALL);
+      extended += zeros.extended() ? 1 : 0;
+    }
+
+    long size = Files.size(segment);
+    assertThat(zeros.writtenBytes()).isBetween(size * 17 / 10, size * 2);
+    assertThat((long) extended)
+        .as("Ratis extends the file, and then the zeros do")
+        .isEqualTo(2 * (size / ZerosAhead.BYTES));
+  }
 }

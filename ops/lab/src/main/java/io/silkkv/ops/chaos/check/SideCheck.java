@@ -6,6 +6,9 @@ import java.util.List;
 
 /** A load with a checker of its own, which an option adds to a run. One thread calls it. */
 public interface SideCheck extends Closeable {
+  /** Stores what it needs, before any load or watcher begins. */
+  default void fill() {}
+
   /** The cluster must run. */
   void start() throws IOException;
 

@@ -33,13 +33,16 @@ public final class ColdKeys implements SideCheck {
   /** The first characters of the keys, which spread them over the shards. One thread has each. */
   private static final String LANES = "1ahqy";
 
+  /** Follows that character. */
+  static final String INFIX = "/cold/";
+
   private static final int KEYS_PER_LANE = 2048;
 
   /** Of all values. */
   public static final long DATA_BYTES = (long) LANES.length() * KEYS_PER_LANE * ColdKey.VALUE_BYTES;
 
   private static final String NAME = "cold keys";
-  private static final int KEYS_PER_BATCH = 128;
+  private static final int KEYS_PER_BATCH = 512;
   private static final int MOST_INCIDENTS = 20;
   private static final int REST_MILLIS = 100;
   private static final Duration CALL_DEADLINE = Duration.ofSeconds(4);
@@ -65,9 +68,9 @@ public final class ColdKeys implements SideCheck {
   }
 
   @Override
-  public void start() {
+  public void fill() {
     for (int lane = 0; lane < LANES.length(); lane++) {
-      String prefix = LANES.charAt(lane) + "/cold/";
+      String prefix = LANES.charAt(lane) + INFIX;
       List<ColdKey> keys =
           IntStream.range(KEYS_PER_LANE, 2 * KEYS_PER_LANE)
               .mapToObj(number -> new ColdKey(prefix + number))
@@ -75,11 +78,15 @@ public final class ColdKeys implements SideCheck {
       for (List<ColdKey> some : batches(keys)) {
         KvBatch batch = KvBatch.create();
         some.forEach(key -> batch.put(key.name(), key.value()));
-        client.commit(batch);
+        client.write(batch);
       }
       SplittableRandom random = seeds.split();
       lanes.put(new Thread(() -> work(keys, random), "chaos-cold-" + lane), keys);
     }
+  }
+
+  @Override
+  public void start() {
     lanes.keySet().forEach(Thread::start);
   }
 

@@ -108,8 +108,9 @@ final class Remembered {
     if (key.startsWith("~")
         || key.startsWith("/t", 1)
         || key.startsWith("/f", 1)
-        || key.startsWith("/x", 1)) {
-      // Such keys belong to nemeses, or to the checks of backups and feeds.
+        || key.startsWith("/x", 1)
+        || key.startsWith(ColdKeys.INFIX, 1)) {
+      // Such keys belong to nemeses, or to the checks of backups, feeds and cold keys.
       return;
     }
     long number;

@@ -81,6 +81,7 @@ public final class ChaosRun {
   /** Runs to the end; the cluster is stopped then, its data is left. */
   public ChaosResult run() throws IOException, InterruptedException {
     cluster.start();
+    sides.forEach(SideCheck::fill);
     ChaosLoad.Options options =
         new ChaosLoad.Options(
             cluster.endpoints(),

@@ -24,6 +24,12 @@ final class CallWindow {
   /** The queueing time that every call is allowed, because a sound node has such hiccups. */
   private static final long LEAST_QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /**
+   * The most calls, sent or held, of a light client. Its target is twice as long: all clients wait
+   * for the work that is in the log, and those with a flood must give way first.
+   */
+  private static final int LIGHT_CALLS = 256;
+
   /** The share of the calls in flight that a refusal leaves. */
   private static final double AFTER_REFUSAL = 0.75;
 
@@ -139,8 +145,8 @@ final class CallWindow {
   }
 
   private long targetNanos(Sample call) {
-    return baseNanos
-        + Math.max(LEAST_QUEUE_NANOS, Math.min(attemptNanos, call.leftNanos()) / QUEUE_PART);
+    long queue = Math.max(LEAST_QUEUE_NANOS, Math.min(attemptNanos, call.leftNanos()) / QUEUE_PART);
+    return (baseNanos + queue) * (inFlight + held.size() <= LIGHT_CALLS ? 2 : 1);
   }
 
   private int enough(Sample call) {

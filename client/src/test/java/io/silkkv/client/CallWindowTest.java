@@ -48,7 +48,7 @@ class CallWindowTest {
   private void limitTo(int calls) {
     window.answered(sample(0, 0, 1), 0);
     // At exactly the target, the calls ahead and the constant part are enough.
-    window.unanswered(sample(0, 500 * MILLI, calls - CallWindow.LEAST_CALLS), 0);
+    window.unanswered(sample(0, 1_000 * MILLI, calls - CallWindow.LEAST_CALLS), 0);
     assertThat(room()).isEqualTo(calls);
   }
 
@@ -67,6 +67,7 @@ class CallWindowTest {
   @CsvSource({"60000, 500", "5000, 500", "1000, 250", "200, 100"})
   void aFloodKeepsTheNodeBusyWithAQueueThatFitsItsTimeout(int deadline, int queueMillis) {
     deadlineMillis = deadline;
+    hold(1_000);
     run(20_000, 10, 1);
 
     assertThat(run(10_000, 10, 1)).isEqualTo(10_000);
@@ -96,6 +97,17 @@ class CallWindowTest {
     }
 
     assertThat(calls).isGreaterThan(100);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "1000, true"})
+  void atTheSameLatencyOnlyAFloodGivesWay(int heldCalls, boolean limited) {
+    window.answered(sample(0, 1_000 * MILLI, 1), 1_000 * MILLI);
+    hold(heldCalls);
+
+    window.answered(sample(1_000 * MILLI, 2_000 * MILLI, 100), 3_000 * MILLI);
+
+    assertThat(window.isLimited()).isEqualTo(limited);
   }
 
   @Test

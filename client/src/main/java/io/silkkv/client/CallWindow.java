@@ -85,9 +85,9 @@ final class CallWindow {
     return inFlight < limit;
   }
 
-  /** Lifts the limit if its cause is past. */
+  /** Lifts the limit if its cause is past. A flood must drain first: an election gives no signs. */
   void age(long nowNanos) {
-    if (isPast(congestedNanos, nowNanos)) {
+    if (isPast(congestedNanos, nowNanos) && held.size() <= LIGHT_CALLS) {
       limit = Integer.MAX_VALUE;
     }
   }

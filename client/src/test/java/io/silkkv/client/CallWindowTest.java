@@ -111,6 +111,16 @@ class CallWindowTest {
   }
 
   @Test
+  void aFloodIsNotLetLooseOnTheNextLeader() {
+    limitTo(100);
+    hold(1_000);
+
+    window.age(10_000 * MILLI);
+
+    assertThat(room()).isEqualTo(100);
+  }
+
+  @Test
   void underALightLoadALimitEndsSecondsAfterItsCause() {
     window.refused(sample(0, 0, 1), 0);
     run(4_000, 1, 1);

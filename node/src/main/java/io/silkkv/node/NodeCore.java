@@ -275,7 +275,8 @@ public final class NodeCore implements AutoCloseable {
             listener.syncTimes(),
             disks::figures,
             () -> Traffic.diskBytes(volumes.io(), server),
-            () -> resources.io().deviceRate());
+            () -> resources.io().deviceRate(),
+            resources::iops);
     // The request path is made later, but before the first sample.
     BooleanSupplier overloaded = () -> data().overload().isOverloaded();
     return new HealthMonitor(

@@ -142,6 +142,15 @@ final class SSTableReaderTest {
     assertThat(reads()).isEqualTo(after);
   }
 
+  @Test
+  void aScanOfAFewBlocksReadsThemInOneRequest() {
+    long before = reads();
+    int count = (int) (entries.size() * (10L << 10) / table.properties().fileBytes());
+
+    assertThat(scanned(count)).isEqualTo(entries.subList(0, count));
+    assertThat(reads() - before).as("one for the index, and one for the data").isEqualTo(2);
+  }
+
   private List<Entry> scanned(int count) {
     List<Entry> seen = new ArrayList<>();
     try (InternalIterator position = table.iterator(IoClass.CLIENT_READ, true)) {

@@ -15,7 +15,7 @@ record Sample(int timer, int pause, int logSync, int diskProbe, boolean overLimi
   /**
    * Work that causes delays on a healthy node too.
    *
-   * @param disk the node uses much of its disk's bandwidth
+   * @param disk the node uses much of its disk's bandwidth or IOPS
    * @param process it uses much of its processors
    * @param machine the machine has next to no idle CPU
    * @param overloaded its calls have lately waited long or were shed

@@ -1,5 +1,6 @@
 package io.silkkv.node.health;
 
+import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.node.storage.DiskFigures;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -11,6 +12,9 @@ import java.util.function.Supplier;
 public final class Sensors {
   /** From this share of a disk or of the processors on, a node's own work causes delays. */
   private static final double LOADED = 0.25;
+
+  /** From this share of a disk's IOPS on, a node's own bursts of requests meet the limit. */
+  private static final double LOADED_IOPS = 0.5;
 
   /** A quota below one core shows as one processor. {@link OwnLoad} judges the use of that. */
   private static final double LEAST_CORES = 0.5;
@@ -30,7 +34,11 @@ public final class Sensors {
    * @param bandwidth in bytes per second; 0 when unknown
    */
   public record Disk(
-      SyncTimes syncs, Supplier<DiskFigures> figures, LongSupplier bytes, LongSupplier bandwidth) {}
+      SyncTimes syncs,
+      Supplier<DiskFigures> figures,
+      LongSupplier bytes,
+      LongSupplier bandwidth,
+      Supplier<IopsFigures> iops) {}
 
   /**
    * The node's CPUs.
@@ -112,9 +120,11 @@ public final class Sensors {
     double rate = (moved - bytes) * 1e9 / nanos;
     highestRate = Math.max(highestRate, rate);
     double bandwidth = (double) disk.bandwidth().getAsLong();
+    IopsFigures iops = disk.iops().get();
     Sample.Load load =
         new Sample.Load(
-            rate >= LOADED * (bandwidth > 0 ? bandwidth : highestRate),
+            rate >= LOADED * (bandwidth > 0 ? bandwidth : highestRate)
+                || iops.clientIops() > LOADED_IOPS * iops.deviceIops(),
             used - usedNanos >= Math.max(LEAST_CORES, LOADED * processors) * nanos,
             idle >= 0 && idleNanos >= 0 && idle - idleNanos < SATURATED * processors * nanos,
             overloaded.getAsBoolean(),

@@ -126,4 +126,17 @@ class VolumeTest {
     assertThatThrownBy(() -> Volume.measureOffline(root.resolve("none"), 5, System::nanoTime))
         .hasMessageContaining("no data directory");
   }
+
+  @Test
+  void theFileKeepsIopsAndMayLackThem() throws IOException {
+    try (DataDirectory directory = open()) {
+      String older = "silkkv-volume 1\ndevice d\nmeasured " + NOON + "\nwrite 1\nread 2\nboth 3\n";
+      directory.writeVolume(new VolumeFacts("d", NOON, new VolumeProbe.Result(1, 2, 3, 3000)));
+      assertThat(root.resolve("VOLUME")).hasContent(older + "iops 3000");
+      assertThat(directory.readVolume().result().budget().iops()).isEqualTo(3000);
+
+      Files.writeString(root.resolve("VOLUME"), older);
+      assertThat(directory.readVolume().result().budget().iops()).isZero();
+    }
+  }
 }

@@ -228,6 +228,16 @@ class NodeConfigLoaderTest {
   }
 
   @Test
+  void iopsAreMeasuredUnlessTheyAreGiven() {
+    assertThat(load().deviceIops()).isEmpty();
+    assertThat(load("io.device-iops=unlimited").deviceIops()).hasValue(0);
+    assertThat(load("io.device-rate=200MB/s", "io.device-iops=3000").ioPolicy())
+        .isEqualTo(IoPolicy.parse("silk:budget=200MB/s,iops=3000"));
+    assertThatThrownBy(() -> load("io.device-iops=3k"))
+        .hasMessageContainingAll("io.device-iops", "such as 3000", "'3k'");
+  }
+
+  @Test
   void overridesBeatTheEnvironmentWhichBeatsTheFile() {
     Map<String, String> environment =
         Map.of("SILKKV_CLUSTER_SHARDS", "5", "SILKKV_ENGINE_MEMTABLE_BYTES", "8 MiB", "HOME", "x");

@@ -2,6 +2,7 @@ package io.silkkv.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.node.storage.DiskFigures;
 import org.junit.jupiter.api.Test;
 
@@ -10,13 +11,15 @@ class SensorsTest {
 
   private final SyncTimes syncs = new SyncTimes();
   private long bytes;
+  private IopsFigures iops = IopsFigures.NONE;
   private long used;
   private long idle;
   private double limit;
   private boolean overloaded;
   private final Sensors sensors =
       new Sensors(
-          new Sensors.Disk(syncs, () -> DiskFigures.UNKNOWN, () -> bytes, () -> 100_000_000),
+          new Sensors.Disk(
+              syncs, () -> DiskFigures.UNKNOWN, () -> bytes, () -> 100_000_000, () -> iops),
           new Sensors.Cpu(() -> used, () -> idle, () -> limit),
           4,
           () -> overloaded);
@@ -56,5 +59,13 @@ class SensorsTest {
     used += 150 * MILLI;
     overloaded = true;
     assertThat(second().load()).isEqualTo(new Sample.Load(false, false, false, true, 0.15, 0.15));
+  }
+
+  @Test
+  void manySmallRequestsLoadADiskToo() {
+    iops = new IopsFigures(3_000, 1_000, 0, 0, 0, 0);
+    assertThat(second().load().disk()).isFalse();
+    iops = new IopsFigures(3_000, 2_500, 0, 0, 0, 0);
+    assertThat(second().load().disk()).isTrue();
   }
 }

@@ -1,0 +1,28 @@
+package io.silkkv.ops.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The benchmark under the profile; a step of CI runs chaos under it. */
+@Tag("root")
+@Tag("long")
+class CloudProfileIT {
+  @Test
+  void everyKindOfCallRunsAndTheSchedulersCountIsCompared() throws Exception {
+    String arguments =
+        "bench cluster --profile cloud --file-system xfs --keys 8192 --rate 100 --rounds 1 --seconds 10 --warm-up-seconds 3";
+    ProcessBuilder bench = TestCluster.launcher().command(List.of(arguments.split(" ")));
+    bench.environment().put("COLUMNS", "250");
+
+    String report = Programs.output(bench);
+
+    System.out.println(report);
+    assertThat(report)
+        .contains("xfs on volumes of 1 ms, 150 IOPS", "IOPS counted", "bytes counted")
+        .contains(" get ", " put ", " update ", " increment ", " put_ttl ", " scan ")
+        .containsPattern("wrong\n.* 0\n");
+  }
+}

@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  * thread at a time.
  */
 final class PageRead implements AutoCloseable {
+  /** The longest that a page waits in all. It holds its view and its memory meanwhile. */
+  private static final long MOST_WAIT_NANOS = 500_000_000;
+
+  /** It waits for at most one part in this many of the time that its call has left. */
+  private static final int WAIT_PART = 4;
+
   private final ScanRequest request;
   private final Shard shard;
   private final PageLimits limits;
@@ -25,7 +31,14 @@ final class PageRead implements AutoCloseable {
   private final Cursor cursor;
   private final LongUnaryOperator millisLeft;
   private final ScanPage.Builder page = ScanPage.newBuilder();
-  private final long deadlineNanos;
+  private long deadlineNanos;
+
+  /** When the cursor last moved. */
+  private long steppedNanos;
+
+  /** How much longer it may wait without that counting as its time. */
+  private long patienceNanos;
+
   private long bytes;
   private long keys;
   private boolean started;
@@ -64,7 +77,24 @@ final class PageRead implements AutoCloseable {
     this.nanoTime = nanoTime;
     this.release = release;
     this.cursor = cursor;
-    this.deadlineNanos = nanoTime.getAsLong() + limits.pageNanos();
+    this.steppedNanos = nanoTime.getAsLong();
+    this.deadlineNanos = steppedNanos + limits.pageNanos();
+  }
+
+  /**
+   * Keeps waits for the disk and for a worker from ending the page early. On a busy volume each
+   * page would otherwise have a few entries, and the next would read the same blocks again.
+   */
+  void waitWithin(long callDeadlineNanos) {
+    patienceNanos = Math.min(MOST_WAIT_NANOS, (callDeadlineNanos - steppedNanos) / WAIT_PART);
+  }
+
+  /** A step that takes longer than a whole stretch has waited for the rest of that time. */
+  private void excuseWait(long now) {
+    long excused = Math.max(0, Math.min(patienceNanos, now - steppedNanos - limits.stretchNanos()));
+    patienceNanos -= excused;
+    deadlineNanos += excused;
+    steppedNanos = now;
   }
 
   /**
@@ -85,6 +115,7 @@ final class PageRead implements AutoCloseable {
         return page.build();
       }
       long now = nanoTime.getAsLong();
+      excuseWait(now);
       if (isFull(now)) {
         return endHere();
       }

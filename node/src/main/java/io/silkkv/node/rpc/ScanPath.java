@@ -224,6 +224,7 @@ final class ScanPath {
           return Next.DONE;
         }
         read = open;
+        open.waitWithin(call.deadlineNanos());
         // Capped, so that a scan alone always gets through.
         call.reserveValues(Math.min(open.cursorFootprint(), call.account().pool().limit() / 2));
       }

@@ -133,6 +133,25 @@ class ScanPagesTest {
     }
   }
 
+  @Test
+  void waitsDoNotEndAPageWhileItsCallHasTime() {
+    assertThat(stretchesOfAPageThatWaits(0)).isEqualTo(1);
+    assertThat(stretchesOfAPageThatWaits(800)).isEqualTo(5);
+    assertThat(stretchesOfAPageThatWaits(60_000)).isEqualTo(11);
+  }
+
+  /** Each stretch is followed by a wait of 50 ms. */
+  private int stretchesOfAPageThatWaits(long timeoutMillis) {
+    try (PageRead page = pages.begin(engine, expiresAt -> 0, scan("", ""), shard)) {
+      page.waitWithin(clock.get() + timeoutMillis * 1_000_000);
+      int stretches = 0;
+      for (; page.readOn() == null; stretches++) {
+        clock.addAndGet(50_000_000);
+      }
+      return stretches;
+    }
+  }
+
   private ScanPage read(ScanRequest request) {
     return whole(pages.begin(engine, expiresAt -> 0, request, shard));
   }

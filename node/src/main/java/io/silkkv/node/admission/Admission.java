@@ -33,6 +33,13 @@ public final class Admission {
   /** One part in this many of a timeout is reserved for the reply's way back. */
   private static final int REPLY_PART = 16;
 
+  /**
+   * The error of a time in a socket: an idle loop notices an empty socket only at its next timer,
+   * after 100 ms and a turn. Shedding short timeouts within it would keep a node overloaded after
+   * its backlog has gone.
+   */
+  private static final long SOCKET_ERROR_NANOS = 125_000_000;
+
   /** What a call competes with as it arrives. */
   public enum Load {
     /** Nothing that it must give way to. That holds for every call that has been let in. */
@@ -86,11 +93,12 @@ public final class Admission {
     }
     long reply = timeoutNanos / REPLY_PART;
     boolean late =
-        switch (load) {
-          case FLOOD -> socketNanos > timeoutNanos / SOCKET_PART;
-          case OVERLOAD -> socketNanos > timeoutNanos - reply;
-          case NONE, FOREGROUND -> false;
-        };
+        socketNanos > SOCKET_ERROR_NANOS
+            && switch (load) {
+              case FLOOD -> socketNanos > timeoutNanos / SOCKET_PART;
+              case OVERLOAD -> socketNanos > timeoutNanos - reply;
+              case NONE, FOREGROUND -> false;
+            };
     if (queue != null) {
       // At most half, or one stall would keep all later calls from showing that it is over.
       long reserve = Math.min(timeoutNanos / 2, queue.serviceNanos() + reply);

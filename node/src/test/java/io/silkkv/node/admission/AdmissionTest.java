@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.node.admission.Admission.Decision;
 import io.silkkv.node.admission.Admission.Load;
 import io.silkkv.raftsm.Backlog.Forecast;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AdmissionTest {
+  private static final long MILLI = 1_000_000;
   private static final long TIMEOUT = 4_800;
 
   @ParameterizedTest
@@ -43,9 +45,17 @@ class AdmissionTest {
       Long wait,
       Long service,
       Decision expected) {
-    Forecast queue = wait == null ? null : new Forecast(wait, service);
+    Forecast queue = wait == null ? null : new Forecast(wait * MILLI, service * MILLI);
 
-    assertThat(Admission.decide(priority, load, TIMEOUT, socket, elapsed, queue))
+    assertThat(
+            Admission.decide(
+                priority, load, TIMEOUT * MILLI, socket * MILLI, elapsed * MILLI, queue))
         .isEqualTo(expected);
+  }
+
+  @Test
+  void aTimeInTheSocketWithinItsOwnErrorShedsNoCall() {
+    assertThat(Admission.decide(Priority.FOREGROUND, Load.FLOOD, 20 * MILLI, 100 * MILLI, 0, null))
+        .isEqualTo(Decision.SERVE);
   }
 }

@@ -56,6 +56,7 @@ class BatchesTest {
   @Test
   void eachMemberHoldsOtherBytesAndGivesTheValueBack() {
     byte[] value = new byte[LOAD.valueBytes()];
+    Arrays.fill(value, 0, value.length / 2, (byte) 7);
     batches.put(keys.key(1), value).join();
 
     for (int i = 0; i < BATCH; i++) {
@@ -63,6 +64,8 @@ class BatchesTest {
     }
     assertThat(read).hasSize(BATCH).isEqualTo(stored.keySet());
     assertThat(stored.values().stream().map(Arrays::toString)).doesNotHaveDuplicates();
+    assertThat(stored.values())
+        .allSatisfy(bytes -> assertThat(bytes).endsWith(new byte[value.length / 2]));
     assertThat(batches.get(keys.key(2)).join()).isNull();
   }
 

@@ -100,14 +100,18 @@ final class InFlight {
       return;
     }
     List<PendingCall> late = new ArrayList<>();
+    List<PendingCall> slow = new ArrayList<>();
     for (PendingCall call : waiting) {
       if (nowNanos - call.deadlineNanos() >= 0) {
         late.add(call);
       } else if (nowNanos - call.arrivalNanos() + call.socketNanos()
           >= PendingCall.KEEPALIVE_NANOS) {
-        call.keepAlive(nowNanos);
+        slow.add(call);
       }
     }
+    // Not in the order of identity hashes, which a simulation could not repeat.
+    slow.sort(Comparator.comparingLong(call -> call.deadlineNanos() - nowNanos));
+    slow.forEach(call -> call.keepAlive(nowNanos));
     late.sort(Comparator.comparingLong(call -> call.deadlineNanos() - nowNanos));
     late.forEach(call -> tell(call, () -> expire(call)));
   }

@@ -30,11 +30,8 @@ final class ZerosAhead {
   /** One sync carries them all, and everybody waits for it. */
   static final int BYTES = 128 << 10;
 
-  /**
-   * A sync of at most this much is small: its zeros cost fewer bytes than the commit of ext4's
-   * journal that they save.
-   */
-  private static final int SMALL_BYTES = BYTES / 8;
+  /** A sync of at most this much is small. */
+  private static final int SMALL_BYTES = BYTES / 16;
 
   /** A truncation is a request to the disk too, and costs about as much as writing this. */
   static final int TRUNCATION_BYTES = 256 << 10;

@@ -336,12 +336,12 @@ class EngineRangeBudgetTest {
       write(new WriteBatch().deleteRange(Slice.utf8(prefix + "/"), Slice.utf8(prefix + "0")));
     }
 
-    /** With a put, since a table of nothing but tombstones is compacted anyway. */
+    /** Ends with a put, since a table of nothing but tombstones is compacted anyway. */
     void deleteUntil(long usedBytes, int prefixBytes) {
-      put();
       while (used() < usedBytes) {
         delete(prefixBytes);
       }
+      put();
     }
 
     private void write(WriteBatch batch) {

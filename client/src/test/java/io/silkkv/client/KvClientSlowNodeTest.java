@@ -73,13 +73,16 @@ class KvClientSlowNodeTest {
   void callsWithDeadlinesBelowTheAttemptTimeoutAlsoLeaveASilentLeader() {
     KvClient hasty = client.withDeadline(Duration.ofMillis(800));
     leader.silent(true);
-    for (int i = 0; i < 3; i++) {
+    // The client waits for over four times the latency, which here is the deadline.
+    for (int i = 0; i < 5; i++) {
       CompletableFuture<?> put = putAtLeader(hasty, "k" + i);
       pass(800);
       assertThatThrownBy(put::join).hasCauseInstanceOf(KvException.DeadlineExceeded.class);
     }
 
+    long calls = leader.calls();
     assertThat(hasty.get("a")).isPresent();
+    assertThat(leader.calls()).isEqualTo(calls);
   }
 
   @Test

@@ -117,7 +117,7 @@
     <!-- Tags of tests that need more than a JDK. -Dtest.excluded-groups=none runs them. -->
     <test.excluded-groups>browser,containers,prometheus,root,tools</test.excluded-groups>
     <!-- Tags of tests that take long; the profiles of these names run them. -->
-    <test.excluded-long>thorough,long</test.excluded-long>
+    <test.excluded-long>releasable,thorough,long</test.excluded-long>
     <!-- Whether tests make the class archive, which pays only if they start many processes. -->
     <test.class-archive>false</test.class-archive>
     <!-- Whether tests open the stored data of all releases, not only the latest, and serve from the new archive. -->
@@ -1015,7 +1015,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Dreleasable: what ops/release/make needs, and the slow tests of releases. See also ops/pom.xml. -->
+    <!-- -Dreleasable: what ops/release/make needs, older releases' data, and the tests with that tag. See also ops/pom.xml. -->
     <profile>
       <id>releasable</id>
       <activation>
@@ -1025,6 +1025,7 @@
       </activation>
       <properties>
         <maven.javadoc.skip>false</maven.javadoc.skip>
+        <test.excluded-long>thorough,long</test.excluded-long>
         <test.releases>true</test.releases>
       </properties>
     </profile>

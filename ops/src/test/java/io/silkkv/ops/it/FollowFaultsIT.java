@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restore points while shards change, and while nodes and the follower die. */
+@Tag("releasable")
 class FollowFaultsIT {
   @TempDir Path dir;
   private ProcessBuilder command;

@@ -10,10 +10,12 @@ import io.silkkv.router.ShardMap;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator sees of automatic placement, and how it is steered. */
+@Tag("releasable")
 class PlacementCommandsIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -36,10 +36,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restore points and partial restores, on one node in this JVM. Each test has its own prefix. */
+@Tag("releasable")
 class PointInTimeIT {
   private static final Duration DAY = Duration.ofDays(1);
 

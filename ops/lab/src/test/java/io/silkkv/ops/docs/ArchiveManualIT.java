@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The manual as the release archive has it, far from the sources. */
 @Timeout(600)
+@Tag("releasable")
 class ArchiveManualIT {
   private static final String AS_USER = "setpriv --reuid=7411 --regid=7411 --clear-groups ";
 

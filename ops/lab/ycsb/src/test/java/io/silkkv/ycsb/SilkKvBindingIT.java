@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.Vector;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import site.ycsb.ByteIterator;
@@ -24,6 +25,7 @@ import site.ycsb.Status;
 import site.ycsb.StringByteIterator;
 
 @SuppressWarnings("JdkObsolete") // YCSB's interface has a Vector.
+@Tag("releasable")
 class SilkKvBindingIT {
   @RegisterExtension static final SilkKvExtension silkkv = new SilkKvExtension();
 

@@ -1,6 +1,5 @@
 package io.silkkv.node;
 
-import io.grpc.ServerInterceptor;
 import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.boot.AddressCheck;
@@ -25,8 +24,6 @@ import io.silkkv.node.transport.ClientMeters;
 import io.silkkv.node.transport.Connections;
 import io.silkkv.node.transport.GrpcEndpoint;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.names.Addressee;
-import io.silkkv.router.names.ClusterIdentity;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -161,8 +158,6 @@ public final class KvNode implements AutoCloseable {
   /** From here on the node can be reached. */
   private void listen(NodeMetrics metrics) throws IOException {
     NodeConfig.Member listen = config.listen();
-    ServerInterceptor guard =
-        Addressee.guard(config.self().id(), () -> ClusterIdentity.of(core.maps().map()));
     Connections connections = new Connections(Options.clients(config));
     new ClientMeters(connections).bindTo(metrics.registry());
     Listening.on(
@@ -178,7 +173,7 @@ public final class KvNode implements AutoCloseable {
                     connections,
                     machine.tls(),
                     core.access(),
-                    guard)));
+                    core.addressee())));
   }
 
   private void logStart(NodeConfig.Member self) {

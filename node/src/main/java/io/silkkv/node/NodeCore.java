@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.node.access.AccessControl;
@@ -45,9 +46,10 @@ import io.silkkv.node.control.NodeListener;
 import io.silkkv.node.control.NodeState;
 import io.silkkv.node.control.Readiness;
 import io.silkkv.node.control.ServerReplicas;
-import io.silkkv.node.control.StartedGroups;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.figures.LoadSampler;
+import io.silkkv.node.founding.OwnFounding;
+import io.silkkv.node.founding.PeerFoundings;
 import io.silkkv.node.health.Evacuation;
 import io.silkkv.node.health.HealthMonitor;
 import io.silkkv.node.health.LostLeads;
@@ -83,6 +85,8 @@ import io.silkkv.router.Feature;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
 import io.silkkv.router.Shard;
+import io.silkkv.router.names.Addressee;
+import io.silkkv.router.names.ClusterIdentity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,8 +104,8 @@ import org.slf4j.LoggerFactory;
  * files and other nodes only through a {@link Machine}, so production and the simulation run the
  * same node. Thread-safe.
  *
- * <p>Life: construct, serve {@link #grpcServices} behind {@link #access}, {@link #start}, {@link
- * #close}.
+ * <p>Life: construct, serve {@link #grpcServices} behind {@link #addressee} and {@link #access},
+ * {@link #start}, {@link #close}.
  */
 public final class NodeCore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCore.class);
@@ -131,6 +135,7 @@ public final class NodeCore implements AutoCloseable {
   private final ShardMapHolder maps;
   private final NodeChannels channels;
   private final PeerClient client;
+  private final OwnFounding founding;
   private final ClusterView peers;
   private final ReplicaKeeper keeper;
   private final DiskRoom room;
@@ -182,11 +187,13 @@ public final class NodeCore implements AutoCloseable {
         closers.add(
             "channels", new NodeChannels(maps, machine.eventLoops(), machine::connect, nanoTime));
     client = new PeerClient(channels);
-    Fence.start(config, volumes.data(), maps, client, faults, loop);
+    founding = new OwnFounding(volumes.data(), maps, client, loop);
+    PeerFoundings others = Fence.start(config, volumes.data(), maps, client, faults, loop);
 
     // The scheduler can do nothing for logs on another volume.
     boolean oneVolume = volumes.logs().sharesDataVolume();
-    listener = new NodeListener(faults, events, oneVolume ? resources::logSynced : nanos -> {});
+    listener =
+        new NodeListener(faults, events, oneVolume ? resources::logSynced : nanos -> {}, others);
     engine = new EngineSettings(volumes.sizes().engineOptions());
     disks = volumes.start(resources, faults);
     server = startReplicas(oneVolume && config.get(Setting.IO_COUNT_LOG));
@@ -263,7 +270,7 @@ public final class NodeCore implements AutoCloseable {
     var made = new ReplicaKeeper(peerId, maps, replicas, kept, peers, this::refreshMap);
     listener.ask(made::mayEnd);
     listener.knowShards(id -> maps.map().byId(id) != null);
-    made.start(StartedGroups.of(peerId, maps, peers));
+    founding.open(made::start);
     return made;
   }
 
@@ -313,6 +320,8 @@ public final class NodeCore implements AutoCloseable {
   private DataPlane dataPlane() {
     var self = new DataPlane.Self(nodeId, true);
     var made = new DataPlane(self, replicas, maps, channels, Options.rpc(config), state, loop);
+    made.readMetaOnlyIf(founding::isOpen);
+    state.require("founding id", "known", founding::problem);
     Foreground foreground = made.background().foreground();
     resources.countCalls(foreground::calls);
     return made;
@@ -381,7 +390,7 @@ public final class NodeCore implements AutoCloseable {
     all.add(relay.around(new AdminService(facts(), replicas, maps, status, data, client, loop)));
     all.add(relay.around(placementService()));
     all.addAll(List.of(health, watches, watches.historyService(), access.service(), vitals));
-    all.addAll(List.of(diagnostics, server.transferService()));
+    all.addAll(List.of(diagnostics, server.transferService(), founding.service()));
     all.add(closers.add("ingest", ingestService()));
     all.add(closers.add("backups", backupService()));
     return List.copyOf(all);
@@ -509,7 +518,13 @@ public final class NodeCore implements AutoCloseable {
     return services;
   }
 
-  /** Must see each gRPC call and HTTP request first. */
+  /** Refuses the gRPC calls that are meant for another node, cluster or founding. */
+  public ServerInterceptor addressee() {
+    return Addressee.guard(
+        nodeId, () -> new ClusterIdentity(maps.map().clusterId(), maps.foundingId()));
+  }
+
+  /** Must see each gRPC call and HTTP request that is meant for this node. */
   public AccessControl access() {
     return access;
   }

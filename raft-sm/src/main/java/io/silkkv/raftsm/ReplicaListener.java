@@ -25,6 +25,11 @@ public interface ReplicaListener {
     return false;
   }
 
+  /** Which peers belong to this node's cluster. Asked once, before Raft starts. */
+  default FoundingCheck founding() {
+    return FoundingCheck.NONE;
+  }
+
   /** Something happened that operators look for. Called from any thread; must return fast. */
   default void event(ReplicaEvent event) {}
 

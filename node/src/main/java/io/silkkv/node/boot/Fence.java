@@ -1,8 +1,10 @@
 package io.silkkv.node.boot;
 
+import io.grpc.Status;
 import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.founding.PeerFoundings;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DataDirectory;
@@ -11,15 +13,16 @@ import io.silkkv.router.MapChanges;
 import io.silkkv.router.Moves;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.names.Addressee;
 import io.silkkv.v1.GetShardMapRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Compares this node's shard map with those of the others, before Raft starts and then every two
  * seconds. It needs no quorum. So it stops old members of a recovered cluster, which could form a
- * quorum of their own, and finds a meta leader that moved while this node was down. One comparison
- * at a time.
+ * quorum of their own, and finds a meta leader that moved while this node was down. It also stops a
+ * node whose cluster was founded again by a majority. One comparison at a time.
  */
 public final class Fence {
   private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
@@ -38,6 +41,7 @@ public final class Fence {
   private final String peerId;
   private final ShardMapHolder maps;
   private final PeerClient peers;
+  private final PeerFoundings foundings;
 
   /** Written once, by the comparison that ends the node. */
   private volatile boolean fenced;
@@ -47,15 +51,25 @@ public final class Fence {
     this.peerId = directory.identity().peerId();
     this.maps = maps;
     this.peers = peers;
+    this.foundings = new PeerFoundings(maps, peers);
   }
+
+  /**
+   * What one node has said.
+   *
+   * @param map null when it has no news, or gives no usable answer in time
+   * @param foreign whether it belongs to another founding
+   */
+  private record Answer(String nodeId, @Nullable ShardMap map, boolean foreign) {}
 
   /**
    * Puts the stored moves into effect, and watches until the loop ends.
    *
-   * @throws StartException when the node is elsewhere
+   * @return what it finds out about the founding ids of the other nodes
+   * @throws StartException when the node is elsewhere, or a majority belongs to another founding
    * @throws DataDirectoryException when its cluster was recovered without it
    */
-  public static void start(
+  public static PeerFoundings start(
       NodeConfig config,
       DataDirectory directory,
       ShardMapHolder maps,
@@ -75,12 +89,17 @@ public final class Fence {
                   .thenAcceptAsync(theirs -> fence.compare(theirs, faults), lane);
         };
     loop.every("fence", Duration.ofSeconds(SECONDS), look);
+    return fence.foundings;
   }
 
-  private void compare(List<ShardMap> theirs, FaultHandler faults) {
+  private void compare(List<Answer> theirs, FaultHandler faults) {
+    if (fenced) {
+      return;
+    }
     try {
-      newest(theirs).filter(map -> !fenced).ifPresent(this::follow);
-    } catch (DataDirectoryException e) {
+      checkFounding(theirs);
+      newest(theirs).ifPresent(this::follow);
+    } catch (DataDirectoryException | StartException e) {
       fenced = true;
       faults.fatal("this node is no member any more", e);
     } catch (RuntimeException e) {
@@ -95,7 +114,7 @@ public final class Fence {
       checkLeft(own.from());
     }
     maps.move(moves);
-    List<ShardMap> theirs = ask(null).join();
+    List<Answer> theirs = ask(null).join();
     checkFounding(theirs);
     ShardMap newer = newest(theirs).orElse(null);
     if (newer == null) {
@@ -107,21 +126,11 @@ public final class Fence {
     }
   }
 
-  /** Group ids and founders' peer ids repeat, so Raft would overwrite one log with the other. */
-  private void checkFounding(List<ShardMap> theirs) {
-    UUID own = maps.map().foundingId();
-    // A node of an older release leaves the founding id out.
-    if (maps.confirmed()
-        && theirs.stream().noneMatch(map -> map.foundingId().equals(own))
-        && theirs.stream().anyMatch(map -> !map.foundingId().equals(map.clusterId()))) {
-      throw new StartException(
-          StartException.BAD_INPUT,
-          "the other nodes have founded cluster "
-              + maps.map().clusterId()
-              + " again, and "
-              + directory.root()
-              + " belongs to the cluster before. Start with an empty data directory and"
-              + " cluster.join=true; 'silkkv recover' can read this one");
+  private void checkFounding(List<Answer> theirs) {
+    List<String> foreign = theirs.stream().filter(Answer::foreign).map(Answer::nodeId).toList();
+    Optional<String> refusal = foundings.outnumbered(foreign, directory.root());
+    if (refusal.isPresent()) {
+      throw new StartException(StartException.BAD_INPUT, refusal.get());
     }
   }
 
@@ -182,40 +191,59 @@ public final class Fence {
     }
   }
 
-  private Optional<ShardMap> newest(List<ShardMap> theirs) {
+  private Optional<ShardMap> newest(List<Answer> theirs) {
     ShardMap own = maps.map();
     Comparator<ShardMap> age =
         Comparator.comparingInt(ShardMap::recoveries).thenComparingLong(ShardMap::version);
-    return theirs.stream().filter(map -> age.compare(map, own) > 0).max(age);
+    return theirs.stream()
+        .flatMap(answer -> Stream.ofNullable(answer.map()))
+        .filter(map -> map.clusterId().equals(own.clusterId()))
+        .filter(map -> map.foundingId().equals(maps.foundingId()))
+        .filter(map -> age.compare(map, own) > 0)
+        .max(age);
   }
 
   /**
-   * The maps of the other nodes of this cluster.
+   * Asks all other nodes, once this one has its founding id.
    *
-   * @param known those that have no news beyond it may be left out; null to get all
+   * @param known maps that have no news beyond it may be left out; null to get all
    */
-  private CompletableFuture<List<ShardMap>> ask(@Nullable ShardMap known) {
-    ShardMap own = maps.map();
+  private CompletableFuture<List<Answer>> ask(@Nullable ShardMap known) {
+    List<NodeInfo> nodes = maps.foundingId() == null ? List.of() : maps.map().nodes();
     var answers =
-        own.nodes().stream()
+        nodes.stream()
             .filter(node -> !node.nodeId().equals(directory.identity().nodeId()))
             .map(node -> ask(node, known))
             .toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all ->
-                answers.stream()
-                    .flatMap(answer -> answer.join().stream())
-                    .filter(map -> map.clusterId().equals(own.clusterId()))
-                    .toList());
+        .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
   }
 
-  /** Empty when the node has no news, or gives no usable answer in time. */
-  private CompletableFuture<Optional<ShardMap>> ask(NodeInfo node, @Nullable ShardMap known) {
+  private CompletableFuture<Answer> ask(NodeInfo node, @Nullable ShardMap known) {
+    if (foundings.hasOwn(node.peerId())) {
+      return askForMap(node, known);
+    }
+    return askForFounding(node)
+        .thenCompose(
+            answer ->
+                foundings.hasOwn(node.peerId())
+                    ? askForMap(node, known)
+                    : CompletableFuture.completedFuture(answer));
+  }
+
+  private CompletableFuture<Answer> askForFounding(NodeInfo node) {
+    return foundings.ask(node).thenApply(foreign -> new Answer(node.nodeId(), null, foreign));
+  }
+
+  private CompletableFuture<Answer> askForMap(NodeInfo node, @Nullable ShardMap known) {
     GetShardMapRequest.Builder request = MapChanges.request(known);
     return peers
         .shardMap(node.nodeId(), request.build(), SECONDS)
-        .thenApply(response -> Optional.ofNullable(MapChanges.read(known, response)))
-        .exceptionally(failure -> Optional.empty());
+        .thenApply(response -> new Answer(node.nodeId(), MapChanges.read(known, response), false))
+        .exceptionallyCompose(
+            failure ->
+                Addressee.isWrongCluster(Status.trailersFromThrowable(failure))
+                    ? askForFounding(node)
+                    : CompletableFuture.completedFuture(new Answer(node.nodeId(), null, false)));
   }
 }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -99,9 +100,10 @@ public final class NodeChannels implements AutoCloseable {
       if (known != null) {
         known.channel().shutdown();
       }
-      Addressee addressee = new Addressee(maps.map().clusterId(), nodeId);
+      Addressee addressee = new Addressee(clusterId(), nodeId);
       ManagedChannel opened =
-          connector.connect(node.address(), addressee.calls(why -> reconnect(nodeId, why)));
+          connector.connect(
+              node.address(), addressee.calls(maps::foundingId, why -> reconnect(nodeId, why)));
       channels.put(
           use, new Addressed(node.address(), opened, new AtomicLong(nanoTime.getAsLong())));
       return opened;
@@ -161,6 +163,10 @@ public final class NodeChannels implements AutoCloseable {
       }
     }
     throw new IllegalArgumentException("no node of the shard map has Raft peer id " + peerId);
+  }
+
+  UUID clusterId() {
+    return maps.map().clusterId();
   }
 
   public EventLoops threads() {

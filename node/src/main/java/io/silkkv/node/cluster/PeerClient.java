@@ -6,13 +6,20 @@ import io.grpc.stub.StreamObserver;
 import io.silkkv.router.Feature;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
+import io.silkkv.router.MapChanges;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
 import io.silkkv.router.SoloGroups;
+import io.silkkv.router.names.Addressee;
+import io.silkkv.router.names.ClusterIdentity;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.ConsoleGrpc;
 import io.silkkv.v1.DelayReport;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.ExplainPlacementRequest;
+import io.silkkv.v1.FoundersGrpc;
+import io.silkkv.v1.FoundingBallot;
+import io.silkkv.v1.FoundingVote;
 import io.silkkv.v1.GetDelaysRequest;
 import io.silkkv.v1.GetFiguresRequest;
 import io.silkkv.v1.GetFiguresResponse;
@@ -32,7 +39,9 @@ import io.silkkv.v1.RefreshShardMapResponse;
 import io.silkkv.v1.TransferLeadershipRequest;
 import io.silkkv.v1.TransferLeadershipResponse;
 import io.silkkv.v1.Vitals;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -50,6 +59,11 @@ public record PeerClient(NodeChannels channels) implements Peers {
   private static final long SHORT_SECONDS = 2;
   private static final GetNodeStatusRequest GROUPS_ONLY =
       GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
+  private static final GetShardMapRequest IDENTITY_ONLY =
+      MapChanges.request(null).setIdentityOnly(true).build();
+
+  /** A vote waits for fsyncs. */
+  private static final long VOTE_SECONDS = 10;
 
   /** A transfer waits until the target has caught up. */
   private static final long TRANSFER_SECONDS = 15;
@@ -122,6 +136,37 @@ public record PeerClient(NodeChannels channels) implements Peers {
   public CompletableFuture<GetShardMapResponse> shardMap(
       String nodeId, GetShardMapRequest request, long seconds) {
     return ask(nodeId, seconds, (admin, out) -> admin.getShardMap(request, out));
+  }
+
+  /**
+   * The {@linkplain ShardMap#foundingId founding id} in a node's shard map, whatever this node's
+   * is. Nodes of every release tell it. Always completes; empty when the node has no map, does not
+   * answer, or has another cluster id.
+   */
+  public CompletableFuture<Optional<UUID>> foundingId(String nodeId) {
+    return this.<GetShardMapResponse>ask(
+            nodeId,
+            SHORT_SECONDS,
+            (admin, out) ->
+                admin.withOption(Addressee.ANY_FOUNDING, true).getShardMap(IDENTITY_ONLY, out))
+        .thenApply(
+            answer ->
+                Optional.of(ClusterIdentity.of(answer))
+                    .filter(theirs -> theirs.clusterId().equals(channels.clusterId()))
+                    .map(
+                        theirs ->
+                            Objects.requireNonNullElse(theirs.foundingId(), theirs.clusterId())))
+        .exceptionally(failure -> Optional.empty());
+  }
+
+  /** Asks a founder of a new cluster for its vote on the founding id. */
+  public CompletableFuture<FoundingVote> vote(String nodeId, FoundingBallot ballot) {
+    return call(
+        nodeId,
+        Link.SHORT,
+        FoundersGrpc::newStub,
+        VOTE_SECONDS,
+        (stub, out) -> stub.vote(ballot, out));
   }
 
   /** Always completes; empty when the node does not answer. */

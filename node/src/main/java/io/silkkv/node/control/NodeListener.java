@@ -5,6 +5,7 @@ import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.health.LostLeads;
 import io.silkkv.node.health.Successors;
 import io.silkkv.node.health.SyncTimes;
+import io.silkkv.raftsm.FoundingCheck;
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.ReplicaListener;
 import java.util.List;
@@ -19,6 +20,7 @@ public final class NodeListener implements ReplicaListener {
   private final FaultHandler faults;
   private final EventLog events;
   private final LongConsumer logSyncs;
+  private final FoundingCheck founding;
   private final LongAdder logWrites = new LongAdder();
   private final LongAdder logFsyncs = new LongAdder();
   private final LongAdder logExtensions = new LongAdder();
@@ -34,10 +36,12 @@ public final class NodeListener implements ReplicaListener {
   /**
    * @param logSyncs told the nanoseconds of each sync of a log; must not block
    */
-  public NodeListener(FaultHandler faults, EventLog events, LongConsumer logSyncs) {
+  public NodeListener(
+      FaultHandler faults, EventLog events, LongConsumer logSyncs, FoundingCheck founding) {
     this.faults = faults;
     this.events = events;
     this.logSyncs = logSyncs;
+    this.founding = founding;
   }
 
   /** From now on this tells whether the end of a group is to be expected. */
@@ -82,6 +86,11 @@ public final class NodeListener implements ReplicaListener {
   @Override
   public void fatal(String what, Throwable cause) {
     faults.fatal(what, cause);
+  }
+
+  @Override
+  public FoundingCheck founding() {
+    return founding;
   }
 
   @Override

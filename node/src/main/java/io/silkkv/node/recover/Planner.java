@@ -99,6 +99,13 @@ final class Planner {
                 + before.clusterId()
                 + "; name survivors of one cluster");
       }
+      if (survivor.hasMap()
+          && !survivor.getMap().getFoundingId().equals(before.toProto().getFoundingId())) {
+        throw new IllegalArgumentException(
+            "the cluster was founded twice, and "
+                + node
+                + " belongs to another founding than others; name survivors of one founding");
+      }
       if (!seen.add(node)) {
         throw new IllegalArgumentException(
             "there are two different directories or reports of "

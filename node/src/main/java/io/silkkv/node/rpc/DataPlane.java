@@ -38,6 +38,7 @@ import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GetRequest;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
@@ -49,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -100,6 +102,9 @@ public final class DataPlane implements AutoCloseable {
   private final List<BindableService> services;
   private final CallCounters counters;
   private final AtomicBoolean shuttingDown = new AtomicBoolean();
+
+  /** Set while the node starts. */
+  private volatile BooleanSupplier mayReadMeta = () -> true;
 
   /**
    * Who this node is.
@@ -266,6 +271,11 @@ public final class DataPlane implements AutoCloseable {
     retries.wake();
   }
 
+  /** From now on all reads of the meta shard fail unless this holds. */
+  public void readMetaOnlyIf(BooleanSupplier allowed) {
+    mayReadMeta = allowed;
+  }
+
   /** Begins to read the shard map and to end calls whose deadline passes. */
   public void start() {
     bootstrap.start();
@@ -393,6 +403,11 @@ public final class DataPlane implements AutoCloseable {
    * the group, and then knows of no leader, before this node has read the map that says so.
    */
   private CompletableFuture<Optional<ByteString>> readMeta(ByteString key) {
+    if (!mayReadMeta.getAsBoolean()) {
+      return CompletableFuture.failedFuture(
+          KvErrors.toStatus(
+              KvErrors.refused(Reason.UNAVAILABLE, "node " + nodeId + " has no founding id yet")));
+    }
     return readMeta(key, this::dispatch)
         .exceptionallyCompose(failure -> readMeta(key, forwarder::forwardToAnother));
   }

@@ -8,7 +8,9 @@ import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.router.ShardMap;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -109,7 +111,8 @@ public final class MapBootstrap {
 
   private CompletableFuture<Void> create() {
     Slice key = Slice.wrap(MAP_KEY.toByteArray());
-    ShardMap first = maps.map().foundedAs(loop.platform().newId());
+    UUID id = Objects.requireNonNullElseGet(maps.foundingId(), loop.platform()::newId);
+    ShardMap first = maps.map().foundedAs(id);
     WriteBatch batch = new WriteBatch().put(key, Slice.wrap(first.toProto().toByteArray()));
     // Another founder's map may have come first.
     return loop.within(WRITE_LIMIT, meta.compareAndSet(new Condition.Absent(key), batch))

@@ -5,9 +5,11 @@ import io.silkkv.router.Moves;
 import io.silkkv.router.ShardMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +33,7 @@ public final class ShardMapHolder {
   private volatile ShardMap recorded;
   private volatile MapHistory history;
   private volatile Moves moves = Moves.NONE;
+  private volatile @Nullable UUID foundingId;
   private volatile boolean confirmed;
   private volatile boolean readSinceStart;
 
@@ -42,6 +45,7 @@ public final class ShardMapHolder {
     this.map = initial;
     this.recorded = initial;
     this.history = confirmed ? MapHistory.NONE.with(initial) : MapHistory.NONE;
+    this.foundingId = confirmed ? initial.foundingId() : null;
     this.confirmed = confirmed;
   }
 
@@ -70,6 +74,29 @@ public final class ShardMapHolder {
     synchronized (lock) {
       moves = moves.plus(more).pendingIn(recorded);
       map = moves.shownIn(recorded);
+    }
+  }
+
+  /**
+   * The {@linkplain ShardMap#foundingId founding id} of all maps that this node takes. It is null
+   * until the node has one, and then never changes.
+   */
+  public @Nullable UUID foundingId() {
+    return foundingId;
+  }
+
+  /**
+   * Sets the {@link #foundingId}.
+   *
+   * @throws IllegalArgumentException when the node has another
+   */
+  public void belongTo(UUID id) {
+    synchronized (lock) {
+      if (foundingId != null && !id.equals(foundingId)) {
+        throw new IllegalArgumentException(
+            "the map is of founding " + id + " but this node is of founding " + foundingId);
+      }
+      foundingId = id;
     }
   }
 
@@ -105,8 +132,8 @@ public final class ShardMapHolder {
    * Takes a map that was read from the meta shard.
    *
    * @return whether anything changed; an older map than the current confirmed one changes nothing
-   * @throws IllegalArgumentException when it is another cluster's map, or from the other side of a
-   *     recovery
+   * @throws IllegalArgumentException when it is the map of another cluster or founding, or from the
+   *     other side of a recovery
    */
   public boolean update(ShardMap read) {
     synchronized (lock) {
@@ -118,6 +145,7 @@ public final class ShardMapHolder {
                 + map.clusterId()
                 + "; check cluster.id in its configuration");
       }
+      belongTo(read.foundingId());
       if (confirmed && read.recoveries() != map.recoveries()) {
         // With that map, this node would delete what may be the last copy of some writes.
         throw new IllegalArgumentException(

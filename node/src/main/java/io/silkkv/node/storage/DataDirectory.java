@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * data-dir/
  *   LOCK            held while a process uses the directory
  *   IDENTITY        who owns it, see {@link Identity}
+ *   FOUNDING        which founding of that cluster, see {@link FoundingFile}
  *   SHARD_MAP       the newest shard map this node has seen (protobuf silkkv.v1.ShardMap)
  *   VOLUME          what the volume carries, see {@link VolumeFacts}
  *   DISK_PROBE      written to see how fast the volume is, see {@link DiskProbe}
@@ -180,6 +181,11 @@ public final class DataDirectory implements MeasuredDirectory {
   /** Who owns it. */
   public Identity identity() {
     return identity;
+  }
+
+  /** Whether a shard map was ever stored in it. */
+  public synchronized boolean hasServed() throws IOException {
+    return Ownership.hasServed(fileSystem, root);
   }
 
   /** Whether its format is the one with tables on other volumes. */

@@ -29,10 +29,13 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +65,9 @@ public final class SimulatedCluster {
 
   /** The label of the disk that each Raft peer has started on. */
   private final Map<String, String> disks = new HashMap<>();
+
+  /** The founding ids of the clusters that these nodes have been before. */
+  private final Set<UUID> earlier = new HashSet<>();
 
   private ShardMap newest;
   private boolean founded;
@@ -122,8 +128,22 @@ public final class SimulatedCluster {
     return newest;
   }
 
+  /** The nodes may found their cluster again. Maps of the present one count no more. */
+  void forgetFounding() {
+    earlier.add(newest.foundingId());
+    founded = false;
+    shards.clear();
+  }
+
+  boolean hasEarlierFounding() {
+    return !earlier.isEmpty();
+  }
+
   /** A node has read a map. */
   void learn(ShardMap map) {
+    if (earlier.contains(map.foundingId())) {
+      return;
+    }
     if (!founded || map.version() > newest.version()) {
       founded = true;
       newest = map;

@@ -93,10 +93,9 @@ final class SimulatedMachine implements Machine, EventLoops {
     return NodeTls.OFF;
   }
 
-  /** A simulated address always leads to its own node. */
   @Override
   public ManagedChannel connect(String address, ClientInterceptor addressee) {
-    return ports.connect(host, address);
+    return ports.connect(host, address, addressee);
   }
 
   @Override

@@ -84,6 +84,8 @@ final class SimulatedNode {
 
   private Duration wallOffset;
 
+  private String lastWords = "";
+
   SimulatedNode(SimulatedCluster cluster, String name) {
     this.cluster = cluster;
     this.world = cluster.world;
@@ -231,6 +233,16 @@ final class SimulatedNode {
     return old;
   }
 
+  /** Restarts on an empty disk, as a founder. */
+  void wipe() {
+    Disk unused = swap(formatted(name));
+  }
+
+  /** Why the node has last stopped for another founding of its cluster; empty if it never has. */
+  String lastWords() {
+    return lastWords;
+  }
+
   /** Lets the caller damage files. From now on the node may report corruption. */
   Rot rot() {
     rotted = true;
@@ -334,7 +346,8 @@ final class SimulatedNode {
     CallCosts costs = new CallCosts(process.processor());
     return core.grpcServices().stream()
         .<BindableService>map(
-            service -> () -> ServerInterceptors.intercept(service, core.access(), costs))
+            service ->
+                () -> ServerInterceptors.intercept(service, core.access(), core.addressee(), costs))
         .toList();
   }
 
@@ -348,7 +361,9 @@ final class SimulatedNode {
             .isPresent();
     boolean excused =
         diskFailed || mount.hasRefusedMetadata() || (!informed && why.contains(" is CLOSED"));
-    if (process.isAlive() && !excused) {
+    if (cluster.hasEarlierFounding() && why.contains("was founded twice")) {
+      lastWords = why;
+    } else if (process.isAlive() && !excused) {
       world.found(name + " stops itself: " + why);
     }
     world.show("exits: " + why);

@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.sim;
 
+import io.silkkv.raftsm.FoundingCheck;
 import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReplicaServerOptions;
@@ -25,6 +26,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** A node's Raft library in a {@link World}. {@code ConsensusContract} holds it and Ratis alike. */
 public final class ModelConsensus implements Consensus {
@@ -34,6 +36,7 @@ public final class ModelConsensus implements Consensus {
   final ReplicaServerOptions options;
   final GroupEnvironment environment;
   private final Disk disk;
+  private final FoundingCheck founding;
   private final ScheduledExecutorService ticker;
   private final SortedMap<Long, ModelGroup> groups = new TreeMap<>();
   private final List<PeriodicTask> tasks = new ArrayList<>();
@@ -46,6 +49,7 @@ public final class ModelConsensus implements Consensus {
     this.disk = disk;
     this.options = options;
     this.environment = environment;
+    this.founding = environment.listener().founding();
     this.ticker = host.timer("raft-watcher");
     for (UUID id : disk.logs().keySet()) {
       start(id);
@@ -119,7 +123,10 @@ public final class ModelConsensus implements Consensus {
   /** Hands a message to a peer's member of a group, if that runs at the address. */
   void send(String peerId, String address, long number, Consumer<ModelGroup> delivery) {
     ModelConsensus peer = host.world().raftPorts().get(address.substring(0, address.indexOf(':')));
+    UUID own = founding.own();
+    String named = own == null ? null : own.toString();
     if (peer != null
+        && !founding.hasAnother(peerId)
         && peer.options.peerId().equals(peerId)
         && !host.world().isRaftCut(host, peer.host)) {
       boolean unused =
@@ -129,9 +136,13 @@ public final class ModelConsensus implements Consensus {
                   peer.host,
                   () ->
                       Optional.ofNullable(peer.groups.get(number))
-                          .filter(ModelGroup::listens)
+                          .filter(group -> group.listens() && peer.admits(options.peerId(), named))
                           .ifPresent(delivery));
     }
+  }
+
+  private boolean admits(String peerId, @Nullable String named) {
+    return founding.admits(peerId, named);
   }
 
   boolean isDead(String peerId) {

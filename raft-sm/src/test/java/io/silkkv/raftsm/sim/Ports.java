@@ -2,7 +2,10 @@ package io.silkkv.raftsm.sim;
 
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
@@ -55,17 +58,32 @@ public final class Ports {
   /**
    * @param address a machine's name, with or without a port
    */
-  public ManagedChannel connect(Host from, String address) {
+  public ManagedChannel connect(Host from, String address, ClientInterceptor... interceptors) {
     String machine = address.replaceFirst(":.*", "");
+    Channel plain =
+        new Channel() {
+          @Override
+          public <Q, R> ClientCall<Q, R> newCall(
+              MethodDescriptor<Q, R> method, CallOptions options) {
+            boolean crawls =
+                slow.contains(from.name())
+                    && method.getType() == MethodDescriptor.MethodType.SERVER_STREAMING;
+            Port port =
+                byMachine.containsKey(machine) ? byMachine.get(machine).apply(from.name()) : null;
+            return new SimulatedCall<>(
+                from, callers.apply(from.name()), port, method, options, crawls);
+          }
+
+          @Override
+          public String authority() {
+            return address;
+          }
+        };
+    Channel intercepted = ClientInterceptors.intercept(plain, interceptors);
     return new ManagedChannel() {
       @Override
       public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-        boolean crawls =
-            slow.contains(from.name())
-                && method.getType() == MethodDescriptor.MethodType.SERVER_STREAMING;
-        Port port =
-            byMachine.containsKey(machine) ? byMachine.get(machine).apply(from.name()) : null;
-        return new SimulatedCall<>(from, callers.apply(from.name()), port, method, options, crawls);
+        return intercepted.newCall(method, options);
       }
 
       @Override

@@ -98,7 +98,7 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
       world.after(Duration.ofMillis(1), () -> fail(Status.UNAVAILABLE));
       return;
     }
-    toServer(served::begin);
+    toServer(() -> served.begin(headers));
     if (!method.getType().clientSendsOneMessage()) {
       world.after(Duration.ZERO, () -> client.run(listener::onReady));
     }
@@ -197,14 +197,14 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
     boolean cancelled;
 
     @SuppressWarnings("unchecked") // Both ends have the same method.
-    void begin() {
+    void begin(Metadata headers) {
       if (!over) {
         var definition =
             (ServerMethodDefinition<Q, R>) port.methods().get(method.getFullMethodName());
         context = port.context().get().withCancellation();
         context.run(
             () -> {
-              handler = definition.getServerCallHandler().startCall(this, new Metadata());
+              handler = definition.getServerCallHandler().startCall(this, headers);
               handler.onReady();
             });
       }
@@ -260,7 +260,8 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
       if (!over) {
         over = true;
         send(port.host(), client, () -> end(status, trailers));
-        world.after(Duration.ZERO, () -> port.host().run(() -> context.run(handler::onComplete)));
+        world.after(
+            Duration.ZERO, () -> port.host().run(() -> context.run(() -> handler.onComplete())));
       }
     }
 

@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  * the headers, any other refuses the call, and the caller connects anew.
  */
 public record Addressee(UUID clusterId, String nodeId) {
+  /** Lets a node's call name no founding id, so that a node of any founding answers it. */
+  public static final CallOptions.Key<Boolean> ANY_FOUNDING =
+      CallOptions.Key.createWithDefault("silkkv-any-founding", false);
+
   private static final Metadata.Key<byte[]> NODE =
       Metadata.Key.of("silkkv-to-node-bin", Metadata.BINARY_BYTE_MARSHALLER);
   private static final Metadata.Key<String> CLUSTER =
@@ -126,14 +130,18 @@ public record Addressee(UUID clusterId, String nodeId) {
   /**
    * For another node's channel to this node.
    *
+   * @param founding gives the caller's founding id, or null while it has none
    * @param wrongNode gets the reason of each refusal, before the caller does
    */
-  public ClientInterceptor calls(Consumer<String> wrongNode) {
+  public ClientInterceptor calls(Supplier<@Nullable UUID> founding, Consumer<String> wrongNode) {
     return new ClientInterceptor() {
       @Override
       public <Q, A> ClientCall<Q, A> interceptCall(
           MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-        return new Addressed<>(next.newCall(method, options), Addressee.this, wrongNode);
+        Metadata to = headersOfNode(nodeId);
+        UUID foundingId = options.getOption(ANY_FOUNDING) ? null : founding.get();
+        to.merge(headers(new ClusterIdentity(clusterId, foundingId)));
+        return new Addressed<>(next.newCall(method, options), to, wrongNode);
       }
     };
   }
@@ -141,14 +149,18 @@ public record Addressee(UUID clusterId, String nodeId) {
   /**
    * For a node's server. Calls that name neither a node nor a cluster pass.
    *
-   * @param cluster the node's own, whose founding id it learns with its first shard map
+   * @param cluster the node's own, without a founding id until it has one
    */
   public static ServerInterceptor guard(String nodeId, Supplier<ClusterIdentity> cluster) {
     return new ServerInterceptor() {
       @Override
       public <Q, A> ServerCall.Listener<Q> interceptCall(
           ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        StatusRuntimeException refusal = checkCluster(cluster.get(), headers);
+        ClusterIdentity own = cluster.get();
+        StatusRuntimeException refusal = checkCluster(own, headers);
+        if (refusal == null && own.foundingId() == null) {
+          refusal = checkUnfounded(nodeId, call.getMethodDescriptor(), headers);
+        }
         if (refusal == null && relayTarget(call.getMethodDescriptor(), headers) == null) {
           refusal = checkNode(nodeId, headers);
         }
@@ -178,6 +190,15 @@ public record Addressee(UUID clusterId, String nodeId) {
     }
   }
 
+  /** A stream would outlast the moment at which the node gets a founding id, perhaps another. */
+  private static @Nullable StatusRuntimeException checkUnfounded(
+      String own, MethodDescriptor<?, ?> method, Metadata headers) {
+    return method.getType().clientSendsOneMessage() || !headers.containsKey(FOUNDING)
+        ? null
+        : KvErrors.toStatus(
+            KvErrors.refused(Reason.UNAVAILABLE, "node " + own + " has no founding id yet"));
+  }
+
   private static @Nullable StatusRuntimeException checkNode(String own, Metadata headers) {
     byte[] node = headers.get(NODE);
     if (node == null || Arrays.equals(node, own.getBytes(UTF_8))) {
@@ -187,10 +208,10 @@ public record Addressee(UUID clusterId, String nodeId) {
   }
 
   private static final class Addressed<Q, A> extends SimpleForwardingClientCall<Q, A> {
-    private final Addressee to;
+    private final Metadata to;
     private final Consumer<String> wrongNode;
 
-    Addressed(ClientCall<Q, A> call, Addressee to, Consumer<String> wrongNode) {
+    Addressed(ClientCall<Q, A> call, Metadata to, Consumer<String> wrongNode) {
       super(call);
       this.to = to;
       this.wrongNode = wrongNode;
@@ -198,8 +219,7 @@ public record Addressee(UUID clusterId, String nodeId) {
 
     @Override
     public void start(Listener<A> listener, Metadata headers) {
-      headers.put(NODE, to.nodeId().getBytes(UTF_8));
-      headers.put(CLUSTER, to.clusterId().toString());
+      headers.merge(to);
       super.start(
           new SimpleForwardingClientCallListener<>(listener) {
             @Override

@@ -29,7 +29,7 @@ public record ClusterIdentity(UUID clusterId, @Nullable UUID foundingId) {
    *
    * @throws IllegalArgumentException if the answer names none
    */
-  static ClusterIdentity of(GetShardMapResponse answer) {
+  public static ClusterIdentity of(GetShardMapResponse answer) {
     return answer.hasMap() ? of(ShardMap.fromProto(answer.getMap())) : parse(answer.getIdentity());
   }
 
@@ -62,11 +62,7 @@ public record ClusterIdentity(UUID clusterId, @Nullable UUID foundingId) {
     if (foundingId == null || found.foundingId == null || foundingId.equals(found.foundingId)) {
       return null;
     }
-    return start
-        + found
-        + ", not to "
-        + this
-        + "; both have the same cluster.id. If the cluster was founded again, restart this client";
+    return start + found + ", not to " + this + "; both have the same cluster.id";
   }
 
   @Override

@@ -35,7 +35,11 @@ public record ClusterPin(AtomicReference<String> id) {
                   known == null || (known.foundingId() == null && known.mismatch(found) == null);
               return tellsMore ? found.toString() : text;
             });
-    return ClusterIdentity.parse(pinned).mismatch(found);
+    ClusterIdentity own = ClusterIdentity.parse(pinned);
+    String mismatch = own.mismatch(found);
+    return mismatch != null && own.clusterId().equals(found.clusterId())
+        ? mismatch + ". If the cluster was founded again, restart this client"
+        : mismatch;
   }
 
   private static @Nullable ClusterIdentity parse(@Nullable String text) {

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 /** Calls, fields and constants of {@code silkkv.v1}. Names count too: JSON and Java use them. */
 final class WireApi {
   /** For nodes and their own page. Every other service is promised, also a new one. */
-  private static final Set<String> INTERNAL = Set.of("silkkv.v1.Console", "silkkv.v1.PeerHealth");
+  private static final Set<String> INTERNAL =
+      Set.of("silkkv.v1.Console", "silkkv.v1.Founders", "silkkv.v1.PeerHealth");
 
   private WireApi() {}
 

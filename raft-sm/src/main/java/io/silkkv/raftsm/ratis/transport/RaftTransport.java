@@ -74,6 +74,7 @@ public final class RaftTransport {
   private final ApplyBacklog backlog =
       new ApplyBacklog(this::division, Runtime.getRuntime().maxMemory());
   private final AppendLimit limit = new AppendLimit();
+  private final FoundingGuard founding;
   private final Trials trials;
   private final EntryStreams entryStreams;
   private final Set<RenewedAppender> appenders = ConcurrentHashMap.newKeySet();
@@ -112,6 +113,7 @@ public final class RaftTransport {
     this.nanoTime = nanoTime;
     this.earlyElections = Threads.timer(peerId + "-early-elections", 1);
     this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
+    this.founding = new FoundingGuard(peerId, listener.founding());
     this.trials = new Trials(peerId, this, listener);
     this.entryStreams = new EntryStreams(this, new QuickReplies(this::readsWait, lease, streams));
   }
@@ -154,6 +156,7 @@ public final class RaftTransport {
                 .intercept(guard)
                 .intercept(backlog)
                 .intercept(quick)
+                .intercept(founding)
                 .callExecutor(quick));
     return parameters;
   }
@@ -267,7 +270,7 @@ public final class RaftTransport {
   /** Tells which server the parameters were used for. Call it before the server starts. */
   public void attach(RaftServer raftServer) {
     server = raftServer;
-    PeerConnections.of(raftServer).install(entryStreams);
+    PeerConnections.of(raftServer).install(entryStreams, founding);
     sideChannels().install();
   }
 

@@ -286,7 +286,7 @@ final class VoteGuard implements ServerInterceptor {
     }
     String addressee = request.getReplyId().toStringUtf8();
     if (!addressee.equals(self)) {
-      return "this is peer " + self + ", not " + addressee;
+      return WrongPeer.REFUSAL + self + ", not " + addressee;
     }
     groups.heard().accept(RaftPeerId.valueOf(request.getRequestorId()));
     if (groups.absent().test(group(request))) {
@@ -304,7 +304,8 @@ final class VoteGuard implements ServerInterceptor {
     return message instanceof RequestVoteRequestProto vote ? refusal(vote) : null;
   }
 
-  private static @Nullable RaftRpcRequestProto request(Object message) {
+  /** Who sends a message to whom; null for one that is not Ratis' own. */
+  static @Nullable RaftRpcRequestProto request(Object message) {
     if (message instanceof AppendEntriesRequestProto append) {
       return append.getServerRequest();
     }

@@ -19,7 +19,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  */
 final class WrongPeer implements ClientInterceptor {
   /** How the {@link VoteGuard} of every release begins to refuse a request for another peer. */
-  private static final String REFUSAL = "this is peer ";
+  static final String REFUSAL = "this is peer ";
 
   /** A name may lead to the wrong peer for long, as to the successor of one that lost its disk. */
   private static final long MIN_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -1,0 +1,250 @@
+package io.silkkv.node.founding;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.grpc.BindableService;
+import io.silkkv.node.cluster.PeerClient;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.node.storage.DataDirectoryException;
+import io.silkkv.node.storage.FoundingFile;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.FoundingBallot;
+import io.silkkv.v1.FoundingVote;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a node its founding id, once in the life of its data directory. Until then the node opens
+ * no Raft group and reads nothing from the meta shard. It takes the id of the nodes that have a
+ * shard map. If none answers, the founders of the meta group choose a new one.
+ *
+ * <p>Its rounds do not overlap; all else is thread-safe.
+ */
+public final class OwnFounding {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnFounding.class);
+  private static final Duration PERIOD = Duration.ofMillis(100);
+  private static final String NO_MAP = "no node that has a shard map answers";
+
+  private final String nodeId;
+  private final String peerId;
+  private final ShardMapHolder maps;
+  private final PeerClient peers;
+  private final ControlLoop loop;
+  private final Executor disk;
+  private final Acceptor acceptor;
+  private final Proposer proposer;
+
+  /** Whether the directory had a shard map before this start. It may have lost it since. */
+  private final boolean served;
+
+  /** The groups that had started before this process did, if the id came from the disk. */
+  private final Set<Long> startedBefore;
+
+  // Below: written by one round at a time.
+  private volatile CompletableFuture<Void> round = completedFuture(null);
+  private volatile String awaited = NO_MAP;
+  private volatile boolean open;
+
+  /** Takes the founding id from the disk, or else asks the other nodes once. Waits for them. */
+  public OwnFounding(
+      DataDirectory directory, ShardMapHolder maps, PeerClient peers, ControlLoop loop)
+      throws IOException {
+    this.nodeId = directory.identity().nodeId();
+    this.peerId = directory.identity().peerId();
+    this.maps = maps;
+    this.peers = peers;
+    this.loop = loop;
+    this.disk = loop.lane();
+    this.served = directory.hasServed();
+    this.acceptor = new Acceptor(directory, read(directory), () -> served || maps.confirmed());
+    this.proposer = new Proposer(this::vote, loop.platform());
+    if (maps.confirmed()) {
+      keep(maps.map().foundingId());
+      this.startedBefore = Set.of();
+      return;
+    }
+    UUID stored = acceptor.stored().id();
+    if (stored != null) {
+      maps.belongTo(stored);
+    }
+    Survey survey = survey().join();
+    this.startedBefore = stored == null ? Set.of() : survey.startedGroups(node -> true);
+    if (stored == null) {
+      follow(survey);
+    }
+  }
+
+  private FoundingFile read(DataDirectory directory) throws IOException {
+    try {
+      return FoundingFile.read(directory);
+    } catch (DataDirectoryException damaged) {
+      if (!maps.confirmed()) {
+        throw damaged;
+      }
+      return FoundingFile.NONE;
+    }
+  }
+
+  /** The stored shard map has the id too, so a full disk is no reason not to start. */
+  private void keep(UUID id) {
+    try {
+      acceptor.belongTo(id, acceptor.stored().started());
+    } catch (UncheckedIOException e) {
+      LOG.warn("cannot store the founding id; the next start tries again", e);
+    }
+  }
+
+  /**
+   * Opens the node's first groups: now if it can, and else once it has its founding id.
+   *
+   * @param groups takes those in which this node may have acknowledged writes, whatever its disk
+   *     shows
+   */
+  public void open(Consumer<Set<Long>> groups) {
+    // Where an older release has left logs without an id, only those may be able to tell it.
+    if (maps.foundingId() != null || served) {
+      openGroups(groups);
+    }
+    loop.every(
+        "founding",
+        PERIOD,
+        () -> {
+          if (round.isDone() && (maps.foundingId() == null || !open)) {
+            round = round(groups);
+          }
+        });
+  }
+
+  private CompletableFuture<Void> round(Consumer<Set<Long>> groups) {
+    CompletableFuture<Void> found =
+        maps.foundingId() == null
+            ? survey().thenComposeAsync(this::find, disk)
+            : completedFuture(null);
+    return found
+        .thenRunAsync(
+            () -> {
+              if (maps.foundingId() != null && !open) {
+                openGroups(groups);
+              }
+            },
+            disk)
+        .exceptionally(
+            failure -> {
+              await("it has failed, and tries again: " + failure.getCause());
+              return null;
+            });
+  }
+
+  private void openGroups(Consumer<Set<Long>> groups) {
+    Set<Long> started = new TreeSet<>();
+    if (!maps.confirmed()
+        && maps.map().nodes().stream().map(NodeInfo::peerId).anyMatch(peerId::equals)) {
+      started.addAll(acceptor.stored().started());
+      started.addAll(startedBefore);
+    }
+    groups.accept(started);
+    open = true;
+  }
+
+  private CompletableFuture<Survey> survey() {
+    return Survey.take(
+        peers, maps.map().nodes().stream().filter(node -> !node.nodeId().equals(nodeId)).toList());
+  }
+
+  private CompletableFuture<Void> find(Survey survey) {
+    boolean exists =
+        served
+            || !survey.largestFoundings().isEmpty()
+            || !survey.startedGroups(node -> true).isEmpty();
+    List<String> voters = maps.map().meta().replicas().stream().map(ReplicaRef::peerId).toList();
+    if (exists || !voters.contains(peerId)) {
+      follow(survey);
+      return completedFuture(null);
+    }
+    // The peer id of a founder is its node id.
+    List<String> up =
+        voters.stream().filter(voter -> voter.equals(nodeId) || survey.knows(voter)).toList();
+    int majority = voters.size() / 2 + 1;
+    if (up.size() < majority) {
+      await("a new cluster needs " + majority + " of the nodes " + String.join(", ", voters));
+      return completedFuture(null);
+    }
+    return proposer
+        .attempt(up, majority)
+        .thenAcceptAsync(chosen -> chosen.ifPresent(id -> belongTo(id, Set.of())), disk);
+  }
+
+  /**
+   * A founder that finds its cluster there is late, or has lost its disk. It must not vote in the
+   * groups that have started. If it is only late, those had a majority without it.
+   */
+  private void follow(Survey survey) {
+    Map<UUID, Set<String>> foundings = survey.largestFoundings();
+    if (foundings.size() > 1) {
+      await(
+          "the other nodes belong to different foundings, "
+              + foundings
+              + ". "
+              + PeerFoundings.RUNBOOK);
+      return;
+    }
+    for (var founding : foundings.entrySet()) {
+      if (founding.getValue().stream().anyMatch(survey::knows)) {
+        Set<Long> started = survey.startedGroups(founding.getValue()::contains);
+        started.add(ShardMap.META_SHARD_ID);
+        belongTo(founding.getKey(), started);
+        return;
+      }
+    }
+    await(NO_MAP);
+  }
+
+  private CompletableFuture<FoundingVote> vote(String founder, FoundingBallot ballot) {
+    return founder.equals(nodeId)
+        ? CompletableFuture.supplyAsync(() -> acceptor.vote(ballot), disk)
+        : peers.vote(founder, ballot);
+  }
+
+  private void await(String why) {
+    if (!why.equals(awaited)) {
+      awaited = why;
+      LOG.info("waits for its founding id: {}", why);
+    }
+  }
+
+  private void belongTo(UUID id, Set<Long> started) {
+    acceptor.belongTo(id, started);
+    maps.belongTo(id);
+    LOG.info("belongs to founding {} of its cluster", id);
+  }
+
+  /** Whether the first groups are open, so that the node may read the meta shard. */
+  public boolean isOpen() {
+    return open;
+  }
+
+  /** Why the node has no founding id, or cannot open its groups; empty once they are open. */
+  public String problem() {
+    return open && maps.foundingId() != null ? "" : awaited;
+  }
+
+  /** What the other founders call. */
+  public BindableService service() {
+    return acceptor;
+  }
+}

@@ -6,6 +6,7 @@ import io.silkkv.node.output.StandardStreams;
 import io.silkkv.ops.access.AccessClient;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.Credentials;
+import io.silkkv.ops.admin.LevelObstacle;
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -250,11 +251,8 @@ final class RespCommand implements Callable<Integer> {
       }
       return map.allows(Feature.PUT_KEEPING_TTL)
           ? null
-          : "the gateway needs feature level "
-              + Feature.PUT_KEEPING_TTL.level()
-              + ", but the cluster is at level "
-              + map.featureLevel()
-              + "; upgrade all its nodes";
+          : LevelObstacle.describe(
+              "the gateway", Feature.PUT_KEEPING_TTL, map, admin.statuses(map));
     } catch (OpsException e) {
       if (e.exitCode() == ExitCode.UNAVAILABLE) {
         return String.valueOf(e.getMessage());

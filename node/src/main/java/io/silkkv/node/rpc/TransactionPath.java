@@ -112,7 +112,7 @@ record TransactionPath(
                   + Feature.TRANSACTIONS.level()
                   + ", but the cluster is at level "
                   + map.featureLevel()
-                  + ": upgrade all its nodes"));
+                  + ": start and upgrade all its nodes; 'silkkv status' names those that it waits for"));
     }
     return call.isAnswered();
   }

@@ -39,7 +39,7 @@ final class Updates {
                 + needed.level()
                 + ", but the cluster is at level "
                 + map.featureLevel()
-                + ": upgrade all its nodes");
+                + ": start and upgrade all its nodes; 'silkkv status' names those that it waits for");
       }
     }
     return null;

@@ -80,7 +80,7 @@ final class Marking {
               + Feature.WATCH.level()
               + ", and the cluster has "
               + map.featureLevel()
-              + "; upgrade all nodes");
+              + "; start and upgrade all nodes; 'silkkv status' names those that it waits for");
       return;
     }
     shards = wanted.apply(map);

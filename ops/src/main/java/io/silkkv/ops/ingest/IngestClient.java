@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.admin.FailedCalls;
+import io.silkkv.ops.admin.LevelObstacle;
 import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -73,11 +74,8 @@ final class IngestClient implements IngestCalls {
       if (limit.isExpired()) {
         throw new OpsException(
             ExitCode.BAD_INPUT,
-            "ingest needs feature level "
-                + Feature.INGEST.level()
-                + ", but the cluster has "
-                + shards().featureLevel()
-                + "; upgrade and start all nodes first");
+            LevelObstacle.describe(
+                "a restore or ingest", Feature.INGEST, shards(), admin.statuses(shards())));
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(MAP_MILLIS));
       var unused = map();

@@ -1,6 +1,7 @@
 package io.silkkv.ops.status;
 
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
+import io.silkkv.ops.admin.LevelObstacle;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Table;
 import io.silkkv.router.Group;
@@ -292,16 +293,23 @@ public final class StatusText {
         nodes.stream()
             .mapToInt(NodeStatus::getSupportedFeatureLevel)
             .reduce(map.featureLevel(), Math::max);
-    return nodes.stream()
+    List<String> lines = new ArrayList<>();
+    nodes.stream()
         .filter(node -> node.getSupportedFeatureLevel() < highest)
-        .map(
+        .map(NodeStatus::getNodeId)
+        .forEach(
             node ->
-                "node "
-                    + node.getNodeId()
-                    + " does not support feature level "
-                    + highest
-                    + "; upgrade it")
-        .toList();
+                lines.add(
+                    "node "
+                        + node
+                        + " does not support feature level "
+                        + highest
+                        + "; upgrade it"));
+    if (lines.isEmpty() && map.featureLevel() < highest) {
+      LevelObstacle.silent(status.nodes())
+          .forEach(node -> lines.add("feature level " + highest + " waits for " + node));
+    }
+    return lines;
   }
 
   private List<String> lacking() {

@@ -54,7 +54,8 @@ class EngineTieredTest {
       List<TableMetadata> last = shard.levels().tables(Levels.LAST);
 
       overwrite(node, shard, 35);
-      assertThat(shard.levels().tables(Levels.LAST)).isEqualTo(last);
+      // Nothing is rewritten. The last flush of the fill may move down, if no run overlaps it.
+      assertThat(shard.levels().tables(Levels.LAST)).containsAll(last);
       assertThat(shard.levels().tables(0)).hasSizeLessThan(8);
       assertThat(shard.stats().debtBytes()).isZero();
       assertThat(shard.diskBytes()).isGreaterThan(live * 5 / 4);

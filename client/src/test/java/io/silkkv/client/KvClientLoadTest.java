@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -289,11 +290,17 @@ class KvClientLoadTest {
 
   @Test
   void everyEndGivesItsRoomBack() {
-    try (KvClient client = cluster.client().deadline(Duration.ofMillis(100)).build()) {
+    AtomicLong now = new AtomicLong();
+    try (KvClient client = cluster.client(now::get)) {
       client.put("a", "1");
       client.batchGet(List.of("a".getBytes(UTF_8), "b".getBytes(UTF_8)));
-      cluster.script((node, call) -> FakeCluster.NO_REPLY);
+      cluster.script(
+          (node, call) -> {
+            now.addAndGet(Duration.ofMinutes(1).toNanos());
+            return FakeCluster.NO_REPLY;
+          });
       assertThatThrownBy(() -> client.get("a")).isInstanceOf(KvException.DeadlineExceeded.class);
+      cluster.script((node, call) -> FakeCluster.NO_REPLY);
       client.async().get("a").cancel(false);
       assertThat(client.async().get(new byte[0])).isCompletedExceptionally();
       Awaitility.await().until(() -> client.callsInFlight() == 0);

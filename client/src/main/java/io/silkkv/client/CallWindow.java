@@ -51,6 +51,9 @@ final class CallWindow {
   private long congestedNanos;
   private long refusedNanos;
 
+  /** When the first call was sent that has ended without an outcome since one was served. */
+  private long missedNanos;
+
   /** When the newest call was sent that has had a quick reply. */
   private long quickSentNanos;
 
@@ -70,6 +73,7 @@ final class CallWindow {
     this.answeredNanos = nowNanos - MEMORY * this.attemptNanos;
     this.congestedNanos = nowNanos;
     this.refusedNanos = answeredNanos;
+    this.missedNanos = answeredNanos - 1;
     this.quickSentNanos = nowNanos;
   }
 
@@ -118,14 +122,44 @@ final class CallWindow {
     }
   }
 
-  /** A call has gone without an answer for as long as the sample says. */
+  /** A call has gone without an answer for as long as the sample says, at a node that lives. */
   void unanswered(Sample call, long nowNanos) {
-    // A call that others have overtaken waited for something of its own, such as a lock.
-    if (call.sentNanos() - quickSentNanos >= 0 && call.tookNanos() >= targetNanos(call)) {
+    if (isCongested(call)) {
       measure(call, nowNanos);
+    }
+    unheard(call, nowNanos);
+  }
+
+  /**
+   * The same at a silent node. That may be dead, so the wait tells nothing of the latency. It may
+   * also be swamped, so the limit falls all the same.
+   */
+  void unheard(Sample call, long nowNanos) {
+    if (isCongested(call)) {
       congestedNanos = nowNanos;
       limit = enough(call);
     }
+  }
+
+  private boolean isCongested(Sample call) {
+    // A call that others have overtaken waited for something of its own, such as a lock.
+    return call.sentNanos() - quickSentNanos >= 0 && call.tookNanos() >= targetNanos(call);
+  }
+
+  /** An attempt that began at this moment has run out of time, or its caller out of patience. */
+  void missed(long sentNanos) {
+    if (!isStalled()) {
+      missedNanos = sentNanos;
+    }
+  }
+
+  /** For how long calls have been {@link #missed}, and none served or refused; else 0. */
+  long stalledNanos(long nowNanos) {
+    return isStalled() ? nowNanos - missedNanos : 0;
+  }
+
+  private boolean isStalled() {
+    return !answeredSince(missedNanos) && !refusedSince(missedNanos);
   }
 
   /** The node had no time for a call. Those that were sent together count once. */
@@ -174,6 +208,7 @@ final class CallWindow {
     return inFlight == 0
         && held.isEmpty()
         && isPast(measuredNanos, nowNanos)
+        && isPast(missedNanos, nowNanos)
         && isPast(congestedNanos, nowNanos);
   }
 

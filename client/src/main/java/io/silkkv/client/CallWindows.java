@@ -83,6 +83,7 @@ final class CallWindows {
         attempt.window().refused(attempt.sample(now), now);
       } else if (failure.getReason() == Reason.DEADLINE_EXCEEDED) {
         attempt.window().unanswered(attempt.sample(now), now);
+        attempt.window().missed(attempt.sinceNanos());
       }
     }
     leave(attempt);
@@ -90,11 +91,23 @@ final class CallWindows {
 
   /** Its call has ended. Under a short deadline, that may be the only sign of congestion. */
   void abandoned(Attempt attempt) {
-    if (attempt.isInWindow() && attempt.isSent()) {
-      long now = nanoTime.getAsLong();
-      attempt.window().unanswered(attempt.sample(now), now);
+    if (attempt.isInWindow()) {
+      attempt.window().missed(attempt.sinceNanos());
+      if (attempt.isSent()) {
+        sampleAbandoned(attempt, nanoTime.getAsLong());
+      }
     }
     leave(attempt);
+  }
+
+  private static void sampleAbandoned(Attempt attempt, long now) {
+    CallWindow.Sample call = attempt.sample(now);
+    // A node that died just after the call was sent may still have answered earlier ones.
+    if (attempt.stream().heardSince(now - call.tookNanos() / 2)) {
+      attempt.window().unanswered(call, now);
+    } else {
+      attempt.window().unheard(call, now);
+    }
   }
 
   /** Frees the place of an attempt, unless that has been done. */

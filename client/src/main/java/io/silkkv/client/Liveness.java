@@ -3,8 +3,12 @@ package io.silkkv.client;
 /**
  * Tells a busy node from a dead one, since resets, polls and retries would only add to a backlog. A
  * node lives while anything arrives from it. How long the client waits for that, and for each
- * reply, follows from one estimate: the latency of the call's {@link CallWindow}. Confined to the
- * I/O thread.
+ * reply, follows from one estimate: the latency of the call's {@link CallWindow}.
+ *
+ * <p>A call with a short deadline reaches none of these limits. So the time for which the calls
+ * before it went unanswered counts too, and a series of hasty calls acts like one patient call.
+ *
+ * <p>Confined to the I/O thread.
  */
 final class Liveness {
   /** After this part of its timeout, the client doubts that an attempt's leader still leads. */
@@ -53,10 +57,10 @@ final class Liveness {
     long latency = attempt.window().latencyNanos(now);
     long waited = attempt.waitedNanos(now);
     long silence = timeoutNanos(operation, latency);
-    // Calls with a short deadline never reach the timeout, but their connection does.
-    boolean expiresUnheard =
-        now - operation.deadlineNanos() >= 0 && attempt.stream().isSilentSince(now - silence);
-    if ((waited >= silence || expiresUnheard)
+    boolean expired = now - operation.deadlineNanos() >= 0;
+    // Only a call that is late or given up condemns a connection, which may just have been idle.
+    boolean late = expired || waited >= usual / DOUBT_PART || operation.isObsolete();
+    if ((waited >= silence || (late && attempt.stream().isSilentSince(now - silence)))
         && !streams.heardSince(attempt.stream(), now - silence)) {
       return Verdict.SILENT;
     }
@@ -66,13 +70,19 @@ final class Liveness {
         && streams.heardSince(attempt.stream(), now - usual)) {
       return Verdict.TIMED_OUT;
     }
-    if (waited >= usual / DOUBT_PART && attempt.needsLeader()) {
+    if (expired
+        && attempt.needsLeader()
+        && !streams.heardSince(attempt.stream(), attempt.sinceNanos())) {
+      loader.refreshAround(attempt.stream().address(), usual / DOUBT_PART);
+    }
+    long unserved = Math.max(waited, attempt.window().stalledNanos(now));
+    if (unserved >= usual / DOUBT_PART && attempt.needsLeader()) {
       if (isDeposed(attempt) || canBeBypassed(attempt)) {
         return Verdict.DEPOSED;
       }
       // At most half a timeout: no election ends sooner.
       long doubt = Math.max(usual / DOUBT_PART, Math.min(usual / 2, 2 * latency));
-      if (waited >= doubt && !attempt.window().answeredSince(now - doubt)) {
+      if (unserved >= doubt && !attempt.window().answeredSince(now - doubt)) {
         loader.refreshIfOlderThan(usual / DOUBT_PART);
       }
     }

@@ -51,6 +51,9 @@ final class MapLoader {
   /** Completes with the first map. Replaced when an attempt to load that map fails. */
   private CompletableFuture<Void> loaded = new CompletableFuture<>();
 
+  /** The address that the next refresh asks last; null for none. */
+  private @Nullable String doubted;
+
   private boolean refreshing;
   private boolean refreshScheduled;
   private int failedRefreshes;
@@ -126,6 +129,12 @@ final class MapLoader {
     }
   }
 
+  /** The same, because of a node that may have fallen silent too lately to show it. */
+  void refreshAround(String address, long nanos) {
+    doubted = address;
+    refreshIfOlderThan(nanos);
+  }
+
   /** Tells whether the node at an address serves a map in time, unless the client closes first. */
   void probe(String address, Consumer<Boolean> answered) {
     requestMap(
@@ -191,7 +200,9 @@ final class MapLoader {
     long lately = nanoTime.getAsLong() - LEAST_INTERVAL_NANOS;
     order.sort(
         Comparator.comparing((String address) -> !streams.isUsable(address))
-            .thenComparing(address -> streams.isSilentSince(address, lately)));
+            .thenComparing(
+                address -> address.equals(doubted) || streams.isSilentSince(address, lately)));
+    doubted = null;
     return new ArrayDeque<>(order);
   }
 

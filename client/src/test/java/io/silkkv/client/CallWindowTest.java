@@ -143,6 +143,32 @@ class CallWindowTest {
   }
 
   @Test
+  void aCallThatExpiresUnheardLimitsTheWindowButTellsNoLatency() {
+    deadlineMillis = 900;
+    window.answered(sample(0, MILLI, 1), MILLI);
+
+    window.unheard(sample(MILLI, 900 * MILLI, 100), 901 * MILLI);
+
+    assertThat(room()).isBetween(CallWindow.LEAST_CALLS, 99);
+    assertThat(window.latencyNanos(901 * MILLI)).isEqualTo(MILLI);
+  }
+
+  @Test
+  void missedCallsAddUpUntilOneIsServedOrRefused() {
+    assertThat(window.stalledNanos(MILLI)).isZero();
+    window.missed(100 * MILLI);
+    window.missed(150 * MILLI);
+    assertThat(window.stalledNanos(400 * MILLI)).isEqualTo(300 * MILLI);
+
+    window.answered(sample(400 * MILLI, MILLI, 1), 401 * MILLI);
+    assertThat(window.stalledNanos(500 * MILLI)).isZero();
+
+    window.missed(500 * MILLI);
+    window.refused(sample(600 * MILLI, MILLI, 1), 601 * MILLI);
+    assertThat(window.stalledNanos(700 * MILLI)).isZero();
+  }
+
+  @Test
   void aSlowCallThatOthersHaveOvertakenLimitsNothing() {
     window.answered(sample(10 * MILLI, MILLI, 51), 11 * MILLI);
 

@@ -6,14 +6,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.silkkv.v1.StreamCall;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client's clock moves only when a test moves it, so a call to a silent node would hang. */
 @Timeout(60)
@@ -48,6 +52,14 @@ class KvClientSlowNodeTest {
     return put;
   }
 
+  private long lookUps() {
+    return Stream.of("n1", "n2", "n3").mapToLong(id -> cluster.node(id).mapRequests()).sum();
+  }
+
+  private static void assertExpires(CompletableFuture<?> call) {
+    assertThatThrownBy(call::join).hasCauseInstanceOf(KvException.DeadlineExceeded.class);
+  }
+
   @Test
   void aSilentLeaderGetsNoCallUntilItHasAnsweredAProbe() {
     cluster.script((node, call) -> cluster.execute(node, call).setLeaderNodeId(leader.id()));
@@ -69,20 +81,98 @@ class KvClientSlowNodeTest {
     }
   }
 
-  @Test
-  void callsWithDeadlinesBelowTheAttemptTimeoutAlsoLeaveASilentLeader() {
-    KvClient hasty = client.withDeadline(Duration.ofMillis(800));
+  @ParameterizedTest
+  @ValueSource(ints = {50, 450, 800, 1100})
+  void callsWithShortDeadlinesLeaveASilentLeaderAfterOneAttemptTimeout(int deadlineMillis) {
+    KvClient hasty = client.withDeadline(Duration.ofMillis(deadlineMillis));
     leader.silent(true);
-    // The client waits for over four times the latency, which here is the deadline.
-    for (int i = 0; i < 5; i++) {
-      CompletableFuture<?> put = putAtLeader(hasty, "k" + i);
-      pass(800);
-      assertThatThrownBy(put::join).hasCauseInstanceOf(KvException.DeadlineExceeded.class);
+    for (int waited = 0; waited <= 2000; waited += deadlineMillis) {
+      CompletableFuture<?> put = putAtLeader(hasty, "k" + waited);
+      pass(deadlineMillis);
+      assertExpires(put);
     }
 
+    assertTheNextCallIsServedElsewhere();
+  }
+
+  @Test
+  void callsThatAreCancelledEarlyLeaveASilentLeaderToo() {
+    leader.silent(true);
+    for (int waited = 0; waited <= 2000; waited += 100) {
+      CompletableFuture<?> put = putAtLeader(client, "k" + waited);
+      pass(100);
+      put.cancel(false);
+      await().pollInterval(Duration.ofMillis(5)).until(() -> client.callsInFlight() == 0);
+    }
+
+    assertTheNextCallIsServedElsewhere();
+  }
+
+  private void assertTheNextCallIsServedElsewhere() {
     long calls = leader.calls();
-    assertThat(hasty.get("a")).isPresent();
+    CompletableFuture<?> get = client.async().get("a");
+    await().pollInterval(Duration.ofMillis(5)).until(() -> get.isDone() || leader.calls() > calls);
     assertThat(leader.calls()).isEqualTo(calls);
+    assertThat(get).isCompleted();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2", "n3"})
+  void aCallThatExpiresUnheardAsksAnotherNodeWhoLeads(String silentId) {
+    FakeNode silent = cluster.node(silentId);
+    cluster.lead("a", silentId);
+    try (KvClient lone = cluster.client(now::get)) {
+      lone.get("a");
+      pass(1000);
+      long lookUps = lookUps();
+      long atSilent = silent.mapRequests();
+      long calls = silent.calls();
+      silent.silent(true);
+      CompletableFuture<?> get = lone.withDeadline(Duration.ofMillis(50)).async().get("a");
+      await().pollInterval(Duration.ofMillis(5)).until(() -> silent.calls() > calls);
+      pass(50);
+      assertExpires(get);
+
+      await().pollInterval(Duration.ofMillis(5)).until(() -> lookUps() > lookUps);
+      assertThat(silent.mapRequests()).isEqualTo(atSilent);
+    }
+  }
+
+  @Test
+  void callsThatExpireWhileOthersAreServedAskNobody() {
+    assertThat(lookUpsInThreeSecondsOfExpiringPuts(() -> client.put("a", "1"))).isZero();
+  }
+
+  @Test
+  void aLeaderThatIsTooSlowForAllPutsKeepsThemAndCostsFourLookUpsASecond() {
+    long opened = leader.opened();
+
+    assertThat(lookUpsInThreeSecondsOfExpiringPuts(() -> client.get("a"))).isLessThanOrEqualTo(12);
+
+    assertThat(leader.calls()).isEqualTo(cluster.calls());
+    assertThat(leader.opened()).isEqualTo(opened);
+  }
+
+  private long lookUpsInThreeSecondsOfExpiringPuts(Runnable served) {
+    cluster.script(
+        (node, call) ->
+            call.getWrite().getMutationsList().stream()
+                    .anyMatch(change -> change.getPut().getKey().toStringUtf8().startsWith("slow"))
+                ? FakeCluster.NO_REPLY
+                : null);
+    KvClient hasty = client.withDeadline(Duration.ofMillis(100));
+    long before = lookUps();
+    for (int round = 0; round < 30; round++) {
+      List<CompletableFuture<?>> puts = new ArrayList<>();
+      for (int caller = 0; caller < 3; caller++) {
+        puts.add(putAtLeader(hasty, "slow/" + round + "/" + caller));
+      }
+      pass(60);
+      served.run();
+      pass(40);
+      puts.forEach(KvClientSlowNodeTest::assertExpires);
+    }
+    return lookUps() - before;
   }
 
   @Test

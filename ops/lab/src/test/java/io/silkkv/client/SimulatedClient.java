@@ -20,14 +20,18 @@ public final class SimulatedClient {
   private final ClientCore core;
 
   /**
+   * @param ioThreads a fixed number: by default, the CPUs of the real machine would change the
+   *     trace
    * @param channels connects to a node's address
    */
   public SimulatedClient(
-      KvClientBuilder settings, Host host, Function<String, ManagedChannel> channels) {
+      KvClientBuilder settings,
+      int ioThreads,
+      Host host,
+      Function<String, ManagedChannel> channels) {
     core =
         ClientCore.start(
-            // By default, the CPUs of the real machine would change the trace.
-            settings.ioThreads(host.world().random().nextBoolean() ? 1 : 3).options(),
+            settings.ioThreads(ioThreads).options(),
             new ClientRuntime(
                 host.nanoTime(),
                 host.world().random(),

@@ -40,7 +40,12 @@ class SmallMessagesClientTest extends TransactionFixture {
         KvClient.builder()
             .endpoints(cluster.map().nodes().stream().map(NodeInfo::address).toList());
     AsyncKvClient client =
-        new SimulatedClient(settings, application, to -> cluster.connect(application, to)).async();
+        new SimulatedClient(
+                settings,
+                application.world().random().nextBoolean() ? 1 : 3,
+                application,
+                to -> cluster.connect(application, to))
+            .async();
     world.run(Duration.ofMinutes(1));
     load(client, 40);
 

@@ -32,15 +32,23 @@ final class Application {
   private boolean closed;
 
   Application(SimulatedCluster cluster, String name) {
-    this(cluster, name, true);
+    this(cluster, name, true, anyThreads(cluster));
   }
 
   /** One whose client has the default options, and whose streams never stall. */
   static Application withDefaults(SimulatedCluster cluster, String name) {
-    return new Application(cluster, name, false);
+    return withDefaults(cluster, name, anyThreads(cluster));
   }
 
-  private Application(SimulatedCluster cluster, String name, boolean drawn) {
+  static Application withDefaults(SimulatedCluster cluster, String name, int ioThreads) {
+    return new Application(cluster, name, false, ioThreads);
+  }
+
+  private static int anyThreads(SimulatedCluster cluster) {
+    return cluster.world.random().nextBoolean() ? 1 : 3;
+  }
+
+  private Application(SimulatedCluster cluster, String name, boolean drawn, int ioThreads) {
     this.cluster = cluster;
     this.world = cluster.world;
     this.host = new Host(world, name, 1);
@@ -48,7 +56,8 @@ final class Application {
         KvClient.builder()
             .endpoints(cluster.map().nodes().stream().map(NodeInfo::address).toList());
     if (!drawn) {
-      this.client = new SimulatedClient(settings, host, address -> cluster.connect(host, address));
+      this.client =
+          new SimulatedClient(settings, ioThreads, host, address -> cluster.connect(host, address));
       return;
     }
     settings
@@ -61,6 +70,7 @@ final class Application {
     this.client =
         new SimulatedClient(
             settings,
+            ioThreads,
             host,
             address -> new StallingChannel(cluster.connect(host, address), world, stalls));
   }

@@ -22,7 +22,19 @@ final class Denials {
 
   /** Whether a client without a shard map gives up: only other settings would get it one. */
   static boolean isFinal(ErrorDetail failure) {
-    return isDenial(failure) || failure.getField().equals(CLUSTER_FIELD);
+    return isDenial(failure) || isOtherCluster(failure);
+  }
+
+  static boolean isOtherCluster(ErrorDetail failure) {
+    return failure.getField().equals(CLUSTER_FIELD);
+  }
+
+  /** Why a call has run out of time, if that was because its cluster is gone; else null. */
+  static KvException.@Nullable InvalidRequest otherClusterBehind(Throwable failure) {
+    return failure.getCause() instanceof KvException.InvalidRequest cause
+            && CLUSTER_FIELD.equals(cause.field())
+        ? cause
+        : null;
   }
 
   /** Like {@link #find}, for a request for the map, which may also have met another cluster. */

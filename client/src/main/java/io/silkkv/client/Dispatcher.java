@@ -442,7 +442,8 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   @Override
   public void expire(Operation<?> operation) {
     boolean maybeApplied = mayStillApply(operation);
-    ErrorDetail last = operation.lastFailure();
+    ErrorDetail replaced = loader.replaced();
+    ErrorDetail last = replaced != null ? replaced : operation.lastFailure();
     KvException cause = last == null ? null : KvException.of(last, maybeApplied);
     String message =
         "the "

@@ -169,7 +169,10 @@ final class LockCall<T> extends CompoundCall<T> {
   }
 
   private void failed(Throwable failure) {
-    if (failure instanceof KvException known && known.isTransient()) {
+    KvException gone = Denials.otherClusterBehind(failure);
+    if (gone != null) {
+      outcome.completeExceptionally(gone);
+    } else if (failure instanceof KvException known && known.isTransient()) {
       waitOn(known);
     } else {
       outcome.completeExceptionally(failure);

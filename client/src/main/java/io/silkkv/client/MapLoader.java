@@ -14,8 +14,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +55,9 @@ final class MapLoader {
 
   /** The address that the next refresh asks last; null for none. */
   private @Nullable String doubted;
+
+  /** See {@link #replaced()}. */
+  private @Nullable ErrorDetail replaced;
 
   private boolean refreshing;
   private boolean refreshScheduled;
@@ -94,6 +99,15 @@ final class MapLoader {
       refresh();
     }
     return loaded;
+  }
+
+  /**
+   * Why the client's cluster seems gone; else null. No node of it has answered since another
+   * cluster did, at all endpoints or at half of all addresses. Calls go on trying until their
+   * deadline, but what has no deadline must not wait for ever.
+   */
+  @Nullable ErrorDetail replaced() {
+    return replaced;
   }
 
   /** Holds a call back until the next refresh ends, however it ends once there is a map. */
@@ -180,7 +194,7 @@ final class MapLoader {
           refreshScheduled = false;
           if (!refreshing && !closed) {
             refreshing = true;
-            ask(candidates(), new ArrayList<>());
+            ask(candidates(), new LinkedHashMap<>());
           }
         },
         delayNanos);
@@ -206,13 +220,14 @@ final class MapLoader {
     return new ArrayDeque<>(order);
   }
 
-  private void ask(ArrayDeque<String> untried, List<ErrorDetail> failures) {
+  private void ask(ArrayDeque<String> untried, Map<String, ErrorDetail> failures) {
     if (closed) {
       return;
     }
     String address = untried.poll();
     if (address == null) {
-      failed(verdict(failures));
+      noteReplacement(failures);
+      failed(verdict(List.copyOf(failures.values())));
       return;
     }
     requestMap(
@@ -226,7 +241,7 @@ final class MapLoader {
             } catch (IllegalArgumentException notAMap) {
               // Whatever was wrong with changes, the next answer is a whole map.
               routes.forgetFetched();
-              failures.add(noMap(address, String.valueOf(notAMap.getMessage())));
+              failures.put(address, noMap(address, String.valueOf(notAMap.getMessage())));
               ask(untried, failures);
             }
           }
@@ -234,7 +249,8 @@ final class MapLoader {
           @Override
           public void onError(Throwable failure) {
             ErrorDetail denial = Denials.findFinal(address, failure);
-            failures.add(
+            failures.put(
+                address,
                 denial != null
                     ? denial
                     : noMap(address, KvErrors.fromStatus(failure).getMessage()));
@@ -264,6 +280,7 @@ final class MapLoader {
       loop.schedule(this::refreshWhileIdle, PERIOD_NANOS);
     }
     failedRefreshes = 0;
+    replaced = null;
     identify(first);
   }
 
@@ -317,6 +334,18 @@ final class MapLoader {
       if (missing.decrementAndGet() == 0) {
         end.run();
       }
+    }
+  }
+
+  /**
+   * @param failures of all addresses
+   */
+  private void noteReplacement(Map<String, ErrorDetail> failures) {
+    List<String> taken =
+        failures.keySet().stream().filter(at -> Denials.isOtherCluster(failures.get(at))).toList();
+    if (2 * taken.size() >= failures.size()
+        || endpoints.stream().map(HostPort::toString).allMatch(taken::contains)) {
+      replaced = failures.get(taken.get(0));
     }
   }
 

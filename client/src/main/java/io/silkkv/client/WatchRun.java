@@ -249,7 +249,10 @@ final class WatchRun implements KvWatch.Source {
     long now = nanoTime();
     troubleNanos = failures == 0 ? now : troubleNanos;
     lastFailure = why;
-    if (watch != null && now - troubleNanos >= patienceNanos) {
+    ErrorDetail replaced = streams.replaced();
+    if (replaced != null) {
+      fail(KvException.of(replaced, false));
+    } else if (watch != null && now - troubleNanos >= patienceNanos) {
       fail(
           new KvException.Unavailable(
               ErrorReason.UNAVAILABLE,

@@ -5,6 +5,7 @@ import io.silkkv.router.HostPort;
 import io.silkkv.router.Link;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.ErrorDetail;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The watches of a client, and the nodes that serve them. Any node can, but one with a replica
@@ -130,6 +132,11 @@ final class WatchStreams {
     if (looking) {
       loop.schedule(this::look, LOOK_NANOS);
     }
+  }
+
+  /** See {@link MapLoader#replaced}. */
+  @Nullable ErrorDetail replaced() {
+    return loader.replaced();
   }
 
   void avoid(String address) {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,6 +58,57 @@ class KvClientClusterTest {
       assertThatThrownBy(() -> later.put("a", "2")).hasMessageContainingAll(OTHER, id.get());
     }
     assertThat(cluster.applied()).isOne();
+  }
+
+  private Stream<FakeNode> all() {
+    return Stream.of("n1", "n2", "n3", "n4").map(cluster::node);
+  }
+
+  /** Another cluster answers at the addresses of these nodes, and the others are down. */
+  private void replace(String... nodes) {
+    cluster.identity = OTHER;
+    all().forEach(FakeNode::stop);
+    Stream.of(nodes).map(cluster::node).forEach(FakeNode::restart);
+  }
+
+  @Test
+  void aWaitingLockEndsWhenItsClusterIsGone() {
+    try (KvClient holder = cluster.client().build();
+        KvClient waiter = cluster.client().deadline(Duration.ofMillis(300)).build()) {
+      holder.withDeadline(Duration.ofMinutes(1)).put("job", "held", Duration.ofHours(1));
+      var unused = waiter.withDeadline(Duration.ofMinutes(1)).get("job");
+      var lock = waiter.async().lock(LockOptions.key("job"));
+
+      replace("n1", "n2");
+
+      assertThatThrownBy(lock::join)
+          .cause()
+          .isInstanceOf(KvException.InvalidRequest.class)
+          .hasMessageContainingAll("another cluster", OTHER);
+    }
+  }
+
+  @Test
+  void aWatchAndOtherCallsSayThatTheirClusterIsGoneAndGoOnWhenItIsBack() {
+    String own = cluster.identity;
+    try (KvClient client = through(cluster.node("n3")).build()) {
+      client.put("a", "1");
+
+      replace("n3");
+
+      assertThatThrownBy(() -> client.watch(WatchOptions.key("a")))
+          .isInstanceOf(KvException.InvalidRequest.class)
+          .hasMessageContainingAll("another cluster", OTHER);
+      assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(100)).get("a"))
+          .isInstanceOf(KvException.DeadlineExceeded.class)
+          .hasCauseInstanceOf(KvException.InvalidRequest.class)
+          .hasMessageContaining(OTHER);
+
+      cluster.identity = own;
+      all().forEach(FakeNode::stop);
+      all().forEach(FakeNode::restart);
+      assertThat(client.get("a")).isPresent();
+    }
   }
 
   @ParameterizedTest

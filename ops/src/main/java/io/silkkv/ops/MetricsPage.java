@@ -60,15 +60,9 @@ final class MetricsPage implements AutoCloseable {
     }
     var unused =
         started
-            .isReady()
+            .obstacle()
             .thenAcceptAsync(
-                ready ->
-                    answer(
-                        exchange,
-                        ready ? 200 : 503,
-                        ready
-                            ? "ok\n"
-                            : "the gateway cannot read from the cluster, or is stopping\n"));
+                why -> answer(exchange, why.isEmpty() ? 200 : 503, why.orElse("ok") + "\n"));
   }
 
   private static void answer(HttpExchange exchange, int status, String text) {

@@ -5,6 +5,7 @@ import io.silkkv.client.KvException;
 import io.silkkv.router.Limits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,6 +115,16 @@ final class Refusal extends RuntimeException {
     return cause(failure) instanceof KvException call
         && call.reason() == reason
         && !call.maybeApplied();
+  }
+
+  /** Whether a call has failed because another cluster answers in place of the gateway's. */
+  static boolean isClusterGone(Throwable failure) {
+    Throwable call = cause(failure);
+    return Stream.of(call, call.getCause())
+        .anyMatch(
+            each ->
+                each instanceof KvException.InvalidRequest refused
+                    && "clusterId".equals(refused.field()));
   }
 
   /** Completes with false instead of failing if the user lacks the permission for a call. */

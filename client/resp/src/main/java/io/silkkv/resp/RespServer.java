@@ -17,6 +17,7 @@ import io.silkkv.client.KvClientBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -134,11 +135,26 @@ public final class RespServer implements AutoCloseable {
 
   /** Whether the gateway is open and the cluster answers a read. Completes within about 2 s. */
   public CompletableFuture<Boolean> isReady() {
+    return obstacle().thenApply(Optional::isEmpty);
+  }
+
+  /** Why the gateway is not {@linkplain #isReady ready}; empty if it is. */
+  public CompletableFuture<Optional<String>> obstacle() {
     return CompletableFuture.completedFuture(logins)
         .thenComposeAsync(
             all -> closed.get() ? CompletableFuture.<Void>completedFuture(null) : all.probe(),
             around.loop())
-        .handle((answered, failure) -> failure == null && !closed.get());
+        .handle((answered, failure) -> obstacle(failure));
+  }
+
+  private Optional<String> obstacle(@Nullable Throwable failure) {
+    if (failure != null && Refusal.isClusterGone(failure)) {
+      return Optional.of(
+          "another cluster answers in place of the gateway's. If that is right, restart the gateway");
+    }
+    return failure == null && !closed.get()
+        ? Optional.empty()
+        : Optional.of("the gateway cannot read from the cluster, or is stopping");
   }
 
   /** Answers the commands under way, for up to five seconds, and closes its clients. Idempotent. */

@@ -8,7 +8,9 @@ final class Failures {
 
   /** Whether the same call may succeed later, with no change on the caller's side. */
   static boolean isTransient(KvException failure) {
-    return failure instanceof KvException.DeadlineExceeded
+    // Such a cause says that another cluster has taken the place of the client's.
+    return (failure instanceof KvException.DeadlineExceeded
+            && !(failure.getCause() instanceof KvException.InvalidRequest))
         || failure instanceof KvException.Overloaded
         || failure instanceof KvException.Unavailable
         || failure instanceof KvException.SessionExpired

@@ -38,10 +38,19 @@ final class EmbeddedNodes implements AutoCloseable {
   void start(List<String> ids, List<String> moreSettings) throws Exception {
     List<String> all = Stream.concat(settings.stream(), moreSettings.stream()).toList();
     for (String id : ids) {
-      cluster.directory().writeNodeConfig(cluster.spec(), id, !cluster.founded());
-      launch(id, cluster.directory().configFile(id), all);
+      launch(id, all);
     }
     awaitReady(ids);
+  }
+
+  /** Returns before the node is ready. */
+  void launch(String id) throws Exception {
+    launch(id, settings);
+  }
+
+  private void launch(String id, List<String> overrides) throws Exception {
+    cluster.directory().writeNodeConfig(cluster.spec(), id, !cluster.founded());
+    launch(id, cluster.directory().configFile(id), overrides);
   }
 
   /** Adds nodes that the directory does not list, and returns when they are ready. */
@@ -80,6 +89,16 @@ final class EmbeddedNodes implements AutoCloseable {
 
   boolean runs(String id) {
     return running.containsKey(id);
+  }
+
+  /** Whether a node would have ended its process. */
+  boolean hasExited(String id) {
+    return exitCodes.containsKey(id);
+  }
+
+  /** The code of such an end, which is then no failure of the test. */
+  int takeExitCode(String id) {
+    return exitCodes.remove(id);
   }
 
   void stop(String id) {

@@ -1,0 +1,60 @@
+package io.silkkv.node.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.node.runtime.LocalMount;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FoundingFileTest {
+  private static final String TEXT =
+      """
+      silkkv-founding 1
+      promised 7
+      accepted 3
+      proposal 00000000-0000-0001-0000-000000000002
+      id 00000000-0000-0003-0000-000000000004
+      started 1,2,10
+      """;
+
+  @TempDir Path root;
+
+  private DataDirectory open() throws IOException {
+    var owner = new DataDirectory.Owner(new UUID(9, 9), "n1");
+    return DataDirectory.open(
+        new LocalMount(), root, owner, DataDirectory.Claim.FOUND, () -> new UUID(0, 0));
+  }
+
+  @Test
+  void theFormatStays() throws IOException {
+    try (DataDirectory directory = open()) {
+      FoundingFile written =
+          FoundingFile.read(directory)
+              .accepting(3, new UUID(1, 2))
+              .promising(7)
+              .belongingTo(new UUID(3, 4), Set.of(10L, 1L, 2L));
+      written.write(directory);
+
+      assertThat(root.resolve("FOUNDING")).hasContent(TEXT);
+      assertThat(FoundingFile.read(directory)).isEqualTo(written);
+    }
+  }
+
+  @Test
+  void aDamagedFileIsNamedWithItsRemedy() throws IOException {
+    try (DataDirectory directory = open()) {
+      for (String damaged : new String[] {"", TEXT.replace("id 0000", "id x")}) {
+        Files.writeString(root.resolve("FOUNDING"), damaged);
+        assertThatThrownBy(() -> FoundingFile.read(directory))
+            .isInstanceOf(DataDirectoryException.class)
+            .hasMessageContainingAll("FOUNDING is damaged", "remove it");
+      }
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.silkkv.ops.it;
+
+import static io.silkkv.ops.it.Invocation.silkkv;
+import static io.silkkv.ops.it.TestCluster.DATA_SHARD;
+import static io.silkkv.ops.it.TestCluster.START_LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.client.KvClient;
+import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Together;
+import io.silkkv.node.boot.StartException;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.LocalCluster;
+import io.silkkv.resp.RespServer;
+import io.silkkv.v1.ReplicaStatus;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** n1 and n2 lose their disks while n3 is away, and are founded again from the same files. */
+@Tag("releasable")
+class RefoundingIT {
+  private static final List<String> MAJORITY = List.of("n1", "n2");
+
+  @TempDir Path dir;
+
+  @Test
+  void theMajorityGoesOnAndTheOldNodeKeepsItsData() throws Exception {
+    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    try (TestCluster cluster =
+            TestCluster.inThisJvm(dir.resolve("cluster"), wish, "cluster.bootstrap=true");
+        RespServer gateway = gateway(cluster)) {
+      cluster.client().put("balance", "old");
+      silkkv("backup", dir.resolve("backups"), cluster).ends(0, "");
+      TestCluster.within(START_LIMIT).until(() -> gateway.isReady().join());
+
+      foundAgain(cluster);
+      TestCluster.within(START_LIMIT)
+          .until(() -> gateway.obstacle().join().orElseThrow().contains("another cluster"));
+      silkkv("restore", dir.resolve("backups"), "--endpoint", address(cluster, "n1"))
+          .ends(2, "waits for node n3");
+
+      meetOneByOne(cluster);
+
+      assertThatThrownBy(() -> cluster.embedded().start(List.of("n3")))
+          .isInstanceOfSatisfying(
+              StartException.class,
+              refusal -> assertThat(refusal.exitCode()).isEqualTo(StartException.BAD_INPUT))
+          .hasMessageContainingAll("founded twice", "n1 and n2", "Keep this directory");
+    }
+  }
+
+  private static void foundAgain(TestCluster cluster) throws Exception {
+    Together.forEach(cluster.local().spec().nodeIds(), cluster.embedded()::stop);
+    for (String node : MAJORITY) {
+      LocalCluster.deleteTree(cluster.local().directory().dataDirectory(node));
+    }
+    cluster.embedded().start(MAJORITY);
+  }
+
+  /** At first each founding has one node, and neither may give up. */
+  private static void meetOneByOne(TestCluster cluster) throws Exception {
+    Together.forEach(MAJORITY, cluster.embedded()::stop);
+    cluster.embedded().launch("n3");
+    cluster.embedded().start(MAJORITY);
+
+    TestCluster.within(START_LIMIT).until(() -> cluster.embedded().hasExited("n3"));
+    assertThat(cluster.embedded().takeExitCode("n3")).isEqualTo(FaultHandler.EXIT_CODE);
+
+    // In this JVM the node runs on, as one would whose check is late.
+    try (KvClient client = KvClient.builder().endpoint(address(cluster, "n1")).build()) {
+      client.withDeadline(START_LIMIT).put("balance", "new");
+      assertThat(client.withDeadline(START_LIMIT).get("balance").orElseThrow().valueText())
+          .isEqualTo("new");
+    }
+    String old = address(cluster, "n3");
+    try (AdminClient admin = new AdminClient(List.of(old), START_LIMIT)) {
+      assertThat(admin.status(old).getReplicasList())
+          .filteredOn(replica -> replica.getShardId() == DATA_SHARD)
+          .extracting(ReplicaStatus::getLeaderNodeId)
+          .containsExactly("");
+    }
+    cluster.embedded().stop("n3");
+  }
+
+  private static String address(TestCluster cluster, String node) {
+    return cluster.local().spec().address(node);
+  }
+
+  private static RespServer gateway(TestCluster cluster) throws Exception {
+    return RespServer.builder(() -> KvClient.builder().endpoint(address(cluster, "n1")))
+        .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        .start();
+  }
+}

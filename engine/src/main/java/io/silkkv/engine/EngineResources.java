@@ -8,6 +8,7 @@ import io.silkkv.engine.api.Strain;
 import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.cache.BlockCache;
+import io.silkkv.engine.compaction.EngineClocks;
 import io.silkkv.engine.compaction.SpaceBudget;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
@@ -58,7 +59,7 @@ public final class EngineResources implements AutoCloseable {
       new RangeBudget(Runtime.getRuntime().maxMemory() / RANGES_ONE_IN);
   private final TableRoom room;
   private final SpaceBudget spaceBudget = new SpaceBudget();
-  private final InstantSource wallClock;
+  private final EngineClocks clocks;
   private final LongSupplier nanoTime;
   private final Heartbeat heartbeat = new Heartbeat();
 
@@ -146,7 +147,7 @@ public final class EngineResources implements AutoCloseable {
     this.slabs = slabs;
     this.cache = cache;
     this.jobs = jobs;
-    this.wallClock = wallClock;
+    this.clocks = new EngineClocks(wallClock, nanoTime, nanoTime.getAsLong());
     this.nanoTime = nanoTime;
     this.budget = new MemoryBudget(slabs, nanoTime);
     this.room = new TableRoom(slabs::usedBytes);
@@ -462,7 +463,11 @@ public final class EngineResources implements AutoCloseable {
   }
 
   InstantSource wallClock() {
-    return wallClock;
+    return clocks.wall();
+  }
+
+  EngineClocks clocks() {
+    return clocks;
   }
 
   MemoryBudget budget() {

@@ -142,7 +142,7 @@ public final class LsmEngine implements StorageEngine {
             damaged,
             options::get,
             jobs,
-            resources.wallClock(),
+            resources.clocks(),
             new CompactionScheduler.Callbacks(
                 state::liveSequences,
                 this::installCompacted,

@@ -36,8 +36,8 @@ final class Upkeep {
   private final BackgroundJobs.Slot scrubs;
   private final BackgroundJobs.Slot surveys;
 
-  /** When compactions were last asked for because of the time. */
-  private volatile long lookedSeconds;
+  /** The uptime at which compactions were last asked for because of the time. */
+  private volatile long lookedSeconds = -LOOK_SECONDS;
 
   /**
    * The engine that is looked after.
@@ -80,7 +80,7 @@ final class Upkeep {
       return;
     }
     engine.note().run();
-    long seconds = resources.wallClock().instant().getEpochSecond();
+    long seconds = resources.clocks().uptimeSeconds();
     if (seconds - lookedSeconds >= LOOK_SECONDS) {
       // Tables grow old, views are closed, writes cease: nobody tells.
       lookedSeconds = seconds;

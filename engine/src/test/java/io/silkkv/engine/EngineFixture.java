@@ -132,6 +132,12 @@ final class EngineFixture implements AutoCloseable {
     this(files, options, BackgroundJobs.inline(), 1);
   }
 
+  /** Moves both clocks. */
+  void pass(long seconds) {
+    nanoTime.addAndGet(seconds * 1_000_000_000);
+    wallSeconds.addAndGet(seconds);
+  }
+
   /** Closes the engine, without a flush, and opens it again. */
   void reopen() {
     engine.close();

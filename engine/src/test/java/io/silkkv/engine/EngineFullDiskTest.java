@@ -80,8 +80,7 @@ class EngineFullDiskTest {
 
   private void idle(int seconds) {
     for (int i = 0; i < seconds; i++) {
-      fixture.nanoTime.addAndGet(1_000_000_000);
-      fixture.wallSeconds.incrementAndGet();
+      fixture.pass(1);
       fixture.resources.heartbeat().beat();
     }
   }

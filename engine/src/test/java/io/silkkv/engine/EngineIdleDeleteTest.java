@@ -10,7 +10,6 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -102,6 +101,21 @@ class EngineIdleDeleteTest {
     assertThat(stats().levels().stream().mapToLong(EngineStats.Level::entries).sum())
         .isBetween(6_000L, 6_200L);
     assertNeighbours(2_999, 7_000);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Place.class)
+  void spaceComesBackAfterTheWallClockWasSetBack(Place place) {
+    open(place);
+    put(0, 100, LARGE);
+    fixture.rotate("").join();
+    pass(1);
+    fixture.wallSeconds.addAndGet(-3_600);
+
+    deleteAndRest(Tombstone.RANGE, 25, 75, Then.NOTHING);
+
+    assertThat(tableBytes() + stats().memtableBytes() + stats().obsoleteBytes())
+        .isLessThan(70L * LARGE);
   }
 
   @Test
@@ -229,8 +243,7 @@ class EngineIdleDeleteTest {
 
   private void pass(int seconds) {
     for (int i = 0; i < seconds; i++) {
-      fixture.wallSeconds.incrementAndGet();
-      fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(1));
+      fixture.pass(1);
       fixture.resources.heartbeat().beat();
       rotateIfWanted();
     }

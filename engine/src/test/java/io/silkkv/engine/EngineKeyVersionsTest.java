@@ -34,7 +34,7 @@ class EngineKeyVersionsTest {
 
   private static void settle(EngineFixture fixture) {
     fixture.rotate("").join();
-    fixture.wallSeconds.addAndGet(30);
+    fixture.pass(30);
     fixture.resources.heartbeat().beat();
   }
 

@@ -131,7 +131,7 @@ class EnginePeakTest {
   }
 
   private static void passSecond(EngineFixture fixture) {
-    fixture.wallSeconds.incrementAndGet();
+    fixture.pass(1);
     fixture.resources.heartbeat().beat();
   }
 

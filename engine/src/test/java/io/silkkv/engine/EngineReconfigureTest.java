@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -269,8 +268,7 @@ class EngineReconfigureTest {
 
   /** Time passes, and what is due is done. */
   private void look() {
-    fixture.wallSeconds.addAndGet(10);
-    fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(11));
+    fixture.pass(11);
     fixture.resources.heartbeat().beat();
     fixture.jobs.runAll();
   }

@@ -243,7 +243,7 @@ class EngineShapeTest {
       fixture.put("a", "1");
       fixture.rotate("").join();
       assertThat(levels(fixture).get(0).files()).isEqualTo(1);
-      fixture.wallSeconds.addAndGet(100);
+      fixture.pass(100);
       fixture.reopen();
       assertThat(levels(fixture).get(0).files()).isZero();
       assertThat(levels(fixture).get(6).files()).isEqualTo(1);
@@ -280,9 +280,9 @@ class EngineShapeTest {
         for (int i = 0; i < 61; i++) {
           overwrite(fixture, 2000, 100);
         }
-        fixture.wallSeconds.addAndGet(9);
+        fixture.pass(9);
         fixture.resources.heartbeat().beat();
-        fixture.wallSeconds.addAndGet(11);
+        fixture.pass(11);
         fixture.resources.heartbeat().beat();
         EngineStats stats = fixture.engine.stats();
         assertThat(stats.idleDebtBytes()).isZero();
@@ -292,7 +292,7 @@ class EngineShapeTest {
             .as("base of %s", base)
             .isLessThan(1.11 * levels(fixture).get(6).entries());
         long compactions = stats.compactions();
-        fixture.wallSeconds.addAndGet(100);
+        fixture.pass(100);
         fixture.resources.heartbeat().beat();
         assertThat(fixture.engine.stats().compactions()).isEqualTo(compactions);
       }
@@ -314,17 +314,48 @@ class EngineShapeTest {
       String value = "v".repeat(100_000);
       for (int second = 0; second < 30; second++) {
         fixture.put("a", value);
-        fixture.wallSeconds.incrementAndGet();
+        fixture.pass(1);
         fixture.resources.heartbeat().beat();
       }
       assertThat(fixture.engine.stats().compactions()).isEqualTo(compactions);
       assertThat(fixture.engine.stats().idleDebtBytes()).isEqualTo(idleDebt);
       for (int second = 0; second < 20; second++) {
         fixture.put("a", "little");
-        fixture.wallSeconds.incrementAndGet();
+        fixture.pass(1);
         fixture.resources.heartbeat().beat();
       }
       assertThat(fixture.engine.stats().idleDebtBytes()).isZero();
+    }
+  }
+
+  @Test
+  void aTreeSettlesAtItsTimeWhateverTheWallClockSays() {
+    EngineOptions options = TINY.toBuilder().levelBaseBytes(64 << 10).build();
+    try (EngineFixture fixture = open(options, BackgroundJobs.inline())) {
+      for (int i = 0; i < 61; i++) {
+        overwrite(fixture, 2000, 100);
+      }
+      fixture.resources.heartbeat().beat();
+      fixture.wallSeconds.addAndGet(3_600);
+      fixture.resources.heartbeat().beat();
+      assertThat(fixture.engine.stats().idleDebtBytes()).isPositive();
+
+      fixture.wallSeconds.addAndGet(-7_200);
+      fixture.pass(20);
+      fixture.resources.heartbeat().beat();
+      assertThat(fixture.engine.stats().idleDebtBytes()).isZero();
+    }
+  }
+
+  @Test
+  void aTableThatAWrongClockHasDatedFarAheadCountsAsOld() {
+    EngineOptions options = TINY.toBuilder().fileTtlSeconds(100).build();
+    try (EngineFixture fixture = open(options, BackgroundJobs.inline())) {
+      fixture.put("a", "1");
+      fixture.rotate("").join();
+      fixture.wallSeconds.addAndGet(-500_000);
+      fixture.reopen();
+      assertThat(levels(fixture).get(6).files()).isEqualTo(1);
     }
   }
 
@@ -335,17 +366,17 @@ class EngineShapeTest {
       fixture.put("a", "1");
       fixture.put("b", "1");
       fixture.rotate("").join();
-      fixture.wallSeconds.addAndGet(100);
+      fixture.pass(100);
       fixture.resources.heartbeat().beat();
       assertThat(levels(fixture).get(6).files()).as("old data sinks").isEqualTo(1);
       ReadView view = fixture.engine.view();
       fixture.delete("a");
       fixture.rotate("").join();
-      fixture.wallSeconds.addAndGet(100);
+      fixture.pass(100);
       fixture.resources.heartbeat().beat();
       assertThat(levels(fixture).get(6).deletions()).as("for the view").isEqualTo(1);
       view.close();
-      fixture.wallSeconds.addAndGet(10);
+      fixture.pass(10);
       fixture.resources.heartbeat().beat();
       assertThat(levels(fixture).get(6).deletions()).as("nobody needs it").isZero();
       assertThat(levels(fixture).get(6).entries()).isEqualTo(1);

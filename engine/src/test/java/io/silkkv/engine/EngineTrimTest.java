@@ -34,6 +34,8 @@ class EngineTrimTest {
 
       CompletableFuture<Void> trimmed = fixture.engine.trim(Slice.utf8("k"), at);
       assertThat(trimmed).isNotDone();
+      // A step of the wall clock does not use up its time.
+      fixture.wallSeconds.addAndGet(3_600);
       runAll(Lane.L0);
 
       assertThat(trimmed).isDone();

@@ -84,7 +84,7 @@ class ManyEnginesTest {
     node.put("key", "value");
     node.rotate("");
     node.jobs.runAll();
-    node.wallSeconds.addAndGet(60);
+    node.pass(60);
     node.resources.heartbeat().beat();
     assertThat(node.jobs.waiting(Lane.L0) + node.jobs.waiting(Lane.DEEP)).isZero();
   }

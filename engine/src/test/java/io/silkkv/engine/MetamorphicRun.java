@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -92,8 +91,7 @@ final class MetamorphicRun implements AutoCloseable {
       files.failAt(fault.operation(), fault.nth());
       faultWasSet = true;
     } else if (step instanceof MetamorphicHistory.Seconds seconds) {
-      fixture.wallSeconds.addAndGet(seconds.seconds());
-      fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(seconds.seconds()));
+      fixture.pass(seconds.seconds());
       fixture.resources.heartbeat().beat();
       if (fixture.volumes != null) {
         fixture.volumes.move();

@@ -61,8 +61,7 @@ final class VirtualShards implements AutoCloseable {
 
   void pass(int seconds) {
     for (int i = 0; i < seconds; i++) {
-      node.nanoTime.addAndGet(1_000_000_000);
-      node.wallSeconds.incrementAndGet();
+      node.pass(1);
       node.resources.heartbeat().beat();
       work();
     }

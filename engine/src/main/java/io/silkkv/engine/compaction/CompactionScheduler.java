@@ -20,7 +20,6 @@ import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionSet;
 import io.silkkv.engine.volume.TableRoom;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,7 +44,7 @@ public final class CompactionScheduler {
 
   private final VersionSet versions;
   private final Supplier<CompactionOptions> options;
-  private final InstantSource clock;
+  private final EngineClocks clocks;
   private final DamagedTables damaged;
   private final Callbacks callbacks;
   private final List<BackgroundJobs.Slot> slots = new ArrayList<>();
@@ -86,7 +85,6 @@ public final class CompactionScheduler {
   /**
    * @param damaged tables to leave alone, and where those go that turn out to be
    * @param options as of now; a job keeps those that it was picked with
-   * @param clock tells the age of tables
    */
   public CompactionScheduler(
       TableStore store,
@@ -94,14 +92,14 @@ public final class CompactionScheduler {
       DamagedTables damaged,
       Supplier<CompactionOptions> options,
       BackgroundJobs jobs,
-      InstantSource clock,
+      EngineClocks clocks,
       Callbacks callbacks) {
     this.versions = versions;
     this.damaged = damaged;
     this.options = options;
-    this.clock = clock;
+    this.clocks = clocks;
     this.callbacks = callbacks;
-    this.picker = new JobPicker(store, versions, damaged, options, clock, share, callbacks);
+    this.picker = new JobPicker(store, versions, damaged, options, clocks, share, callbacks);
     Arrays.fill(written, Written.NONE);
     CompactionOptions first = options.get();
     for (int i = 0; i < first.maxL0Jobs(); i++) {
@@ -398,7 +396,7 @@ public final class CompactionScheduler {
         shrinksLevelZero ? Levels.bytes(compaction.inputs()) / parts : 0,
         2 * compaction.bytes() / parts,
         work.isUrgent() ? this::urgency : () -> 0,
-        work.heldUp(part, clock));
+        work.heldUp(part, clocks.nanoTime()));
   }
 
   /** Tables of level 0 as a multiple of the number that starts a merge; more during a trim. */

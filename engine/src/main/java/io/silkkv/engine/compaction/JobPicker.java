@@ -11,7 +11,6 @@ import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionSet;
 import io.silkkv.engine.volume.TableRoom;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -58,7 +57,7 @@ final class JobPicker {
   private final VersionSet versions;
   private final DamagedTables damaged;
   private final Supplier<CompactionOptions> options;
-  private final InstantSource clock;
+  private final EngineClocks clocks;
   private final CompactionScheduler.Callbacks callbacks;
   private final WriteActivity activity;
   private final WritePeak peak = new WritePeak();
@@ -123,7 +122,7 @@ final class JobPicker {
       VersionSet versions,
       DamagedTables damaged,
       Supplier<CompactionOptions> options,
-      InstantSource clock,
+      EngineClocks clocks,
       SpaceBudget.Share share,
       CompactionScheduler.Callbacks callbacks) {
     this.share = share;
@@ -131,9 +130,9 @@ final class JobPicker {
     this.versions = versions;
     this.damaged = damaged;
     this.options = options;
-    this.clock = clock;
+    this.clocks = clocks;
     this.callbacks = callbacks;
-    this.activity = new WriteActivity(clock.instant().getEpochSecond());
+    this.activity = new WriteActivity(clocks.uptimeSeconds());
     Arrays.fill(passedOver, 0);
   }
 
@@ -148,12 +147,12 @@ final class JobPicker {
   }
 
   void flushed() {
-    activity.flushed(clock.instant().getEpochSecond());
+    activity.flushed(clocks.uptimeSeconds());
   }
 
   /** Returns whether a peak of writes has ended. */
   boolean noteWrites(long total, NodeWrites node) {
-    activity.follow(total - notedBytes, node, clock.instant().getEpochSecond());
+    activity.follow(total - notedBytes, node, clocks.uptimeSeconds());
     boolean wasPeak = peak.lasts();
     peak.follow(total - notedBytes, options.get().levelBaseBytes());
     notedBytes = total;
@@ -161,7 +160,7 @@ final class JobPicker {
   }
 
   long idleSeconds() {
-    return activity.idleSeconds(clock.instant().getEpochSecond());
+    return activity.idleSeconds(clocks.uptimeSeconds());
   }
 
   void reclaim(Set<Long> tables) {
@@ -173,8 +172,7 @@ final class JobPicker {
     CompletableFuture<Void> over;
     synchronized (lock) {
       over = trim == null ? new CompletableFuture<>() : trim.over();
-      trim =
-          new Trim(start.copy(), end.copy(), clock.instant().getEpochSecond() + TRIM_SECONDS, over);
+      trim = new Trim(start.copy(), end.copy(), clocks.uptimeSeconds() + TRIM_SECONDS, over);
       if (!trim.tables(versions.durable().version().levels()).isEmpty()) {
         running.stream().filter(work -> !work.isUrgent()).forEach(RunningJob::giveUp);
       }
@@ -194,7 +192,7 @@ final class JobPicker {
     Trim ending = trim;
     if (ending != null
         && (callbacks.stopped().getAsBoolean()
-            || clock.instant().getEpochSecond() >= ending.untilSeconds()
+            || clocks.uptimeSeconds() >= ending.untilSeconds()
             || ending.tables(versions.durable().version().levels()).isEmpty()
             || isStuck(ending))) {
       synchronized (lock) {
@@ -428,7 +426,6 @@ final class JobPicker {
   @GuardedBy("lock")
   private Situation situation(Version version, LiveSequences live) {
     Levels levels = version.levels();
-    long now = clock.instant().getEpochSecond();
     Set<Long> toMove = new HashSet<>(reclaimable);
     if (trim != null) {
       toMove.addAll(trim.tables(levels));
@@ -441,9 +438,9 @@ final class JobPicker {
         running.stream().map(RunningJob::compaction).toList(),
         damaged.numbers(),
         live,
-        now,
+        clocks.wall().instant().getEpochSecond(),
         List.of(passedOver),
-        activity.isQuiet(now),
+        activity.isQuiet(clocks.uptimeSeconds()),
         peak.lasts(),
         toMove,
         share.dueRatio(options.get()));

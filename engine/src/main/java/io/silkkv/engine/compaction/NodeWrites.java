@@ -5,7 +5,7 @@ package io.silkkv.engine.compaction;
  * Confined to the thread of the heartbeat.
  */
 public final class NodeWrites {
-  /** The reports of one heartbeat, and its time in seconds since 1970. */
+  /** The reports of one heartbeat, and the uptime then, in seconds. */
   record Total(long bytes, int engines, long at) {
     static final Total NONE = new Total(0, 0, 0);
   }

@@ -1,11 +1,11 @@
 package io.silkkv.engine.compaction;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunningJob {
   /** So long without a step, a job that was held up ends and keeps what it has finished. */
-  static final long HELD_UP_MILLIS = 5000;
+  static final long HELD_UP_NANOS = 5_000_000_000L;
 
   private final CompactionJob job;
   private final boolean urgent;
@@ -133,23 +133,21 @@ final class RunningJob {
   /**
    * For the scheduler that holds a thread up: whether it should let the thread go on because the
    * job should end. A job that has finished a table and is held up for long should.
-   *
-   * @param clock tells how long
    */
-  BooleanSupplier heldUp(RangeMerge part, InstantSource clock) {
-    return urgent ? this::isStopped : new HeldUp(part, clock);
+  BooleanSupplier heldUp(RangeMerge part, LongSupplier nanoTime) {
+    return urgent ? this::isStopped : new HeldUp(part, nanoTime);
   }
 
   /** Asked by the thread that is held up only. */
   private final class HeldUp implements BooleanSupplier {
     private final RangeMerge part;
-    private final InstantSource clock;
+    private final LongSupplier nanoTime;
     private long seen = -1;
-    private long sinceMillis;
+    private long sinceNanos;
 
-    HeldUp(RangeMerge part, InstantSource clock) {
+    HeldUp(RangeMerge part, LongSupplier nanoTime) {
       this.part = part;
-      this.clock = clock;
+      this.nanoTime = nanoTime;
     }
 
     @Override
@@ -160,11 +158,11 @@ final class RunningJob {
       if (part.outputs().isEmpty()) {
         return false;
       }
-      long now = clock.millis();
+      long now = nanoTime.getAsLong();
       if (part.entriesSeen() != seen) {
         seen = part.entriesSeen();
-        sinceMillis = now;
-      } else if (now - sinceMillis >= HELD_UP_MILLIS) {
+        sinceNanos = now;
+      } else if (now - sinceNanos >= HELD_UP_NANOS) {
         giveUp();
       }
       return givesUp;

@@ -131,10 +131,13 @@ public record Situation(
     return referred >= REFERRED_PER_REWRITTEN * cost;
   }
 
-  /** Whether the oldest data of a table is older than an age. */
+  /**
+   * Whether the oldest data of a table is older than an age. A date as far in the future counts
+   * too: a clock was wrong, and the table might otherwise stay for years.
+   */
   boolean isOld(TableMetadata table, long ageSeconds) {
     return ageSeconds > 0
         && table.createdSeconds() > 0
-        && nowSeconds - table.createdSeconds() >= ageSeconds;
+        && Math.abs(nowSeconds - table.createdSeconds()) >= ageSeconds;
   }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * A wish that no table reach beyond a key range. What lies outside is deleted, so it is enough to
  * move the tombstones down: they take the tables below them along.
  *
- * @param untilSeconds when it is given up, in seconds since 1970
+ * @param untilSeconds the uptime at which it is given up
  */
 record Trim(Slice start, Slice end, long untilSeconds, CompletableFuture<Void> over) {
   /** Numbers of the tables whose tombstones are still to be moved or dropped. */

@@ -6,7 +6,8 @@ package io.silkkv.engine.compaction;
  * is quiet only below its equal share of the limit. An engine that nobody writes to becomes quiet
  * on any node.
  *
- * <p>Times are seconds since 1970. The heartbeat calls {@link #follow}; any thread may ask.
+ * <p>Times are {@link EngineClocks#uptimeSeconds}. The heartbeat calls {@link #follow}; any thread
+ * may ask.
  */
 final class WriteActivity {
   /** Time without a flush or many writes after which an engine is quiet. */

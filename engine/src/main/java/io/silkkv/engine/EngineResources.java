@@ -265,6 +265,14 @@ public final class EngineResources implements AutoCloseable {
     io.countSyncs(cost, logSyncs, logExtensions);
   }
 
+  /**
+   * Tells the I/O scheduler that the IOPS of all volumes were only measured, so that it corrects
+   * them by what the volumes carry. Without effect if the policy has a budget, or does not learn.
+   */
+  public void correctIops() {
+    io.correctIops();
+  }
+
   /** How the volume's requests are shared now. */
   public IopsFigures iops() {
     return io.iops();
@@ -305,10 +313,10 @@ public final class EngineResources implements AutoCloseable {
    * Tells the I/O scheduler that a log on this volume was fsynced, so clients are active. Never
    * waits.
    *
-   * @param nanos has no effect
+   * @param nanos how long that took
    */
   public void logSynced(long nanos) {
-    io.logSynced();
+    io.logSynced(nanos);
   }
 
   /**

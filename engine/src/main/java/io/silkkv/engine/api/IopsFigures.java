@@ -4,7 +4,7 @@ package io.silkkv.engine.api;
  * How the I/O scheduler shares a volume's requests. Rates are per second, and 0 while the volume's
  * IOPS are unknown.
  *
- * @param deviceIops T
+ * @param deviceIops T: as given, or what the volume has shown if that is more
  * @param clientIops C: client reads, the logs, and all fsyncs
  * @param internalIops I: what background work may use now
  * @param logSyncs how many fsyncs all Raft logs together may make

@@ -127,6 +127,13 @@ final class BandwidthController {
         (double) bound, options.epsilonBytesPerSecond() * part, options.learns());
   }
 
+  /** Shares out these IOPS from the next look on, unless they are unknown. */
+  void limitRequests(long iops) {
+    if (requests != null) {
+      requests.replace(share(iops));
+    }
+  }
+
   /** How often requests were found to wait in the volume. */
   int collisions() {
     return reads.collisions() + writes.collisions();

@@ -122,6 +122,15 @@ public final class IoScheduler implements AutoCloseable {
   }
 
   /**
+   * Lets it correct the IOPS that {@link #calibrate} gives, here and on the volumes that it leads.
+   */
+  public void correctIops() {
+    if (control != null) {
+      control.correctIops();
+    }
+  }
+
+  /**
    * Tells the scheduler of another volume what the engines need, and closes it in the end. Each
    * volume keeps the whole floors, because a job writes to one at a time.
    */
@@ -193,10 +202,10 @@ public final class IoScheduler implements AutoCloseable {
     }
   }
 
-  /** A log on this volume was fsynced. Never waits. */
-  public void logSynced() {
+  /** A log on this volume was fsynced, which took so long. Never waits. */
+  public void logSynced(long nanos) {
     if (control != null) {
-      control.clientRequestEnded();
+      control.logSynced(nanos);
     }
   }
 
@@ -210,10 +219,7 @@ public final class IoScheduler implements AutoCloseable {
   /** Its request has taken so long. */
   void moved(IoClass why, Direction direction, long nanos) {
     if (control != null) {
-      control.requestEnded(direction, nanos);
-      if (why == IoClass.CLIENT_READ) {
-        control.clientRequestEnded();
-      }
+      control.requestEnded(why, direction, nanos);
     }
   }
 

@@ -3,7 +3,7 @@ package io.silkkv.engine.scheduler;
 /**
  * A volume's IOPS, as one more bound of {@link BandwidthController}'s rule. Unlike their bytes, the
  * requests of the logs can give way, because one fsync can carry many writes. So the logs get a
- * budget too: what client reads and the floors leave. Not thread-safe.
+ * budget too: what client reads leave, and background work within its floor. Not thread-safe.
  */
 final class RequestShare {
   /**
@@ -27,14 +27,19 @@ final class RequestShare {
    */
   record Totals(long logSyncs, long logs, long others, long background) {
     static final Totals NONE = new Totals(0, 0, 0, 0);
+
+    long all() {
+      return logs + others + background;
+    }
   }
 
-  private final VolumeShare volume;
+  private VolumeShare volume;
 
   // Moving averages, per second.
   private double logSyncs;
   private double logs;
   private double others;
+  private double background;
 
   /**
    * @param volume counts requests in place of bytes
@@ -43,20 +48,24 @@ final class RequestShare {
     this.volume = volume;
   }
 
+  /** Goes on with another bound. */
+  void replace(VolumeShare next) {
+    volume = next;
+  }
+
   /** Takes a look, so many nanoseconds after the last one. */
   void follow(Totals before, Totals now, VolumeShare.Verdict verdict, double elapsed) {
     double ofLogs = BandwidthController.progress(before.logs(), now.logs());
     double ofOthers = BandwidthController.progress(before.others(), now.others());
-    volume.follow(
-        ofLogs + ofOthers,
-        BandwidthController.progress(before.background(), now.background()),
-        elapsed);
+    double ofBackground = BandwidthController.progress(before.background(), now.background());
+    volume.follow(ofLogs + ofOthers, ofBackground, elapsed);
     volume.judge(verdict, elapsed);
     logSyncs =
         smoothed(
             logSyncs, BandwidthController.progress(before.logSyncs(), now.logSyncs()), elapsed);
     logs = smoothed(logs, ofLogs, elapsed);
     others = smoothed(others, ofOthers, elapsed);
+    background = smoothed(background, ofBackground, elapsed);
   }
 
   private static double smoothed(double rate, double count, double elapsed) {
@@ -69,8 +78,8 @@ final class RequestShare {
   Allotment.Requests allot(double floorBytes) {
     double floor = floorBytes / IoRequest.MAX_BYTES;
     // Lost trust slows only background work. It may be a false alarm, which must not delay writes.
-    double forLogs =
-        Math.max(LEAST_FOR_LOGS * volume.most(), FILLED * volume.most() - others - floor);
+    double left = FILLED * volume.most() - others - Math.min(floor, background);
+    double forLogs = Math.max(LEAST_FOR_LOGS * volume.most(), left);
     double perSync = Math.max(1, (logs + 1) / (logSyncs + 1));
     return new Allotment.Requests(
         Math.round(logs + others),

@@ -52,6 +52,7 @@ final class SilkControl implements AutoCloseable {
   private final IoLimiter<PriorityLedger> limiter;
   private final LongSupplier nanoTime;
   private final DeviceWatch watch = new DeviceWatch();
+  private final RequestTimes times = new RequestTimes();
   private final ProcessorWaits processorWaits;
 
   /** Log fsyncs and client reads. They show that clients are active, also on a follower. */
@@ -91,13 +92,28 @@ final class SilkControl implements AutoCloseable {
   /** What is known of the volume; may change at any time. */
   private volatile SilkOptions options;
 
-  /** What the limiter works by. Confined to the thread, like the two below. */
+  /** Whether the IOPS that {@link #calibrate} gives may be wrong. Set at the start. */
+  private volatile boolean correctsIops;
+
+  /** The {@link #estimate} as of its last window; 0 without one. Written by the thread only. */
+  private volatile long estimatedIops;
+
+  /** What the limiter works by. Confined to the thread, like all below. */
   private Allotment applied;
 
   private BandwidthController controller;
 
   /** The options that the controller has. */
   private SilkOptions controlled;
+
+  /** Null before the first window, and while the IOPS are not corrected. */
+  private @Nullable IopsEstimate estimate;
+
+  /** Where the estimate's present window began. */
+  private Carried windowStart = new Carried(0, 0, 0);
+
+  /** The totals of the volume at a time. */
+  private record Carried(long nanos, long requests, long bytes) {}
 
   SilkControl(
       SilkSettings settings,
@@ -137,6 +153,10 @@ final class SilkControl implements AutoCloseable {
     options = settings.on(budget);
   }
 
+  void correctIops() {
+    correctsIops = true;
+  }
+
   /** The calling thread is about to read or write. */
   void requestBegins(IoClass why) {
     // Client reads need no tokens, and a wake-up costs as much CPU as the read.
@@ -153,11 +173,17 @@ final class SilkControl implements AutoCloseable {
   }
 
   /** Its request has taken so long. */
-  void requestEnded(Direction direction, long nanos) {
-    watch.moved(direction, processorWaits.inVolume(nanos));
+  void requestEnded(IoClass why, Direction direction, long nanos) {
+    long inVolume = processorWaits.inVolume(nanos);
+    watch.moved(direction, inVolume);
+    times.add(why, direction, inVolume);
+    if (why == IoClass.CLIENT_READ) {
+      clientRequests.increment();
+    }
   }
 
-  void clientRequestEnded() {
+  void logSynced(long nanos) {
+    times.add(IoClass.LOG, Direction.WRITE, nanos);
     clientRequests.increment();
   }
 
@@ -247,7 +273,12 @@ final class SilkControl implements AutoCloseable {
     if (!wanted.equals(controlled)) {
       controlled = wanted;
       controller = new BandwidthController(wanted, processors);
+      estimate = null;
+      estimatedIops = 0;
       reserveTrickles();
+    }
+    if (estimatesIops()) {
+      followEstimate(nanoTime.getAsLong());
     }
     Allotment before = latest;
     Allotment next = controller.look(sample());
@@ -257,6 +288,38 @@ final class SilkControl implements AutoCloseable {
     latest = next;
     if (isWorthwhile(next)) {
       apply(next);
+    }
+  }
+
+  private boolean estimatesIops() {
+    SilkControl first = leader;
+    return (first == null ? this : first).correctsIops
+        && settings.budget() == null
+        && settings.learns()
+        && controlled.budget().iops() > 0;
+  }
+
+  private void followEstimate(long now) {
+    Carried start = windowStart;
+    long elapsed = now - start.nanos();
+    if (estimate != null && elapsed < IopsEstimate.WINDOW_NANOS) {
+      return;
+    }
+    windowStart = new Carried(now, traffic.requests().all(), traffic.allBytes());
+    if (estimate == null) {
+      estimate = new IopsEstimate(controlled.budget().iops());
+      var unused = times.take(IopsEstimate.WINDOW_NANOS);
+      return;
+    }
+    long limit = estimate.limit();
+    estimate.follow(
+        new IopsEstimate.Window(
+            1e9 * (windowStart.requests() - start.requests()) / elapsed,
+            1e9 * (windowStart.bytes() - start.bytes()) / elapsed,
+            times.take((double) elapsed)));
+    estimatedIops = estimate.iops();
+    if (estimate.limit() != limit) {
+      controller.limitRequests(estimate.limit());
     }
   }
 
@@ -339,16 +402,14 @@ final class SilkControl implements AutoCloseable {
 
   IopsFigures iops() {
     Allotment.Requests now = latest.requests();
-    RequestShare.Totals requests = traffic.requests();
-    BandwidthController.Moved foreground = traffic.foreground();
-    BandwidthController.Moved background = traffic.background();
     return new IopsFigures(
-        options.budget().iops(),
+        // A volume that has become slower must not pass for one that its clients use up.
+        Math.max(options.budget().iops(), estimatedIops),
         now.clients(),
         now.internal(),
         now.logSyncs(),
-        requests.logs() + requests.others() + requests.background(),
-        foreground.read() + foreground.written() + background.read() + background.written());
+        traffic.requests().all(),
+        traffic.allBytes());
   }
 
   /** Ends the thread. Idempotent. */

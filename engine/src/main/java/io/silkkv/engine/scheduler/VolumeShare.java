@@ -29,7 +29,7 @@ final class VolumeShare {
   /** Looks that C is averaged over. */
   static final int WINDOW = 10;
 
-  /** C is not followed beyond this multiple of the bound: a volume cannot do it. */
+  /** C is not followed beyond this multiple of {@link #most}: a volume cannot do it. */
   private static final double MAX_CLIENT = 4;
 
   /** Time in which what was moved beyond the bound is paid back, and most that is remembered. */
@@ -134,7 +134,7 @@ final class VolumeShare {
    * @param elapsed nanoseconds since the last one, more than 0
    */
   void follow(double client, double own, double elapsed) {
-    double most = bound * MAX_CLIENT * elapsed / 1e9;
+    double most = most() * MAX_CLIENT * elapsed / 1e9;
     int slot = (int) (looks++ % WINDOW);
     bytes[slot] = Math.min(client, most);
     internal[slot] = Math.min(own, most);

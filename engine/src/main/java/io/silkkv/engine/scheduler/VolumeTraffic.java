@@ -57,6 +57,12 @@ final class VolumeTraffic {
     return new Moved(bytes(true, Direction.READ), bytes(true, Direction.WRITE));
   }
 
+  long allBytes() {
+    Moved foreground = foreground();
+    Moved background = background();
+    return foreground.read() + foreground.written() + background.read() + background.written();
+  }
+
   RequestShare.Totals requests() {
     long extensions = logExtensions.getAsLong();
     long syncs = logSyncs.getAsLong();

@@ -135,7 +135,7 @@ class ControllerFuzzTest {
     assertThat(now.internal().reads()).isBetween(1L, options.budget().readBytesPerSecond() * trust);
     assertThat(now.internal().writes())
         .isBetween(1L, options.budget().writeBytesPerSecond() * trust);
-    assertThat(now.clientRate()).isBetween(0L, 4 * device + 1);
+    assertThat(now.clientRate()).isBetween(0L, (long) (4.001 * device));
     assertThat(now.flushFloor()).isBetween(0L, device);
     assertThat(now.l0Floor()).isBetween(0L, device);
     assertThat(now.flushFloor() + now.l0Floor()).isLessThanOrEqualTo(device);

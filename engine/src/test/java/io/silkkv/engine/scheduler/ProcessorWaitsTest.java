@@ -49,7 +49,7 @@ class ProcessorWaitsTest {
       waited += held ? forProcessor : 0;
       Direction direction = i % 2 == 0 ? Direction.READ : Direction.WRITE;
       counters.add(IoClass.L0, direction, IoRequest.MAX_BYTES);
-      control.requestEnded(direction, took);
+      control.requestEnded(IoClass.L0, direction, took);
       control.look();
     }
   }

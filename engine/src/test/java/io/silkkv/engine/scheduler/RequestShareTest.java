@@ -96,6 +96,20 @@ class RequestShareTest {
   }
 
   @Test
+  void aFloorThatNothingUsesCostsTheLogsNothing() {
+    control.calibrate(DeviceBudget.shared(4L << 30).withIops(3_000));
+    for (int look = 0; look < 500; look++) {
+      now += 10_000_000;
+      logSyncs += 10;
+      control.look();
+    }
+    assertThat(control.iops().logSyncs()).isEqualTo(2_550);
+
+    run(0, 1_000, false);
+    assertThat(control.iops().logSyncs()).as("in use").isEqualTo(600);
+  }
+
+  @Test
   void theCountHasTheMetadataOfEveryFsyncThatChangesAny() {
     logSyncs = 10;
     extensions = 1;

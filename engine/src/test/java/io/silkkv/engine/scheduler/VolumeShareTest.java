@@ -39,6 +39,12 @@ class VolumeShareTest {
   }
 
   @Test
+  void aBandwidthThatWasMeasuredFarTooLowIsFound() {
+    useUp(10 * BOUND, 15);
+    assertThat(share.trusted()).isGreaterThan(8 * BOUND);
+  }
+
+  @Test
   void oneHiccupUnderALightLoadLeavesMostOfTheTrust() {
     share.follow(0, 0.3 * BOUND * LOOK_NANOS / 1e9, LOOK_NANOS);
     share.judge(Verdict.CONGESTED, LOOK_NANOS);

@@ -30,13 +30,7 @@ record SyncCosts(Path sysfs) {
     long major = (device >>> 8) & 0xfff;
     long minor = (device & 0xff) | ((device >>> 12) & 0xfff00);
     Path block = sysfs.resolve("dev/block/" + major + ":" + minor);
-    // A partition has the queue of its disk.
-    int flushes =
-        Stream.of("queue", "../queue")
-                .anyMatch(
-                    queue -> lines(block.resolve(queue + "/write_cache")).contains("write back"))
-            ? 1
-            : 0;
+    int flushes = hasVolatileCache(block) ? 1 : 0;
     if (type.equals("ext4") && hasJournal(block)) {
       return new SyncCost(EXT4_COMMIT_BYTES, 2, flushes);
     }
@@ -44,6 +38,28 @@ record SyncCosts(Path sysfs) {
         type.equals("xfs") ? XFS_COMMIT_BYTES : SyncCost.UNKNOWN.commitBytes(),
         1 + flushes,
         flushes);
+  }
+
+  /**
+   * Whether a flush reaches a disk. A stacked device may claim a cache whatever its members have:
+   * md always does, and so does dm above it. Linux drops the flush at a member without one.
+   */
+  private static boolean hasVolatileCache(Path block) {
+    // A partition has the queue and the members of its disk.
+    Path disk = Files.isDirectory(block.resolve("queue")) ? block : block.resolve("..");
+    if (!lines(disk.resolve("queue/write_cache")).contains("write back")) {
+      return false;
+    }
+    List<Path> members = children(disk.resolve("slaves"));
+    return members.isEmpty() || members.stream().anyMatch(SyncCosts::hasVolatileCache);
+  }
+
+  private static List<Path> children(Path directory) {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.toList();
+    } catch (IOException absent) {
+      return List.of();
+    }
   }
 
   private boolean hasJournal(Path block) {

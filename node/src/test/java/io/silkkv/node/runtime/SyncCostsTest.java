@@ -19,6 +19,11 @@ class SyncCostsTest {
     Files.writeString(sysfs.resolve(name), line + "\n");
   }
 
+  private void link(String name, String target) throws IOException {
+    Files.createDirectories(sysfs.resolve(name).getParent());
+    Files.createSymbolicLink(sysfs.resolve(name), sysfs.resolve(target));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "ext4, 77, write through, 20480, 2, 0",
@@ -33,12 +38,35 @@ class SyncCostsTest {
     write("nvme0n1/queue/write_cache", cache);
     write("nvme0n1/p2/uevent", "DEVNAME=nvme0n1p2");
     write("fs/ext4/nvme0n1p2/journal_task", journal);
-    Files.createSymbolicLink(
-        Files.createDirectories(sysfs.resolve("dev/block")).resolve("259:2"),
-        sysfs.resolve("nvme0n1/p2"));
+    link("dev/block/259:2", "nvme0n1/p2");
 
     assertThat(new SyncCosts(sysfs).of(type, 66306))
         .isEqualTo(new SyncCost(bytes, requests, flushes));
+  }
+
+  /** A partition of dm, on md, on a partition of one disk and on a whole one. */
+  @ParameterizedTest
+  @CsvSource({
+    "write back, write through, write through, 0",
+    "write back, write back, write through, 1",
+    "write back, write through, write back, 1",
+    "write through, write back, write back, 0"
+  })
+  void aStackedDeviceHasACacheOnlyIfAMemberHas(String top, String one, String other, int flushes)
+      throws IOException {
+    write("dm-0/queue/write_cache", top);
+    write("dm-0/p1/uevent", "DEVNAME=dm-0p1");
+    write("md0/queue/write_cache", "write back");
+    write("sda/queue/write_cache", one);
+    write("sda/sda1/uevent", "DEVNAME=sda1");
+    write("sdb/queue/write_cache", other);
+    Files.createDirectory(sysfs.resolve("sdb/slaves"));
+    link("dev/block/253:1", "dm-0/p1");
+    link("dm-0/slaves/md0", "md0");
+    link("md0/slaves/sda1", "sda/sda1");
+    link("md0/slaves/sdb", "sdb");
+
+    assertThat(new SyncCosts(sysfs).of("xfs", (253 << 8) | 1).flushRequests()).isEqualTo(flushes);
   }
 
   @Test

@@ -10,6 +10,11 @@ public interface Caller {
   /** Such as a client's connection. When calls queue up, senders share the node evenly. */
   @Nullable Object sender();
 
+  /** Whether its command renews locks or ephemeral keys, which are lost if it comes late. */
+  default boolean renews() {
+    return false;
+  }
+
   /** When it stops waiting, on the node's nanosecond clock. */
   long deadlineNanos();
 

@@ -16,6 +16,7 @@ import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.propose.ApplyWatchdog;
 import io.silkkv.raftsm.propose.HoldingSink;
+import io.silkkv.raftsm.propose.PacedSink;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.propose.ProposalBatcher;
 import io.silkkv.raftsm.propose.ProposalSink;
@@ -45,7 +46,8 @@ public final class GroupReplica implements Group {
   private final GroupRefusals refusals;
   private final ProposalThreads threads;
   private final InstantSource clock;
-  private final HoldingSink log;
+  private final HoldingSink holds;
+  private final PacedSink log;
   private final ProposalBatcher batcher;
 
   /**
@@ -75,7 +77,8 @@ public final class GroupReplica implements Group {
         () -> {
           var unused = gate.confirm();
         };
-    this.log = new HoldingSink(watched, raft.hosted().lag()::allowedRate, heartbeats, threads);
+    this.holds = new HoldingSink(watched, threads);
+    this.log = new PacedSink(holds, raft.hosted().lag()::allowedRate, heartbeats, threads);
     this.batcher =
         new ProposalBatcher(
             number(),
@@ -230,7 +233,7 @@ public final class GroupReplica implements Group {
     if (!raft.leaderReady()) {
       throw refusals.notLeader(name());
     }
-    return new Hold(term, log.hold(limit));
+    return new Hold(term, holds.hold(limit));
   }
 
   /** See {@link #hold}. What it says counts only once {@link #release} has confirmed it. */
@@ -480,6 +483,7 @@ public final class GroupReplica implements Group {
   void close() {
     batcher.close();
     log.close();
+    holds.close();
   }
 
   private String name() {

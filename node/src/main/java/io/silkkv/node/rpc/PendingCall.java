@@ -279,6 +279,11 @@ abstract class PendingCall implements Caller {
   }
 
   @Override
+  public final boolean renews() {
+    return priority == Priority.RENEWAL;
+  }
+
+  @Override
   public final long deadlineNanos() {
     return deadlineNanos;
   }

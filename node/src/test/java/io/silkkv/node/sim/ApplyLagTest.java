@@ -99,6 +99,29 @@ class ApplyLagTest extends TransactionFixture {
   }
 
   @Test
+  void aRenewalDoesNotWaitForThePaceOfOtherWrites() {
+    WriteRequest.Builder renewal =
+        write()
+            .addConditions(Condition.newBuilder().setKey(bytes("lock")).setValueEquals(bytes("me")))
+            .addMutations(touch("lock"));
+    assertThat(
+            call(StreamCall.newBuilder().setWrite(write().addMutations(put("lock", "me"))))
+                .hasError())
+        .isFalse();
+    followers.forEach(node -> node.diskTakes(SLOW_READ, Duration.ZERO));
+    offer(Kind.CONDITION);
+    world.run(Duration.ofSeconds(2));
+
+    for (int i = 0; i < 10; i++) {
+      world.run(Duration.ofMillis(300));
+      long began = world.now();
+      assertThat(call(StreamCall.newBuilder().setWrite(renewal)).hasError()).isFalse();
+      assertThat(world.since(began)).isLessThan(ApplyLag.TICK);
+    }
+    assertThat(written).as("of the 100 that were offered").isLessThan(60);
+  }
+
+  @Test
   void oneSlowFollowerSlowsNobodyAndDoesNotKeepTheLead() {
     SimulatedNode slow = followers.get(0);
     slow.diskTakes(SLOW_READ, Duration.ZERO);

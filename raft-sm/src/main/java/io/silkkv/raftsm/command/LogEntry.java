@@ -4,8 +4,16 @@ import java.util.List;
 
 /** The decoded content of one entry of a group's log. {@link ShardEntry} explains the numbers. */
 public sealed interface LogEntry {
+  /** The leader's time when it closed the entry; 0 if the entry has none. */
+  long leaderMillis();
+
   /** One of Raft's own, which holds nothing for us. */
-  record Blank() implements LogEntry {}
+  record Blank() implements LogEntry {
+    @Override
+    public long leaderMillis() {
+      return 0;
+    }
+  }
 
   /** Commands of any shards of the group, in the order in which they are applied. */
   record Commands(long leaderMillis, long sessionBytes, List<ShardCommand> commands)

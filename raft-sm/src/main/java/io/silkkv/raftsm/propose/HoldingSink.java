@@ -3,7 +3,6 @@ package io.silkkv.raftsm.propose;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.group.ApplyLag;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -12,27 +11,16 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps new entries out of the log while somebody has a {@link Lease}, and then appends them in
  * order. They count as in flight, so the limits of their proposers bound the queue.
  *
- * <p>It also paces the log while followers {@linkplain ApplyLag lag}: each entry then holds the
- * next one back for as long as its bytes take at the allowed rate.
- *
  * <p>Thread-safe. The lock is a leaf.
  */
 public final class HoldingSink implements ProposalSink, AutoCloseable {
-  /**
-   * The longest pause after an entry. More would be worse than the failover that it keeps short.
-   */
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
-
   private final ProposalSink log;
-  private final LongSupplier allowedRate;
-  private final Runnable askFollowers;
   private final ProposalThreads threads;
   private final Object lock = new Object();
 
@@ -48,17 +36,7 @@ public final class HoldingSink implements ProposalSink, AutoCloseable {
   /** Whether there is a lease or a drain. Written under the lock. */
   private volatile boolean queueing;
 
-  /** Never false again. */
-  private volatile boolean closed;
-
-  /**
-   * @param allowedRate see {@link ApplyLag#allowedRate}
-   * @param askFollowers brings that rate up to date while no entry does; must not wait
-   */
-  public HoldingSink(
-      ProposalSink log, LongSupplier allowedRate, Runnable askFollowers, ProposalThreads threads) {
-    this.allowedRate = allowedRate;
-    this.askFollowers = askFollowers;
+  public HoldingSink(ProposalSink log, ProposalThreads threads) {
     this.log = log;
     this.threads = threads;
   }
@@ -93,25 +71,22 @@ public final class HoldingSink implements ProposalSink, AutoCloseable {
   public Lease hold(Duration limit) {
     int micros = Math.toIntExact(TimeUnit.MICROSECONDS.convert(limit));
     Lease lease = hold();
-    after(micros, lease, lease::end);
+    try {
+      threads.after(micros, lease::end);
+    } catch (RejectedExecutionException shutDown) {
+      lease.end();
+    }
     return lease;
   }
 
-  private Lease hold() {
+  /** The same without a limit. */
+  Lease hold() {
     Lease lease = new Lease();
     synchronized (lock) {
       leases.add(lease);
       queueing = true;
     }
     return lease;
-  }
-
-  private void after(int micros, Lease lease, Runnable task) {
-    try {
-      threads.after(micros, task);
-    } catch (RejectedExecutionException shutDown) {
-      lease.end();
-    }
   }
 
   @Override
@@ -124,29 +99,20 @@ public final class HoldingSink implements ProposalSink, AutoCloseable {
         }
       }
     }
-    appendNow(proposal);
-  }
-
-  private void appendNow(Proposal proposal) {
     log.append(proposal);
-    if (allowedRate.getAsLong() != ApplyLag.UNLIMITED) {
-      pause(hold(), proposal.bytes().length, threads.now());
-    }
   }
 
-  /** Ends a lease when an entry is paid for. The rate may change meanwhile. */
-  private void pause(Lease lease, int bytes, long sinceNanos) {
-    long nanos = TimeUnit.SECONDS.toNanos(bytes) / Math.max(1, allowedRate.getAsLong());
-    long left = Math.min(nanos, LONGEST_PAUSE.toNanos()) - (threads.now() - sinceNanos);
-    int micros = (int) TimeUnit.NANOSECONDS.toMicros(Math.min(left, ApplyLag.TICK.toNanos()));
-    if (micros <= 0 || closed) {
-      lease.end();
-      return;
+  /** Whether an entry would wait now. */
+  boolean isHolding() {
+    return queueing;
+  }
+
+  /** The time in the first entry that waits; {@link Long#MAX_VALUE} if none does. */
+  long firstHeldMillis() {
+    synchronized (lock) {
+      Proposal first = held.peek();
+      return first == null ? Long.MAX_VALUE : first.entry().leaderMillis();
     }
-    if (left > ApplyLag.TICK.toNanos()) {
-      askFollowers.run();
-    }
-    after(micros, lease, () -> pause(lease, bytes, sinceNanos));
   }
 
   @Override
@@ -157,7 +123,7 @@ public final class HoldingSink implements ProposalSink, AutoCloseable {
   private void drain() {
     for (Proposal next = take(); next != null; next = take()) {
       try {
-        appendNow(next);
+        log.append(next);
       } catch (RuntimeException | Error failure) {
         next.fail(
             ProposalException.unknownOutcome(
@@ -179,7 +145,6 @@ public final class HoldingSink implements ProposalSink, AutoCloseable {
   /** Ends all leases: the timer of a node that stops may not. */
   @Override
   public void close() {
-    closed = true;
     List<Lease> open;
     synchronized (lock) {
       open = List.copyOf(leases);

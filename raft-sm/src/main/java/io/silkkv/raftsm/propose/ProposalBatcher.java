@@ -11,6 +11,7 @@ import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.ShardCommand;
 import io.silkkv.raftsm.command.TransactionStep;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * are never kept back by small ones. Commands of different lanes may overtake each other, as
  * concurrent calls may.
  *
+ * <p>While the log is paced, renewals take a third lane to its {@link ProposalSink.Bypass}: the
+ * other two are stuck behind their own entries then. Otherwise they share entries as usual.
+ *
  * <p>A retry of a command that is still on its way shares its outcome instead of becoming a command
  * itself. Else, once commands wait longer than callers do, the log would carry little but repeated
  * ones, and so keep them waiting for ever.
@@ -44,6 +48,11 @@ public final class ProposalBatcher implements AutoCloseable {
   private final ProposalLane small;
   private final ProposalLane large;
 
+  /** Null if the log is never paced. */
+  private final @Nullable Renewals renewals;
+
+  private record Renewals(ProposalSink.Bypass bypass, ProposalLane lane) {}
+
   /** Commands that may be retried; as many as the lanes and the log hold. */
   private final ConcurrentMap<Record, QueuedCommand> underWay = new ConcurrentHashMap<>();
 
@@ -54,7 +63,11 @@ public final class ProposalBatcher implements AutoCloseable {
   private record Repeatable(long shardId, TransactionStep step) {}
 
   /** Commands and the entries that they shared. */
-  public record Counts(long commands, long entries) {}
+  public record Counts(long commands, long entries) {
+    private Counts plus(Counts other) {
+      return new Counts(commands + other.commands, entries + other.entries);
+    }
+  }
 
   /**
    * @param admission why no command of a shard may come now; null when one may. Asked after the
@@ -77,6 +90,17 @@ public final class ProposalBatcher implements AutoCloseable {
     this.large =
         new ProposalLane(
             group, LaneOptions.large(options), new SendWindow(options), sink, clock, threads);
+    ProposalSink.Bypass bypass = sink.bypass();
+    if (bypass == null) {
+      this.renewals = null;
+    } else {
+      InstantSource capped =
+          () -> Instant.ofEpochMilli(Math.min(clock.millis(), bypass.latestMillis()));
+      var lane =
+          new ProposalLane(
+              group, LaneOptions.small(options), new SendWindow(options), bypass, capped, threads);
+      this.renewals = new Renewals(bypass, lane);
+    }
   }
 
   /** Like {@link #propose(long, Command, Object)}, for a command of the node itself. */
@@ -123,13 +147,22 @@ public final class ProposalBatcher implements AutoCloseable {
             sender,
             command.finishes() ? null : caller,
             threads.now());
-    (encoded.length < largeBytes ? small : large).propose(queued);
+    laneOf(encoded.length, caller).propose(queued);
     if (identity != null && !queued.future.isDone()) {
       underWay.put(identity, queued);
       var unused =
           queued.future.whenComplete((result, failure) -> underWay.remove(identity, queued));
     }
     return queued.future;
+  }
+
+  private ProposalLane laneOf(int bytes, @Nullable Caller caller) {
+    if (bytes >= largeBytes) {
+      return large;
+    }
+    return renewals != null && caller != null && caller.renews() && renewals.bypass().isNeeded()
+        ? renewals.lane()
+        : small;
   }
 
   /** For a caller whose giving up does not keep the command out of the log. */
@@ -165,9 +198,8 @@ public final class ProposalBatcher implements AutoCloseable {
   }
 
   public Counts counts() {
-    ProposalBatcher.Counts shared = small.counts();
-    ProposalBatcher.Counts alone = large.counts();
-    return new Counts(shared.commands() + alone.commands(), shared.entries() + alone.entries());
+    Counts both = small.counts().plus(large.counts());
+    return renewals == null ? both : both.plus(renewals.lane().counts());
   }
 
   public WriteLanes lanes() {
@@ -179,5 +211,8 @@ public final class ProposalBatcher implements AutoCloseable {
   public void close() {
     small.close();
     large.close();
+    if (renewals != null) {
+      renewals.lane().close();
+    }
   }
 }

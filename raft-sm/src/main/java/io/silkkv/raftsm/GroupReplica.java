@@ -21,6 +21,7 @@ import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.propose.ProposalBatcher;
 import io.silkkv.raftsm.propose.ProposalSink;
 import io.silkkv.raftsm.propose.ProposalThreads;
+import io.silkkv.raftsm.propose.TermClock;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import java.time.Duration;
@@ -62,13 +63,13 @@ public final class GroupReplica implements Group {
   private final WaitMeter barriers;
 
   GroupReplica(
-      RaftGroup raft, ProposalOptions options, InstantSource clock, ProposalThreads threads) {
+      RaftGroup raft, ProposalOptions options, InstantSource wall, ProposalThreads threads) {
     this.raft = raft;
     this.state = raft.hosted().state();
     this.gate = raft.gate();
-    this.refusals = new GroupRefusals(raft, state, options, clock);
+    this.refusals = new GroupRefusals(raft, state, options, wall);
     this.threads = threads;
-    this.clock = clock;
+    this.clock = new TermClock(raft::term, wall, threads::now);
     this.barriers = new WaitMeter(threads.now());
     gate.watchedWhile(state.stores()::anyWatched);
     ProposalSink watched =

@@ -73,7 +73,7 @@ async function refreshPast(view) {
   if (own !== pastRound) {
     return;
   }
-  pastDueAt = Date.now() + (answer.failure ? RETRY_MILLIS : refreshMillis());
+  pastDueAt = performance.now() + (answer.failure ? RETRY_MILLIS : refreshMillis());
   if (answer.failure) {
     showWhyFailure(`The past cannot be read now: ${answer.failure.message}. Trying again.`);
     return;
@@ -91,7 +91,7 @@ function show(view, keySpace) {
   $("sign-in").hidden = true;
   $("sign-out").hidden = !sessionStorage.getItem("token");
   if (keySpace) {
-    shardsDueAt = Date.now() + keySpace.refreshMillis;
+    shardsDueAt = performance.now() + keySpace.refreshMillis;
     showShards(keySpace.shards, view);
   }
   if (!view.nodes.some((node) => node.nodeId === chosen)) {
@@ -106,7 +106,7 @@ function show(view, keySpace) {
     showCurves({ ...view, curves, endMillis: view.unixMillis, slowPeriods: past?.report.periods ?? [] }, true);
     showLogs(view, view.keysShown);
   }
-  if (Date.now() >= pastDueAt) {
+  if (performance.now() >= pastDueAt) {
     refreshPast(view);
   }
   otherNodes = view.nodes.filter((node) => node.nodeId !== view.nodeId && node.httpAddress);
@@ -142,7 +142,7 @@ async function refresh() {
     setLive("muted", "Paused");
     return;
   }
-  const answers = async () => [await getView(), Date.now() >= shardsDueAt ? await get("shards") : null];
+  const answers = async () => [await getView(), performance.now() >= shardsDueAt ? await get("shards") : null];
   const [view, keySpace, failure] = await answers().catch((thrown) => [null, null, thrown]);
   if (own !== round) {
     return;

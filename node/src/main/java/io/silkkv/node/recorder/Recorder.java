@@ -165,7 +165,8 @@ public final class Recorder {
    */
   String read(long fromMillis, long toMillis, Consumer<RecordedInterval> records) {
     List<RecordedInterval> inMemory = inMemory();
-    long oldest = inMemory.isEmpty() ? Long.MAX_VALUE : end(inMemory.get(0));
+    // Not the first, or the files would repeat all since a clock was set back.
+    long oldest = inMemory.stream().mapToLong(Recorder::end).min().orElse(Long.MAX_VALUE);
     boolean whole =
         fromMillis >= oldest || files.read(fromMillis, Math.min(toMillis, oldest - 1), records);
     inMemory.stream()

@@ -71,6 +71,16 @@ class RecorderTest {
     return records;
   }
 
+  @Test
+  void aClockThatIsSetBackRepeatsNoRecord() {
+    Recorder recorder = open(SIZE, false);
+    record(recorder, 10, 0);
+    now -= DAY;
+    record(recorder, 10, 0);
+
+    assertThat(read(recorder)).hasSize(20);
+  }
+
   private List<Path> files() throws IOException {
     try (Stream<Path> files = Files.list(folder())) {
       return files.sorted().toList();

@@ -2,6 +2,7 @@ package io.silkkv.ops.backup.catalog;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.backup.store.ObjectStore;
+import io.silkkv.router.SuppressForbidden;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,8 +50,8 @@ final class Lease implements AutoCloseable {
   private final String id = UUID.randomUUID().toString();
   private final String name;
 
-  /** A wall clock, because a monotonic one stops while the machine is suspended. */
   private final InstantSource clock;
+  private final LongSupplier nanoTime;
 
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
@@ -61,7 +63,10 @@ final class Lease implements AutoCloseable {
 
   /** Stops at the first renewal that comes too late. */
   @GuardedBy("this")
-  private Instant renewed;
+  private Moment renewed;
+
+  /** By both clocks: the wall clock may be set back, and the monotonic one stops in a suspend. */
+  private record Moment(Instant wall, long nanos) {}
 
   /** The locks at a moment, and the store's time before which one has expired. */
   record Locks(List<ObjectStore.Item> all, Instant cutoff) {
@@ -79,16 +84,22 @@ final class Lease implements AutoCloseable {
     }
   }
 
-  private Lease(ObjectStore store, Kind kind, InstantSource clock) {
+  private Lease(ObjectStore store, Kind kind, InstantSource clock, LongSupplier nanoTime) {
     this.store = store;
     this.name = kind + "-" + id;
     this.clock = clock;
-    this.renewed = clock.instant();
+    this.nanoTime = nanoTime;
+    this.renewed = new Moment(clock.instant(), nanoTime.getAsLong());
   }
 
   /** The lock is first written by {@link #look}. */
+  @SuppressForbidden(reason = "the clock of the timer that renews it")
   static Lease take(ObjectStore store, Kind kind, InstantSource clock) {
-    Lease lease = new Lease(store, kind, clock);
+    return take(store, kind, clock, System::nanoTime);
+  }
+
+  static Lease take(ObjectStore store, Kind kind, InstantSource clock, LongSupplier nanoTime) {
+    Lease lease = new Lease(store, kind, clock, nanoTime);
     Future<?> unused =
         lease.timer.scheduleWithFixedDelay(
             lease::tryRenew, RENEW_SECONDS, RENEW_SECONDS, TimeUnit.SECONDS);
@@ -115,7 +126,7 @@ final class Lease implements AutoCloseable {
   }
 
   private synchronized void renew() throws IOException {
-    Instant started = clock.instant();
+    var started = new Moment(clock.instant(), nanoTime.getAsLong());
     store.put(LOCKS + "/" + name, new byte[0]);
     if (!lapsed()) {
       renewed = started;
@@ -124,7 +135,9 @@ final class Lease implements AutoCloseable {
 
   /** Whether others may ever have seen it expired, or soon will. */
   synchronized boolean lapsed() {
-    return clock.instant().isAfter(renewed.plus(EXPIRY.dividedBy(2)));
+    Duration limit = EXPIRY.dividedBy(2);
+    return clock.instant().isAfter(renewed.wall().plus(limit))
+        || nanoTime.getAsLong() - renewed.nanos() > limit.toNanos();
   }
 
   /** Writes this lock, then reads all. */

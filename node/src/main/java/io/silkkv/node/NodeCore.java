@@ -252,6 +252,9 @@ public final class NodeCore implements AutoCloseable {
     }
     resources.countTraffic(
         countsLog ? listener::logWrites : () -> 0, () -> started.replication().appendBytesSent());
+    if (config.deviceIops().isEmpty()) {
+      resources.correctIops();
+    }
     if (countsLog) {
       resources.countSyncs(volumes.syncCost(), listener::logFsyncs, listener::logExtensions);
       started.limitLogSyncs(() -> resources.iops().logSyncs());

@@ -35,6 +35,12 @@ final class LoadRules {
   /** More than the calls that catch up after a pause. */
   private static final double BURST = 4;
 
+  /** With fewer calls per second a cluster is idle, and any load would seem to have risen. */
+  private static final double IDLE_RATE = Rise.LEAST_WORK / 10;
+
+  /** Calls per second that any warm node serves with one CPU. */
+  private static final double EASY_RATE = 1_000;
+
   private final Past past;
   private final long beforeMillis;
   private final double rateBefore;
@@ -114,16 +120,24 @@ final class LoadRules {
             });
   }
 
+  /** Whether they are enough for their rise to mean anything. The first ones meet cold code. */
+  private boolean hasManyCalls(Interval slow) {
+    double offered = Math.max(rateDuring, slow.getReads() + slow.getWrites()) + slow.getShed();
+    double least = rateBefore < IDLE_RATE ? EASY_RATE : Rise.LEAST_WORK;
+    return offered >= least * (slow.getCpuLimit() > 0 ? Math.min(1, slow.getCpuLimit()) : 1);
+  }
+
   Optional<Suspect> overload(Symptoms symptoms) {
     Interval slow = symptoms.interval();
     boolean strained = slow.getShed() > 0 || slow.getOverloaded() > 0;
+    boolean many = hasManyCalls(slow);
     boolean overloaded =
-        rateDuring > RISEN * rateBefore
+        many && rateDuring > RISEN * rateBefore
             ? strained || (rateBefore > 0 && rateDuring > 2 * rateBefore)
             : slow.getShed() > 0 && slow.getCpuUsed() >= SATURATED * slow.getCpuLimit();
     // On a shared machine, a node that serves many times its calls may get no more CPU for them.
     Optional<Rise> rise = rise(symptoms);
-    boolean burst = rise.filter(each -> each.calls() >= BURST * rateBefore).isPresent();
+    boolean burst = many && rise.filter(each -> each.calls() >= BURST * rateBefore).isPresent();
     // Before its start a node served nothing, so any load would seem to have risen.
     // After a pause it sheds the calls that have expired meanwhile.
     if (hasJustStarted(slow)

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class InquiryTest extends MadeUpCluster {
@@ -64,6 +65,31 @@ class InquiryTest extends MadeUpCluster {
 
     assertThat(firstCause()).isEqualTo("OVERLOAD a");
     assertThat(period().getCauses(0).getEvidence()).contains("writes by user import rose");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 91, 0.4, LACK_OF_CPU",
+    "0, 400, 0.4, LACK_OF_CPU",
+    "3, 400, 0.1, LACK_OF_CPU",
+    "20, 91, 0.4, LACK_OF_CPU",
+    "50, 400, 0.4, OVERLOAD",
+    "0, 9000, 0.4, OVERLOAD"
+  })
+  void theFirstCallsAreAnOverloadOnlyIfTheyAreMany(
+      int before, int calls, double cpus, Cause cause) {
+    NODES.forEach(node -> has(node, NOW - HOUR, NOW, "work: 0 writes: 0 cpu_limit: 2"));
+    has("a", NOW - HOUR, INCIDENT, "work: %d writes: %d cpu_limit: 2".formatted(before, before));
+    has(
+        "a",
+        INCIDENT,
+        slowIn("cpu")
+            + "overloaded: 1 cpu_wait: 0.6 longest_cpu_wait: 0.2 cpu_limit: 2 cpu_used: "
+            + cpus
+            + " work: %d writes: %d clients {user: 'shop' kind: 'write' calls: %d work: %d}"
+                .formatted(calls, calls, 2 * calls, 2 * calls));
+
+    assertThat(firstCause()).isEqualTo(cause + " a");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.v1.Absence;
 import io.silkkv.v1.Cause;
+import io.silkkv.v1.Finding;
 import io.silkkv.v1.SlowPeriod;
 import io.silkkv.v1.TimeSpan;
 import io.silkkv.v1.WhyReport;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OutageTest extends MadeUpCluster {
@@ -84,6 +86,72 @@ class OutageTest extends MadeUpCluster {
 
     assertThat(firstCause()).isEqualTo("NO_QUORUM b c");
     assertThat(period().getFromMillis()).isEqualTo(INCIDENT);
+  }
+
+  /** For ten seconds, as a node records it: one long interval, and an echo in the next. */
+  private void wasPaused(String node, long fromMillis, String figure) {
+    long end = fromMillis + 10_000;
+    lacksRecords(node, fromMillis, end - 2_000);
+    has(node, end - 2_000, end, "millis: 10000 writes: 1 " + figure + ": 9.9");
+    has(node, end, end + 2_000, figure + ": 9.9");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "5, longest_cpu_wait, paused",
+    "1440, longest_cpu_wait, paused",
+    "15, longest_gc, paused by its garbage collector"
+  })
+  void aPausedNodeIsMissingFromAQuorumToo(int minutes, String figure, String state) {
+    wasDown("b", INCIDENT - 20_000, INCIDENT + 30_000);
+    wasPaused("c", INCIDENT, figure);
+    has("a", INCIDENT, LEADERLESS + PROBES + "unanswered: ['b', 'c']");
+
+    assertThat(why(minutes * 60_000L, true).getPeriodsList())
+        .singleElement()
+        .satisfies(each -> assertThat(each.getFromMillis()).isEqualTo(INCIDENT + 100))
+        .extracting(each -> each.getCauses(0))
+        .extracting(Finding::getCause, Finding::getNodeIdsList, Finding::getEvidence)
+        .containsExactly(
+            Cause.NO_QUORUM,
+            List.of("b", "c"),
+            "b was down and c was " + state + ", so no shard had a majority");
+  }
+
+  @Test
+  void aPausedMajorityIsALostQuorumButNeitherOneNodeNorAll() {
+    has("a", INCIDENT, LEADERLESS);
+    wasPaused("b", INCIDENT, "longest_cpu_wait");
+    assertThat(why(HOUR / 6, true).getPeriodsList()).noneMatch(Inquiry::isOutage);
+
+    wasPaused("c", INCIDENT, "longest_cpu_wait");
+    assertThat(firstCause()).isEqualTo("NO_QUORUM b c");
+
+    wasPaused("a", INCIDENT, "longest_cpu_wait");
+    assertThat(firstCause()).startsWith("LACK_OF_CPU");
+  }
+
+  @Test
+  void aPauseAfterADowntimeIsNoLostQuorum() {
+    wasDown("b", INCIDENT - 20_000, INCIDENT);
+    wasPaused("c", INCIDENT, "longest_cpu_wait");
+    has("a", INCIDENT, LEADERLESS + PROBES + "unanswered: ['c']");
+
+    assertThat(why(HOUR / 6, true).getPeriodsList()).noneMatch(Inquiry::isOutage);
+  }
+
+  @Test
+  void aNodeThatIsCutOffCostsTheQuorumOnlyIfTheOthersAreNoMajority() {
+    has("a", INCIDENT, LEADERLESS + PROBES + "unanswered: ['b', 'c']");
+    has("c", INCIDENT, "writes: 0");
+    assertThat(why(HOUR / 6, true).getPeriodsList()).noneMatch(Inquiry::isOutage);
+
+    wasDown("b", INCIDENT - 20_000, INCIDENT + 30_000);
+    assertThat(firstCause()).isEqualTo("NO_QUORUM b c");
+    assertThat(period().getCauses(0).getEvidence()).startsWith("b was down and c was cut off");
+
+    has("a", INCIDENT, PROBES + "writes: 0 reads: 900 unanswered: ['b', 'c']");
+    assertThat(why(HOUR / 6, true).getPeriodsList()).as("only probes were lost").isEmpty();
   }
 
   @Test

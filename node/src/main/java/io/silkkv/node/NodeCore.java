@@ -290,6 +290,7 @@ public final class NodeCore implements AutoCloseable {
         new Sensors.Disk(
             listener.syncTimes(),
             disks::figures,
+            disks::takeReads,
             () -> Traffic.diskBytes(volumes.io(), server),
             () -> resources.io().deviceRate(),
             resources::iops);

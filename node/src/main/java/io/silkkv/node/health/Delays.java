@@ -15,13 +15,20 @@ final class Delays {
   /** A fault that strikes all nodes shows in the neighbours' reports this many samples later. */
   private static final int REPORT_LAG = 3;
 
+  /** The reads that it has held up may end this many samples apart. */
+  private static final int READ_LAG = 8;
+
   /** Ways to be slow. Each needs several samples, so that one hiccup is none of them. */
   enum Pattern {
     STEADY(RECENT, 4, 1),
     /** For round trips: a busy peer delays many of them, but a slow link delays all. */
     UNBROKEN(RECENT, RECENT, 1),
+    /** For reads: it outlasts the time until an idle neighbour has probed and reported its own. */
+    PERSISTENT(8, 8, 1),
     FITS(LASTING, 5, 4),
     LONG_FITS(LASTING, 3, 8),
+    /** For reads, which a fault of all nodes may hold up for seconds longer at one of them. */
+    READ_FITS(LASTING, 5, 4),
     /** For disk probes, each of which shows in several samples. */
     FREQUENT(LASTING, 12, 4);
 
@@ -38,11 +45,11 @@ final class Delays {
     }
 
     boolean isFits() {
-      return this == FITS || this == LONG_FITS;
+      return this == FITS || this == LONG_FITS || this == READ_FITS;
     }
 
     int of(PeakDelay peak) {
-      return window == RECENT ? peak.getRecentMillis() : peak.getLastingMillis();
+      return window == LASTING ? peak.getLastingMillis() : peak.getRecentMillis();
     }
   }
 
@@ -68,8 +75,9 @@ final class Delays {
 
   /** The unexplained delay that as many samples reach as the pattern needs. */
   int level(Pattern pattern) {
+    int oldest = pattern.window - (pattern == Pattern.READ_FITS ? READ_LAG : 0);
     // The other patterns need more samples than the reports lag behind.
-    return highest(unexplained, pattern.isFits() ? REPORT_LAG : 0, pattern.window, pattern.needed);
+    return highest(unexplained, pattern.isFits() ? REPORT_LAG : 0, oldest, pattern.needed);
   }
 
   PeakDelay peak() {

@@ -67,6 +67,7 @@ final class Judge {
   private final Delays timer = new Delays();
   private final Delays logSync = new Delays();
   private final Delays diskProbe = new Delays();
+  private final Delays tableRead = new Delays();
   private final Map<String, Neighbour> neighbours = new TreeMap<>();
   private final Map<String, Tolerance> toleratedByReason = new HashMap<>();
   private final OwnLoad load = new OwnLoad();
@@ -116,6 +117,7 @@ final class Judge {
    */
   DelayReport judge(long now, Sample sample, boolean asked) {
     add(sample, asked);
+    addReads(now, sample);
     suspect = sample.overLimit();
     Finding finding = floorMillis == 0 ? null : confirmed(find(now));
     if (finding == null && sample.overLimit()) {
@@ -155,6 +157,7 @@ final class Judge {
         .setTimer(timer.peak())
         .setLogSync(logSync.peak())
         .setDiskProbe(diskProbe.peak())
+        .setTableRead(tableRead.peak())
         .build();
   }
 
@@ -181,6 +184,22 @@ final class Judge {
       if (load.isShortOfCpu()) {
         timer.explainAll();
       }
+    }
+  }
+
+  private void addReads(long now, Sample sample) {
+    if (sample.reads().longestNanos() < 0) {
+      // A node without SST files must not look quicker than its disk.
+      tableRead.add(sample.diskProbe(), sample.diskProbe());
+      return;
+    }
+    int longest = Sensors.millis(sample.reads().longestNanos());
+    // One probe shows in several samples. So it keeps a mark, but does not begin one.
+    int counted = slowness.holds(now) ? longest : Sensors.millis(sample.reads().nanos());
+    tableRead.add(longest, longest - Math.max(0, counted - load.ofReads()));
+    if (load.holdsUpReads() && mark == null) {
+      // The queue began before a disk probe had met it.
+      tableRead.explainAll();
     }
   }
 
@@ -228,6 +247,7 @@ final class Judge {
       case TIMER -> timer;
       case LOG_SYNC -> logSync;
       case DISK_PROBE -> diskProbe;
+      case TABLE_READ -> tableRead;
       case ROUND_TRIP -> neighbour.roundTrips;
     };
   }

@@ -1,5 +1,7 @@
 package io.silkkv.node.health;
 
+import io.silkkv.node.runtime.ReadTimes;
+
 /**
  * How much of a node's delays its own load explains, in milliseconds. Such delays would follow the
  * lead to the next node, so they must not move it. Not thread-safe.
@@ -29,6 +31,18 @@ final class OwnLoad {
   /** A round trip may wait for this many turns of an event loop: to start, send, read and end. */
   private static final int TURNS_PER_ROUND_TRIP = 4;
 
+  /** Quicker reads are no sign of a queue in the volume. */
+  private static final int QUEUE_MILLIS = 4;
+
+  /** A disk probe may slip through a queue, so a new crowd of reads has this long to meet some. */
+  private static final int PROBING_SAMPLES = 6;
+
+  /** A crowd of reads is new after so many samples without one. */
+  private static final int CALM_SAMPLES = 30;
+
+  /** A sync or a disk probe is up to this many requests, each of which waits as a read does. */
+  private static final int REQUESTS_PER_SYNC = 4;
+
   private Sample.Load load = Sample.Load.LIGHT;
   private long samples;
   private long outsizedSamples;
@@ -39,8 +53,14 @@ final class OwnLoad {
   /** The lag of the event loops beyond {@link #pause}, which their own work has caused. */
   private int loopLag;
 
+  /** The delay of the latest reads that waited for the node's other requests. */
+  private int queueMillis;
+
   // The last sample that each state reaches.
   private long diskLoadedUntil;
+  private long crowdedUntil;
+  private long probingUntil;
+  private long queuedUntil;
   private long shortOfCpuUntil;
   private long swampedUntil;
 
@@ -60,12 +80,44 @@ final class OwnLoad {
     if (load.disk()) {
       diskLoadedUntil = samples + DRAIN_SAMPLES;
     }
+    addReads(sample.reads());
     if (uses(load.overloaded() ? FAIR_SHARE : MOST_SHARE)) {
       shortOfCpuUntil = samples + DRAIN_SAMPLES;
     }
     if (load.overloaded() && couldBeSwamped()) {
       swampedUntil = samples + DRAIN_SAMPLES;
     }
+  }
+
+  /**
+   * Each sign of a queue misleads alone. A busy node may have bad files, a disk probe waits for a
+   * bad disk too, and reads look crowded where only some files are slow.
+   */
+  private void addReads(ReadTimes.Figures reads) {
+    int millis = Sensors.millis(reads.nanos());
+    if (millis < QUEUE_MILLIS) {
+      return;
+    }
+    if (reads.crowded()) {
+      if (samples > crowdedUntil) {
+        probingUntil = samples + PROBING_SAMPLES;
+      }
+      crowdedUntil = samples + CALM_SAMPLES;
+    }
+    boolean loaded = samples <= diskLoadedUntil;
+    boolean queued =
+        reads.crowded()
+            ? loaded || reads.diskProbesWaited() || reads.allWaited() || samples <= probingUntil
+            : loaded && reads.diskProbesWaited();
+    if (queued) {
+      queueMillis = millis;
+      queuedUntil = samples + DRAIN_SAMPLES;
+    }
+  }
+
+  /** Whether the node's reads wait because its own requests use up the volume. */
+  boolean holdsUpReads() {
+    return samples <= queuedUntil;
   }
 
   boolean isStarting() {
@@ -98,6 +150,14 @@ final class OwnLoad {
     if (isStarting() || samples <= diskLoadedUntil) {
       return ALL;
     }
+    return ofPauses() + (holdsUpReads() ? REQUESTS_PER_SYNC * queueMillis : 0);
+  }
+
+  int ofReads() {
+    return isStarting() || holdsUpReads() ? ALL : ofPauses();
+  }
+
+  private int ofPauses() {
     return isShortOfCpu() ? WAITS_PER_SYNC * pause : pause;
   }
 

@@ -1,5 +1,7 @@
 package io.silkkv.node.health;
 
+import io.silkkv.node.runtime.ReadTimes;
+
 /**
  * What a node has measured of itself in half a second. Delays are in milliseconds.
  *
@@ -9,9 +11,17 @@ package io.silkkv.node.health;
  * @param logSync duration of the log syncs that ended; {@link #NONE} without any
  * @param diskProbe duration of the last probe, or of the one under way
  * @param overLimit whether a volume exceeds {@code node.disk-slow-millis}
+ * @param reads those of SST and blob files
  */
 record Sample(
-    int timer, int pause, int loopLag, int logSync, int diskProbe, boolean overLimit, Load load) {
+    int timer,
+    int pause,
+    int loopLag,
+    int logSync,
+    int diskProbe,
+    boolean overLimit,
+    ReadTimes.Figures reads,
+    Load load) {
   static final int NONE = -1;
 
   /**

@@ -1,10 +1,12 @@
 package io.silkkv.node.health;
 
 import io.silkkv.engine.api.IopsFigures;
+import io.silkkv.node.runtime.ReadTimes;
 import io.silkkv.node.storage.DiskFigures;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -30,12 +32,14 @@ public final class Sensors {
   /**
    * The node's disks.
    *
+   * @param reads those of SST and blob files since it was last asked, so many nanoseconds ago
    * @param bytes read and written since the start
    * @param bandwidth in bytes per second; 0 when unknown
    */
   public record Disk(
       SyncTimes syncs,
       Supplier<DiskFigures> figures,
+      LongFunction<ReadTimes.Figures> reads,
       LongSupplier bytes,
       LongSupplier bandwidth,
       Supplier<IopsFigures> iops) {}
@@ -109,6 +113,7 @@ public final class Sensors {
             // A full disk is not probed.
             figures.full() ? 0 : millis(figures.probeNanos()),
             figures.slow(),
+            disk.reads().apply(nanos),
             load(nanos, withMachine));
     lateNanos = 0;
     latestNanos = 0;

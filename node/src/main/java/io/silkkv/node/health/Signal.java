@@ -8,6 +8,7 @@ enum Signal {
   TIMER("cpu", "timers are late by", Pattern.STEADY, Pattern.FITS, Pattern.LONG_FITS),
   LOG_SYNC(Verdicts.DISK, "log syncs take", Pattern.STEADY, Pattern.FITS, Pattern.LONG_FITS),
   DISK_PROBE(Verdicts.DISK, "disk probes take", Pattern.FREQUENT),
+  TABLE_READ(Verdicts.DISK, "reads of SST files take", Pattern.PERSISTENT, Pattern.READ_FITS),
   ROUND_TRIP(Verdicts.NETWORK, "round trips take", Pattern.UNBROKEN, Pattern.FITS);
 
   static final List<Signal> ALL = List.of(values());

@@ -6,6 +6,7 @@ import io.silkkv.engine.io.ForwardingFileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.io.PrivateDirectories;
+import io.silkkv.engine.io.ReadableFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -17,12 +18,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The volumes of the operating system. */
 public final class LocalMount extends ForwardingFileSystem implements Mount {
   /** One entry per directory of the node. Finding a store reads the whole mount table. */
   private final Map<Path, FileStore> stores = new ConcurrentHashMap<>();
+
+  /** Set while the node starts; null in offline tools. */
+  private volatile @Nullable TableReads reads;
 
   /** For offline tools, which count no I/O. */
   public LocalMount() {
@@ -34,6 +39,20 @@ public final class LocalMount extends ForwardingFileSystem implements Mount {
    */
   public LocalMount(FileSystem files) {
     super(files);
+  }
+
+  @Override
+  public TableReads timeReads(LongSupplier nanoTime) {
+    TableReads made = new TableReads(nanoTime);
+    reads = made;
+    return made;
+  }
+
+  @Override
+  public ReadableFile openUncached(Path file) throws IOException {
+    ReadableFile opened = super.openUncached(file);
+    TableReads timing = reads;
+    return timing == null ? opened : timing.timed(file, opened);
   }
 
   @Override

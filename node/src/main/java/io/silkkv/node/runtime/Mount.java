@@ -5,6 +5,7 @@ import io.silkkv.engine.io.FileSystem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,11 @@ public interface Mount extends FileSystem {
   /** What an fsync costs the volume of a directory. */
   default SyncCost syncCost(Path directory) throws IOException {
     return SyncCost.UNKNOWN;
+  }
+
+  /** Times the reads of the SST and blob files that are opened from now on, if this mount can. */
+  default TableReads timeReads(LongSupplier nanoTime) {
+    return new TableReads(nanoTime);
   }
 
   boolean isDirectory(Path path);

@@ -3,9 +3,12 @@ package io.silkkv.node.storage;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.runtime.Mount;
+import io.silkkv.node.runtime.ReadTimes;
+import io.silkkv.node.runtime.TableReads;
 import io.silkkv.raftsm.runtime.Platform;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.SplittableRandom;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -16,10 +19,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Looks at the volume of a directory: how much is free, from once a second to far more often when
  * that is little, because a fast disk fills in a second, and every second how long a small write
- * takes. A disk that takes no write any more ends the node, also when nobody else writes: it would
- * stand for election, lead, and find out with the first write of a client. A thread of its own does
- * it, so that a disk that hangs holds up nobody who asks. Thread-safe; the lock is a leaf and not
- * held during I/O.
+ * and a read of an SST file take. A disk that takes no write any more ends the node, also when
+ * nobody else writes: it would stand for election, lead, and find out with the first write of a
+ * client. A thread of its own does it, so that a disk that hangs holds up nobody who asks.
+ * Thread-safe; the lock is a leaf and not held during I/O.
  */
 public final class DiskWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -54,6 +57,7 @@ public final class DiskWatch implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final ScheduledExecutorService thread;
   private final DiskProbe probe;
+  private final TableReads tables;
 
   // Set while the node starts.
   private volatile LongSupplier expected = () -> 0;
@@ -61,6 +65,9 @@ public final class DiskWatch implements AutoCloseable {
 
   /** As of the last look; written by the thread. */
   private volatile DiskFigures seen = DiskFigures.UNKNOWN;
+
+  /** Used by the thread alone, once started. */
+  private final SplittableRandom jitter;
 
   /** Since the last probe; used by the thread alone. */
   private long waitedMillis;
@@ -127,6 +134,8 @@ public final class DiskWatch implements AutoCloseable {
     this.consequences = consequences;
     this.nanoTime = platform.nanoTime();
     this.probe = new DiskProbe(files, directory.resolve(PROBE_FILE));
+    this.tables = files.timeReads(nanoTime);
+    this.jitter = new SplittableRandom(nanoTime.getAsLong());
     this.space = new FreeSpace(reserveBytes);
     this.probeLimit = new ProbeLimit(TimeUnit.MILLISECONDS.toNanos(slowMillis));
     this.thread = platform.timer("silkkv-disk");
@@ -153,7 +162,9 @@ public final class DiskWatch implements AutoCloseable {
     long longest = untilFull > AMPLE_MILLIS && failures == 0 ? PROBE_MILLIS : PERIOD_MILLIS;
     long millis = Math.max(SHORTEST_PERIOD_MILLIS, Math.min(longest, untilFull));
     waitedMillis += millis;
-    var unused = thread.schedule(this::round, millis, TimeUnit.MILLISECONDS);
+    // A throttle frees its requests at a fixed beat, and probes in step with it would never wait.
+    long early = jitter.nextLong(millis / 10 + 1);
+    var unused = thread.schedule(this::round, millis - early, TimeUnit.MILLISECONDS);
   }
 
   private void round() {
@@ -168,6 +179,7 @@ public final class DiskWatch implements AutoCloseable {
           probe();
           failures = 0;
         }
+        tables.probe();
       }
     } catch (IOException | RuntimeException e) {
       failed(e);
@@ -237,6 +249,7 @@ public final class DiskWatch implements AutoCloseable {
       probe.run();
     } finally {
       long end = nanoTime.getAsLong();
+      tables.times().diskProbed(end - start);
       synchronized (this) {
         probeLimit.ends(end);
         begun = 0;
@@ -271,6 +284,11 @@ public final class DiskWatch implements AutoCloseable {
   /** Asks the volume. */
   public long freeBytesNow() {
     return files.freeBytes(directory);
+  }
+
+  /** Of the volume's SST and blob files. */
+  ReadTimes readTimes() {
+    return tables.times();
   }
 
   /** What is known now; never waits for the disk. */

@@ -1,6 +1,7 @@
 package io.silkkv.node.storage;
 
 import io.silkkv.engine.volume.Space;
+import io.silkkv.node.runtime.ReadTimes;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -46,6 +47,22 @@ public record NodeDisks(DiskWatch data, DiskWatch logs, List<WatchedVolume> volu
 
   private Stream<DiskWatch> further() {
     return volumes.stream().skip(1).filter(WatchedVolume::takesTables).map(WatchedVolume::watch);
+  }
+
+  /**
+   * The reads since the last call, of the volume where they were slowest. Never waits.
+   *
+   * @param lengthNanos the time since then
+   */
+  public ReadTimes.Figures takeReads(long lengthNanos) {
+    ReadTimes.Figures slowest = data.readTimes().take(lengthNanos);
+    for (int i = 1; i < volumes.size(); i++) {
+      ReadTimes.Figures own = volumes.get(i).watch().readTimes().take(lengthNanos);
+      if (own.longestNanos() > slowest.longestNanos() && volumes.get(i).isRead()) {
+        slowest = own;
+      }
+    }
+    return slowest;
   }
 
   /** Sizes are those of the volume that is full, or else of all that take tables. Never waits. */

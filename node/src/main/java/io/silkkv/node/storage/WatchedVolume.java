@@ -20,7 +20,12 @@ public record WatchedVolume(Path path, DiskWatch watch, TableVolume tables) {
 
   /** Whether reads would wait for it. */
   boolean slowsReads() {
+    return watch.figures().slow() && isRead();
+  }
+
+  /** Whether it has SST files that reads may go to. */
+  boolean isRead() {
     VolumeFigures now = tables.figures();
-    return watch.figures().slow() && now.tables() > 0 && now.state() != VolumeFigures.State.DEAD;
+    return now.tables() > 0 && now.state() != VolumeFigures.State.DEAD;
   }
 }

@@ -3,6 +3,7 @@ package io.silkkv.node.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.node.runtime.ReadTimes;
 import io.silkkv.v1.DelayReport;
 import io.silkkv.v1.HealthStatus;
 import java.util.ArrayList;
@@ -68,7 +69,15 @@ class JudgeTest {
       report =
           judge.judge(
               now,
-              new Sample(cpu, 2 * cpu, 2 * cpu + loopMillis / 2, disk, probe, probe > 2_000, load),
+              new Sample(
+                  cpu,
+                  2 * cpu,
+                  2 * cpu + loopMillis / 2,
+                  disk,
+                  probe,
+                  probe > 2_000,
+                  ReadTimes.Figures.NONE,
+                  load),
               true);
     }
 

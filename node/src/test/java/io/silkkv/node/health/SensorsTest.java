@@ -3,6 +3,7 @@ package io.silkkv.node.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.IopsFigures;
+import io.silkkv.node.runtime.ReadTimes;
 import io.silkkv.node.storage.DiskFigures;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,12 @@ class SensorsTest {
   private final Sensors sensors =
       new Sensors(
           new Sensors.Disk(
-              syncs, () -> DiskFigures.UNKNOWN, () -> bytes, () -> 100_000_000, () -> iops),
+              syncs,
+              () -> DiskFigures.UNKNOWN,
+              length -> ReadTimes.Figures.NONE,
+              () -> bytes,
+              () -> 100_000_000,
+              () -> iops),
           new Sensors.Cpu(() -> used, () -> idle, () -> limit),
           4,
           () -> overloaded,

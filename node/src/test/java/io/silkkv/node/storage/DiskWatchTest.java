@@ -1,6 +1,7 @@
 package io.silkkv.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.ForwardingFileSystem;
@@ -93,6 +94,20 @@ class DiskWatchTest {
       assertThat(new NodeDisks(roomy, full).figures())
           .returns(true, DiskFigures::full)
           .returns(Long.MAX_VALUE / 4, DiskFigures::reserveBytes);
+    }
+  }
+
+  @Test
+  void theWatchProbesAnOpenTable() throws Exception {
+    LocalMount files = new LocalMount();
+    try (DiskWatch watch =
+            new DiskWatch(files, directory, 0, 2_000, faults, Platform.system(System::nanoTime));
+        var table = files.openUncached(Files.write(directory.resolve("1.sst"), new byte[10]))) {
+      assertThat(table.size()).isEqualTo(10);
+      NodeDisks disks = new NodeDisks(watch, watch);
+      assertThat(disks.takeReads(1).probeNanos()).isNegative();
+      watch.start();
+      await().forever().until(() -> disks.takeReads(1).probeNanos() >= 0);
     }
   }
 

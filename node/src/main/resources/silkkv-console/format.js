@@ -21,7 +21,7 @@ export const rate = known((value) => scaled(value, 1000, [" B/s", " kB/s", " MB/
 export const seconds = known((value) => (value ? scaled(value * 1e6, 1000, [" µs", " ms", " s"]) : "0"));
 export const count = known((value) => value.toLocaleString("en", { maximumFractionDigits: value < 10 ? 1 : 0 }));
 export const brief = known((value) => scaled(value, 1000, ["", "k", "M"]));
-export const plural = (value, noun) => `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
+export const plural = (value, noun) => `${count(value)} ${noun}${number(value) === 1 ? "" : "s"}`;
 
 export const span = known((millis) => {
   const [size, unit] = [[864e5, "d"], [36e5, "h"], [6e4, "min"]].find(([size]) => millis >= 2 * size) ?? [1e3, "s"];

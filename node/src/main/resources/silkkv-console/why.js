@@ -29,13 +29,13 @@ const heading = ({ cause, nodeIds }) => `${CAUSES[cause] ?? "Undecided"} ${cause
 const percent = (share) => `${Math.round(100 * share)}%`;
 
 function keys(title, hot, unit) {
-  const each = hot.flatMap((key, i) => [i ? ", " : "", key.key ? el("code", readable(key.key)) : "not shown", ` (${count(key.count)} ${unit})`]);
+  const each = hot.flatMap((key, i) => [i ? ", " : "", key.key ? el("code", readable(key.key)) : "not shown", ` (${plural(key.count, unit)})`]);
   return hot.length > 0 && el("div.muted", `${title}: `, each);
 }
 
 const heaviest = (load) => load && el("div.muted", `Heaviest client: ${load.kind}s`,
   load.prefix && [" of ", el("code", readable(load.prefix))], load.user && ` by user ${load.user}`, load.client && ` from ${load.client}`,
-  ` (${count(load.calls)} calls, ${bytes(load.bytes)})`);
+  ` (${plural(load.calls, "call")}, ${bytes(load.bytes)})`);
 
 function harm(period) {
   const parts = [
@@ -43,7 +43,7 @@ function harm(period) {
     period.refusedCalls > 0 && `${count(period.refusedCalls)} refused${period.slowCalls > 0 ? ", slow or not" : ""}`,
     period.pauseMillis > 0 && `a node stood still for ${seconds(period.pauseMillis / 1000)}, and calls on their way to it waited unmeasured`,
   ].filter(Boolean).join("; ");
-  return `${count(period.calls)} calls${parts && `: ${parts}`}`;
+  return `${plural(period.calls, "call")}${parts && `: ${parts}`}`;
 }
 
 function periodEntry(period) {
@@ -56,8 +56,8 @@ function periodEntry(period) {
   const entry = el("div.entry.period", time, el("div", causes,
     el("div.muted", harm(period), stages && `; stages: ${stages}`),
     heaviest(period.clients[0]),
-    keys("Contended keys", period.contended, "conflicts"),
-    keys("Busiest keys", period.busiest, "calls")));
+    keys("Contended keys", period.contended, "conflict"),
+    keys("Busiest keys", period.busiest, "call")));
   Object.assign(entry.dataset, { from: period.fromMillis, to: period.toMillis });
   return entry;
 }
@@ -76,7 +76,7 @@ export function showWhy(report) {
   const outages = report.periods.filter(isOutage).length;
   const slow = report.periods.length - outages;
   $("why-count").textContent = [outages && plural(outages, "outage"), slow && plural(slow, "slow period")].filter(Boolean).join(", ") + omitted;
-  const busiest = keys("Busiest keys of the whole time", report.busiest, "calls");
+  const busiest = keys("Busiest keys of the whole time", report.busiest, "call");
   fill($("why"), [
     ...(report.periods.length ? report.periods.map(periodEntry).reverse() : [el("p.empty", noPeriod(report))]),
     ...report.absences.map((each) => missing(each, `${each.nodeId} ${ABSENCES[each.kind] ?? "has no recording"}`)).reverse(),

@@ -1,6 +1,7 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.Plural;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -84,7 +85,7 @@ final class BatchGetOperation extends Operation<List<Optional<KvEntry>>> {
 
   @Override
   String what() {
-    return "batch get of " + keys.size() + " keys";
+    return "batch get of " + Plural.of(keys.size(), "key");
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.silkkv.client;
 
 import io.silkkv.router.Limits;
+import io.silkkv.router.Plural;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -93,8 +94,8 @@ final class InFlightLimit {
   public String toString() {
     return callsInFlight()
         + " of "
-        + maxCalls
-        + " calls and "
+        + Plural.of(maxCalls, "call")
+        + " and "
         + (maxBytes - bytes.availablePermits())
         + " of "
         + maxBytes

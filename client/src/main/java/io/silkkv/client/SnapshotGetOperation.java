@@ -1,5 +1,6 @@
 package io.silkkv.client;
 
+import io.silkkv.router.Plural;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.BatchGetRequest;
@@ -47,6 +48,6 @@ final class SnapshotGetOperation extends Operation<List<Optional<KvEntry>>> {
 
   @Override
   String what() {
-    return "snapshot get of " + request.getKeysCount() + " keys";
+    return "snapshot get of " + Plural.of(request.getKeysCount(), "key");
   }
 }

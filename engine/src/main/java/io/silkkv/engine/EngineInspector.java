@@ -251,11 +251,11 @@ public final class EngineInspector {
         String value =
             switch (entries.kind()) {
               case DELETE -> "";
-              case PUT -> " " + entries.value().length() + " bytes";
+              case PUT -> " " + count(entries.value().length(), "byte", "bytes");
               case EXPIRING ->
                   " "
-                      + ExpiringValue.value(entries.value()).length()
-                      + " bytes, until "
+                      + count(ExpiringValue.value(entries.value()).length(), "byte", "bytes")
+                      + ", until "
                       + ExpiringValue.expiresAt(entries.value())
                       + " ms";
               case REFERENCE -> text(BlobReference.decode(entries.value()));
@@ -300,10 +300,10 @@ public final class EngineInspector {
               + ", "
               + table.fileBytes()
               + " bytes, "
-              + table.entries()
-              + " entries, "
-              + table.deletions()
-              + " deletions, sequences "
+              + count(table.entries(), "entry", "entries")
+              + ", "
+              + count(table.deletions(), "deletion", "deletions")
+              + ", sequences "
               + table.smallestSequence()
               + " to "
               + table.largestSequence()
@@ -345,5 +345,9 @@ public final class EngineInspector {
       }
     }
     return text.append('"').toString();
+  }
+
+  private static String count(long number, String one, String many) {
+    return number + " " + (number == 1 ? one : many);
   }
 }

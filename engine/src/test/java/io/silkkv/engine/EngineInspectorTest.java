@@ -114,7 +114,7 @@ class EngineInspectorTest {
   void tableIsDumpedWithPrintableKeys() throws IOException {
     inspector.dumpTable(only("", ".sst"), 2, lines::add);
     assertThat(lines)
-        .contains("entries           3", "\"a\" @1 PUT 1 bytes", "\"b\\x00\" @2 PUT 2 bytes")
+        .contains("entries           3", "\"a\" @1 PUT 1 byte", "\"b\\x00\" @2 PUT 2 bytes")
         .noneMatch(line -> line.startsWith("\"c\""));
   }
 
@@ -122,7 +122,7 @@ class EngineInspectorTest {
   void manifestIsDumpedEditByEdit() throws IOException {
     inspector.dumpManifest(only("MANIFEST", ""), lines::add);
     assertThat(lines.stream().filter(line -> line.startsWith("edit at"))).hasSize(3);
-    assertThat(lines).anyMatch(line -> line.startsWith("  + L0 ") && line.contains("1 deletions"));
+    assertThat(lines).anyMatch(line -> line.startsWith("  + L0 ") && line.contains("1 deletion,"));
     files.corrupt(only("MANIFEST", ""), 40, 0x01);
     assertThatThrownBy(() -> inspector.dumpManifest(only("MANIFEST", ""), lines::add))
         .isInstanceOf(CorruptionException.class);

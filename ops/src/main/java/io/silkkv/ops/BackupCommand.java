@@ -7,6 +7,7 @@ import io.silkkv.ops.backup.take.BackupRun;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
+import io.silkkv.router.Plural;
 import java.time.Clock;
 import java.time.InstantSource;
 import java.util.Locale;
@@ -67,11 +68,10 @@ final class BackupCommand implements Callable<Integer> {
         .println(
             String.format(
                 Locale.ROOT,
-                "backup %s in %s: %d %s, %s; copied %s in %.1f s; writes waited at most %d ms",
+                "backup %s in %s: %s, %s; copied %s in %.1f s; writes waited at most %d ms",
                 backup.id(),
                 destination,
-                shards,
-                shards == 1 ? "shard" : "shards",
+                Plural.of(shards, "shard"),
                 ByteSize.rounded(backup.bytes()),
                 ByteSize.rounded(result.copiedBytes()),
                 watch.seconds(),

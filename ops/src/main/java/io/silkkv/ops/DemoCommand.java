@@ -14,6 +14,7 @@ import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +113,9 @@ final class DemoCommand implements Callable<Integer> {
       DemoWrites.Outcome puts = load.join();
       if (puts.firstFailure() != null) {
         int failed = puts.issued() - puts.acknowledged().cardinality();
-        say("%,d puts failed; the first: %s", failed, puts.firstFailure().getMessage());
+        say(
+            "%s failed; the first: %s",
+            Plural.grouped(failed, "put"), puts.firstFailure().getMessage());
       }
       awaitCaughtUp(cluster, admin, victim);
       return verify(client, puts.acknowledged(), puts.issued());
@@ -171,9 +174,9 @@ final class DemoCommand implements Callable<Integer> {
         .print(
             String.format(
                 Locale.ROOT,
-                "%,d puts issued, %,d acknowledged, %,d found, %,d acknowledged but missing, %,d with a"
+                "%s issued, %,d acknowledged, %,d found, %,d acknowledged but missing, %,d with a"
                     + " wrong value%n",
-                issued,
+                Plural.grouped(issued, "put"),
                 acknowledged.cardinality(),
                 found.cardinality(),
                 missing.cardinality(),

@@ -8,6 +8,7 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Units;
+import io.silkkv.router.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,11 @@ final class KeepOptions {
     String verb = dryRun ? "would delete " : "deleted ";
     doomed.forEach(id -> console.out().println(verb + "backup " + id));
     freed.ifPresentOrElse(
-        it -> console.out().println(verb + it.files() + " files, " + ByteSize.rounded(it.bytes())),
+        it ->
+            console
+                .out()
+                .println(
+                    verb + Plural.of(it.files(), "file") + ", " + ByteSize.rounded(it.bytes())),
         () ->
             console.report(
                 "a backup is running or was just killed; a later prune frees the space"));

@@ -10,6 +10,7 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.KeyOrder;
+import io.silkkv.router.Plural;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.HexFormat;
@@ -169,8 +170,8 @@ final class KvScanCommand implements Callable<Integer> {
 
   private String howToGoOn(KvEntry last, long printed) {
     return "the scan stopped after "
-        + printed
-        + " keys; go on with --after "
+        + Plural.of(printed, "key")
+        + "; go on with --after "
         + HexFormat.of().formatHex(last.key())
         + (limit == 0 ? "" : " --limit " + (limit - printed))
         + (snapshot ? ", which shows a later state" : "");

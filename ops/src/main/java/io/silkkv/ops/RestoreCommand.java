@@ -24,6 +24,7 @@ import io.silkkv.ops.restore.Restore;
 import io.silkkv.ops.restore.Shaping;
 import io.silkkv.ops.restore.Source;
 import io.silkkv.router.KeyText;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -149,15 +150,21 @@ final class RestoreCommand implements Callable<Integer> {
   private void report(Restore restore, Source source) {
     if (restore.expired() > 0) {
       tell(
-          restore.expired()
-              + " keys have expired since "
+          Plural.of(restore.expired(), "key has", "keys have")
+              + " expired since "
               + source.taken().truncatedTo(ChronoUnit.SECONDS)
-              + " and were left out; --keep-ttl restores them");
+              + (restore.expired() == 1
+                  ? " and was left out; --keep-ttl restores it"
+                  : " and were left out; --keep-ttl restores them"));
     }
     Ingester.Totals totals = restore.restored();
     console
         .out()
-        .println("restored " + totals.records() + " keys, " + ByteSize.rounded(totals.bytes()));
+        .println(
+            "restored "
+                + Plural.of(totals.records(), "key")
+                + ", "
+                + ByteSize.rounded(totals.bytes()));
   }
 
   /** Reads the wall clocks once, so that no later jump counts. */
@@ -215,7 +222,10 @@ final class RestoreCommand implements Callable<Integer> {
     // Before the keys, so that these are never open to everyone.
     tell(new AccessClient(admin).restore(source.access()));
     if (!isNew) {
-      tell("resuming behind " + restore.keys() + " keys that are restored already");
+      tell(
+          "resuming behind "
+              + Plural.of(restore.keys(), "key that is restored", "keys that are restored")
+              + " already");
     }
     writing(
         restore,
@@ -264,22 +274,22 @@ final class RestoreCommand implements Callable<Integer> {
       return "among "
           + which
           + ", this adds "
-          + found.missing()
-          + " that are missing, and leaves the "
-          + (found.common() + found.newer())
-          + " that exist as they are";
+          + Plural.of(found.missing(), "that is", "that are")
+          + " missing, and leaves the "
+          + Plural.of(
+              found.common() + found.newer(), "that exists as it is", "that exist as they are");
     }
     return "this deletes "
         + which
         + ", and puts the backup's "
         + (found.common() + found.missing())
         + " in their place: "
-        + found.newer()
-        + " newer keys are lost, "
-        + found.common()
-        + " are reset, and "
-        + found.missing()
-        + " come back";
+        + Plural.of(found.newer(), "newer key is", "newer keys are")
+        + " lost, "
+        + Plural.of(found.common(), "is", "are")
+        + " reset, and "
+        + Plural.of(found.missing(), "comes", "come")
+        + " back";
   }
 
   private interface Change {

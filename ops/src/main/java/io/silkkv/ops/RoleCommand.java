@@ -8,6 +8,7 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Table;
 import io.silkkv.router.KeyText;
+import io.silkkv.router.Plural;
 import io.silkkv.v1.AccessRole;
 import io.silkkv.v1.ChangeRulesRequest;
 import io.silkkv.v1.ChangeRulesRequest.LimitedRole;
@@ -199,7 +200,7 @@ final class RoleCommand {
       parts.add("background");
     }
     if (limits.getCallsPerSecond() > 0) {
-      parts.add(limits.getCallsPerSecond() + " calls/s");
+      parts.add(Plural.of(limits.getCallsPerSecond(), "call") + "/s");
     }
     if (limits.getBytesPerSecond() > 0) {
       parts.add(ByteSize.text(limits.getBytesPerSecond()) + "/s");

@@ -10,6 +10,7 @@ import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
 import io.silkkv.resp.RespServerBuilder;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -137,12 +138,11 @@ final class UpCommand implements Callable<Integer> {
           .print(
               String.format(
                   Locale.ROOT,
-                  "%s cluster in %s: %d nodes, %d %s%s%n",
+                  "%s cluster in %s: %s, %s%s%n",
                   cluster.founded() ? "Starting the" : "Creating a",
                   cluster.directory().root(),
-                  cluster.spec().nodes(),
-                  cluster.spec().shards(),
-                  cluster.spec().shards() == 1 ? "shard" : "shards",
+                  Plural.of(cluster.spec().nodes(), "node"),
+                  Plural.of(cluster.spec().shards(), "shard"),
                   cluster.spec().tls() ? ", TLS and access control" : ""));
       cluster.shareDisk(settings);
       if (!warmUp) {
@@ -323,12 +323,13 @@ final class UpCommand implements Callable<Integer> {
         .print(
             String.format(
                 Locale.ROOT,
-                "silkkv: node %s %s; %d of %d nodes run. Its log: %s%n"
+                "silkkv: node %s %s; %d of %s %s. Its log: %s%n"
                     + "  Start it again from another terminal: %s node --config %s%s%n",
                 node.id(),
                 NodeProcess.describe(exitCode),
                 alive,
-                cluster.nodes().size(),
+                Plural.of(cluster.nodes().size(), "node"),
+                alive == 1 ? "runs" : "run",
                 node.logFile(),
                 shownLauncher(),
                 shellWord(cluster.directory().configFile(node.id()).toString()),

@@ -127,7 +127,7 @@ public final class KeepTogether {
     if (count == 0) {
       promise = "lets automatic splits separate any two keys";
     } else if (delimiter.isEmpty()) {
-      promise = "keeps keys with the same first " + count + " bytes in one shard";
+      promise = "keeps keys with the same first " + Plural.of(count, "byte") + " in one shard";
     } else {
       promise =
           "keeps keys that are equal up to the "

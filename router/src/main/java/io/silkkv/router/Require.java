@@ -92,8 +92,8 @@ final class Require {
     if (map.groups().size() > map.groupLimit()) {
       throw new IllegalArgumentException(
           "that needs a new group, but the limit is "
-              + map.groupLimit()
-              + " groups; lower cluster.groups, or hand shards to other groups first");
+              + Plural.of(map.groupLimit(), "group")
+              + "; lower cluster.groups, or hand shards to other groups first");
     }
   }
 

@@ -80,7 +80,7 @@ final class Catalog {
       }
     }
     if (orphans > 0) {
-      LOG.info("deleted {} SST files in {} that no replica needs", orphans, pool.directory());
+      LOG.info("deleted the SST files in {} that no replica needs: {}", pool.directory(), orphans);
     }
   }
 

@@ -2,6 +2,7 @@ package io.silkkv.node.access;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Plural;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RoleLimits;
@@ -82,8 +83,8 @@ final class Allowance {
     }
     String limit =
         forCalls > forBytes
-            ? limits.getCallsPerSecond() + " calls"
-            : limits.getBytesPerSecond() + " bytes";
+            ? Plural.of(limits.getCallsPerSecond(), "call")
+            : Plural.of(limits.getBytesPerSecond(), "byte");
     return KvErrors.retryLater(
         Reason.RATE_LIMITED,
         Math.max(forCalls, forBytes),

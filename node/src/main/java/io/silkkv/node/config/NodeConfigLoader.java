@@ -1,6 +1,7 @@
 package io.silkkv.node.config;
 
 import io.silkkv.engine.volume.Volumes;
+import io.silkkv.router.Plural;
 import io.silkkv.router.SplitPoints;
 import io.silkkv.router.tls.TlsMode;
 import java.nio.file.Path;
@@ -202,10 +203,10 @@ public final class NodeConfigLoader {
     if (!splits.isEmpty() && splits.size() + 1 != shards) {
       violations.add(
           "cluster.split-at has "
-              + splits.size()
-              + " keys, which makes "
-              + (splits.size() + 1)
-              + " shards, but cluster.shards is "
+              + Plural.of(splits.size(), "key")
+              + ", which makes "
+              + Plural.of(splits.size() + 1, "shard")
+              + ", but cluster.shards is "
               + shards
               + "; make the two agree");
     }

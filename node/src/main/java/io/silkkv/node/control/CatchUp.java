@@ -8,6 +8,7 @@ import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.router.Feature;
+import io.silkkv.router.Plural;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -197,7 +198,10 @@ public final class CatchUp {
       return leader == null ? "no leader known yet" : "waits for leader " + leader;
     }
     if (target.index() > state.appliedIndex()) {
-      return "applied " + state.appliedIndex() + " of " + target.index() + " log entries";
+      return "applied "
+          + state.appliedIndex()
+          + " of "
+          + Plural.of(target.index(), "log entry", "log entries");
     }
     if (!group.founded()
         && group.number() != ShardMap.META_SHARD_ID

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.router.Plural;
 import io.silkkv.router.SuppressForbidden;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -50,8 +51,8 @@ public final class StandardStreams {
         + " WARN  [silkkv-"
         + name
         + "] silkkv.log - dropped "
-        + lines
-        + " lines here, because "
+        + Plural.of(lines, "line")
+        + " here, because "
         + name
         + " did not take them; check the program or disk that receives it\n";
   }

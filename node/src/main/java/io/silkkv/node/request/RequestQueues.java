@@ -3,6 +3,7 @@ package io.silkkv.node.request;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.router.Plural;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -123,8 +124,8 @@ public final class RequestQueues implements AutoCloseable {
           "the queue for requests of class "
               + kind
               + " is full: "
-              + options.queueRequests()
-              + " requests or "
+              + Plural.of(options.queueRequests(), "request")
+              + " or "
               + options.queueBytes()
               + " bytes for each worker");
     }

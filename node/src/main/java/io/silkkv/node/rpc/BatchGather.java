@@ -3,6 +3,7 @@ package io.silkkv.node.rpc;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
+import io.silkkv.router.Plural;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.Applied;
@@ -147,6 +148,6 @@ final class BatchGather {
         : KvErrors.detail(
             Reason.INTERNAL,
             Applied.NEVER,
-            "a node answered " + count + " values for " + expected + " keys");
+            "a node answered " + Plural.of(count, "value") + " for " + Plural.of(expected, "key"));
   }
 }

@@ -5,6 +5,7 @@ import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
+import io.silkkv.router.Plural;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
@@ -129,8 +130,8 @@ public final class Failures {
         Reason.TOO_MANY_HOPS,
         HOPS_RETRY_MILLIS,
         "the call was forwarded "
-            + hops
-            + " times and node "
+            + Plural.of(hops, "time")
+            + " and node "
             + nodeId
             + " does not lead shard "
             + shardId

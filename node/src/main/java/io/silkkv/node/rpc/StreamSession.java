@@ -10,6 +10,7 @@ import io.silkkv.node.admission.Priority;
 import io.silkkv.node.transport.InboundCall;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
+import io.silkkv.router.Plural;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.ReadMode;
@@ -224,7 +225,9 @@ final class StreamSession
         && !(call.priority().isUrgent() && calls <= 2L * callsPerStream)) {
       call.fail(
           Failures.overloaded(
-              "this stream has " + callsPerStream + " calls in flight, its limit; wait for some"));
+              "this stream has "
+                  + Plural.of(callsPerStream, "call")
+                  + " in flight, its limit; wait for some"));
     } else {
       path.handle(call);
     }

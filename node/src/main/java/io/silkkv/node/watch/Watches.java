@@ -2,6 +2,7 @@ package io.silkkv.node.watch;
 
 import io.silkkv.node.rpc.Failures;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Plural;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ErrorDetail;
@@ -87,8 +88,8 @@ final class Watches {
             "node "
                 + cluster.self()
                 + " serves "
-                + limit
-                + " watches, its limit (watch.max-watches)");
+                + Plural.of(limit, "watch", "watches")
+                + ", its limit (watch.max-watches)");
   }
 
   Watch open(WatchRequest request, Watch.Client client) {

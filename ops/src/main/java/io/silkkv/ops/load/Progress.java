@@ -1,5 +1,6 @@
 package io.silkkv.ops.load;
 
+import io.silkkv.router.Plural;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
@@ -49,8 +50,8 @@ public final class Progress {
     line.append(
         String.format(
             Locale.ROOT,
-            "%,d records  %,.0f/s  %.1f MiB/s",
-            records,
+            "%s  %,.0f/s  %.1f MiB/s",
+            Plural.grouped(records, "record"),
             recordsPerSecond,
             bytesPerSecond / (1 << 20)));
     if (totalBytes > 0) {

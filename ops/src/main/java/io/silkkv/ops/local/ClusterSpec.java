@@ -1,5 +1,6 @@
 package io.silkkv.ops.local;
 
+import io.silkkv.router.Plural;
 import io.silkkv.router.ShardMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,8 +45,8 @@ public record ClusterSpec(
           "base port "
               + basePort
               + " does not leave room for "
-              + nodes
-              + " nodes: choose 1024 to "
+              + Plural.of(nodes, "node")
+              + ": choose 1024 to "
               + (PORT_MAX - nodes * PORTS_PER_NODE));
     }
     if (shards < 1) {
@@ -69,10 +70,10 @@ public record ClusterSpec(
     }
     if (!splitAt.isEmpty() && splitAt.size() + 1 != shards) {
       throw new IllegalArgumentException(
-          splitAt.size()
-              + " split keys make "
-              + (splitAt.size() + 1)
-              + " shards, not "
+          Plural.of(splitAt.size(), "split key makes", "split keys make")
+              + " "
+              + Plural.of(splitAt.size() + 1, "shard")
+              + ", not "
               + shards
               + "; leave one of the two out or make them agree");
     }

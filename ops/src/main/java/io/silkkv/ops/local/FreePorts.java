@@ -2,6 +2,7 @@ package io.silkkv.ops.local;
 
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,7 +31,11 @@ public final class FreePorts {
     }
     throw new OpsException(
         ExitCode.IN_USE,
-        "found no " + count + " free ports in a row from " + first + " upwards on 127.0.0.1");
+        "found no "
+            + Plural.of(count, "free port")
+            + " in a row from "
+            + first
+            + " upwards on 127.0.0.1");
   }
 
   /** Whether nothing listens on these ports of the loopback address. */

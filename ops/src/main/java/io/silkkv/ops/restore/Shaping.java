@@ -9,6 +9,7 @@ import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KeyText;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Plural;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -81,7 +82,7 @@ public final class Shaping {
       splitAt(run.start());
       wanted.put(run.start(), run.nodes());
     }
-    notes.accept("spreading the shards over " + nodes.size() + " nodes");
+    notes.accept("spreading the shards over " + Plural.of(nodes.size(), "node"));
     move(wanted);
   }
 

@@ -98,7 +98,7 @@ class ExpiryIT {
       silkkv("backup", backups, cluster).ends(0, "");
       backdate(backups, Duration.ofMinutes(20));
 
-      silkkv("restore", backups, cluster, "--overwrite", "-y").ends(0, "restored 1 keys");
+      silkkv("restore", backups, cluster, "--overwrite", "-y").ends(0, "restored 1 key,");
       assertThat(client.get("code")).isEmpty();
       assertThat(left(client, "session")).isBetween(Duration.ofMinutes(35), Duration.ofMinutes(41));
 

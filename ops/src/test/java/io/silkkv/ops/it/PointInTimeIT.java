@@ -104,7 +104,7 @@ class PointInTimeIT {
       assertThat(follower.output()).doesNotContain("gap");
 
       assertThat(follow("If values were overwritten", mistake))
-          .contains("1 newer keys are lost, 3 are reset");
+          .contains("1 newer key is lost, 3 are reset");
       assertThat(scan("orders/")).isEqualTo("orders/1 paid orders/2 open orders/3 held");
       assertThat(scan("restored/"))
           .isEqualTo(scan("orders/").replace("orders/", "restored/orders/"));

@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.command;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.router.Plural;
 import java.util.List;
 
 /** A change of the shards that a group carries. Propose one only at feature level 2. */
@@ -20,9 +21,7 @@ public sealed interface RosterChange {
 
     @Override
     public String describe() {
-      return "the group begins with "
-          + shardIds.size()
-          + (shardIds.size() == 1 ? " shard" : " shards");
+      return "the group begins with " + Plural.of(shardIds.size(), "shard");
     }
   }
 

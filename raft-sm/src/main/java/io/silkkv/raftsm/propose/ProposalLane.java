@@ -12,6 +12,7 @@ import io.silkkv.raftsm.WaitMeter;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.router.Plural;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -230,8 +231,8 @@ final class ProposalLane implements AutoCloseable {
         "group "
             + group
             + " is overloaded, with "
-            + queue.size()
-            + " commands of "
+            + Plural.of(queue.size(), "command")
+            + " of "
             + queuedBytes
             + " bytes waiting; retry later");
   }

@@ -12,6 +12,7 @@ import io.silkkv.engine.io.WritableFile;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.IngestCodec;
 import io.silkkv.router.Limits;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -148,8 +149,8 @@ public final class StagedTables {
     int count = tables.size() + uploads.size();
     if (count >= MAX_TABLES || bytes() + size > MAX_BYTES) {
       throw new FullException(
-          count
-              + " SST files of "
+          Plural.of(count, "SST file")
+              + " of "
               + bytes()
               + " bytes wait for their ingest on this node; retry later");
     }

@@ -12,6 +12,7 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.transport.ReplicationMeter;
+import io.silkkv.router.Plural;
 import io.silkkv.v1.CheckFileRequest;
 import io.silkkv.v1.CheckFileResponse;
 import io.silkkv.v1.CheckpointFile;
@@ -342,11 +343,11 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
       pins.put(id.toString(), pin);
     }
     LOG.info(
-        "checkpoint {} of shard {} at {}: {} files",
+        "checkpoint {} of shard {} at {}: {}",
         id,
         shardId,
         pinned.position(),
-        pinned.sizes().size());
+        Plural.of(pinned.sizes().size(), "file"));
     return response(pin);
   }
 

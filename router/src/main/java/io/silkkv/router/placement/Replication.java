@@ -3,6 +3,7 @@ package io.silkkv.router.placement;
 import io.silkkv.router.Group;
 import io.silkkv.router.Membership;
 import io.silkkv.router.PlannedChanges;
+import io.silkkv.router.Plural;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.placement.Memory.Condition;
@@ -125,7 +126,7 @@ final class Replication {
 
   private void grow(Group group) {
     int size = group.replicas().size();
-    String has = "has " + Words.replicas(size) + " of " + factor;
+    String has = "has " + Plural.of(size, "replica") + " of " + factor;
     int possible = Math.min(factor, size + nodes.candidates(group, bytes(group)).size());
     // An even number survives no more failures than one less, and has one more node to fail.
     int sensible = possible < factor && possible % 2 == 0 ? possible - 1 : possible;
@@ -150,7 +151,8 @@ final class Replication {
       String crowded = mostCrowded(group);
       int size = group.replicas().size();
       if (size > factor && round.map().regrowTo() == 0 && !hasHeld(group)) {
-        round.moveGroup(group, crowded, "", "it has " + Words.replicas(size) + " of " + factor);
+        round.moveGroup(
+            group, crowded, "", "it has " + Plural.of(size, "replica") + " of " + factor);
       } else if (zoned && nodes.neighbours(group, crowded, crowded) > 0) {
         separate(group, crowded);
       }

@@ -5,6 +5,7 @@ import io.silkkv.router.Group;
 import io.silkkv.router.GroupCount;
 import io.silkkv.router.Handover;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Plural;
 import io.silkkv.router.Regrouping;
 import io.silkkv.router.Regrowing;
 import io.silkkv.router.ReplicaRef;
@@ -135,7 +136,7 @@ final class Upkeep {
   private static Step step(ShardMap map, Handover handover, int wanted) {
     String reason;
     if (map.group(handover.to()) == null) {
-      reason = "the cluster should have " + wanted + " data groups";
+      reason = "the cluster should have " + Plural.of(wanted, "data group");
     } else if (map.shardsOf(handover.to()).size() < map.shardsOf(handover.from()).size()) {
       reason = "that group has fewer shards";
     } else {

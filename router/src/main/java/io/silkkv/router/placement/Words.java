@@ -27,8 +27,4 @@ final class Words {
   static String time(Duration time) {
     return time.toMinutes() < 2 ? time.toSeconds() + " s" : time.toMinutes() + " min";
   }
-
-  static String replicas(int count) {
-    return count + (count == 1 ? " replica" : " replicas");
-  }
 }

@@ -5,6 +5,7 @@ import io.silkkv.ops.backup.store.ObjectStore;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -242,7 +243,7 @@ public final class Catalog implements AutoCloseable {
 
   private void checkSize(String path, long bytes, long expected) throws DamagedException {
     if (bytes != expected) {
-      throw damaged(path, "has " + bytes + " bytes instead of " + expected);
+      throw damaged(path, "has " + Plural.of(bytes, "byte") + " instead of " + expected);
     }
   }
 

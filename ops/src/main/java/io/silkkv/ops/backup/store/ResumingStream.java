@@ -1,5 +1,6 @@
 package io.silkkv.ops.backup.store;
 
+import io.silkkv.router.Plural;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -61,7 +62,12 @@ final class ResumingStream extends InputStream {
     } catch (IOException e) {
       var outage =
           new OutageException(
-              "the download of " + name + " stopped after " + offset + " bytes: " + e.getMessage(),
+              "the download of "
+                  + name
+                  + " stopped after "
+                  + Plural.of(offset, "byte")
+                  + ": "
+                  + e.getMessage(),
               e);
       try {
         close();

@@ -1,5 +1,6 @@
 package io.silkkv.ops.backup.store;
 
+import io.silkkv.router.Plural;
 import io.silkkv.router.pace.Backoff;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -66,7 +67,8 @@ public final class Retries {
           worthWaitingFor = false;
           throw attempts == 1
               ? e
-              : new OutageException(e.getMessage() + "; gave up after " + attempts + " tries", e);
+              : new OutageException(
+                  e.getMessage() + "; gave up after " + Plural.of(attempts, "try", "tries"), e);
         }
         if (attempts == 1) {
           notices.accept(e.getMessage() + "; trying again for " + patience.toSeconds() + " s");

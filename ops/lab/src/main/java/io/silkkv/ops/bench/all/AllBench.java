@@ -9,6 +9,7 @@ import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.device.FileSystemType;
 import io.silkkv.ops.local.Launcher;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,7 +127,8 @@ public record AllBench(
       // Slow CPUs alone can double the estimate.
       int limit = section.minutes() * 4;
       if (!process.waitFor(limit, TimeUnit.MINUTES)) {
-        throw new OpsException(ExitCode.FAULT, "it was stopped after " + limit + " minutes");
+        throw new OpsException(
+            ExitCode.FAULT, "it was stopped after " + Plural.of(limit, "minute"));
       }
       return process.exitValue();
     }

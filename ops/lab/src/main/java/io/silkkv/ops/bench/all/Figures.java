@@ -3,6 +3,7 @@ package io.silkkv.ops.bench.all;
 import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.SystemFacts;
+import io.silkkv.router.Plural;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -74,9 +75,9 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
     MachineFacts machine = run.machine();
     return String.format(
         Locale.ROOT,
-        "Measured on %s with %d CPUs (%s) and %.0f GiB of memory: %s.",
+        "Measured on %s with %s (%s) and %.0f GiB of memory: %s.",
         run.started().replaceFirst("T.*", ""),
-        machine.cores(),
+        Plural.of(machine.cores(), "CPU"),
         machine.cpu(),
         (double) machine.memoryBytes() / (1 << 30),
         list(Stream.concat(Stream.of(machine.kernel(), machine.jdk()), peers())));

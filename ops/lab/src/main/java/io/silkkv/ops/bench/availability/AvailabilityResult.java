@@ -8,6 +8,7 @@ import io.silkkv.ops.bench.report.TextTable;
 import io.silkkv.ops.bench.report.TextTable.Column;
 import io.silkkv.ops.page.Markup;
 import io.silkkv.ops.page.PageFrame;
+import io.silkkv.router.Plural;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -49,7 +50,7 @@ record AvailabilityResult(
   private String count() {
     long limits = findings.stream().filter(Finding::limited).count();
     long kept = findings.stream().filter(finding -> finding.limited() && finding.met()).count();
-    return kept + " of " + limits + " limits kept";
+    return kept + " of " + Plural.of(limits, "limit") + " kept";
   }
 
   private static List<String> cells(Finding finding) {

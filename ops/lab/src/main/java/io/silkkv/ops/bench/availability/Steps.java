@@ -10,6 +10,7 @@ import io.silkkv.ops.bench.load.Settling;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,8 +188,8 @@ final class Steps {
             });
     errors.addAll(measured.load().firstErrors());
     bench.note(
-        "  no write for %.0f ms, %d calls failed",
-        measured.figures().get(Metric.UNAVAILABLE_MS), measured.load().failed());
+        "  no write for %.0f ms, %s failed",
+        measured.figures().get(Metric.UNAVAILABLE_MS), Plural.of(measured.load().failed(), "call"));
     return measured;
   }
 

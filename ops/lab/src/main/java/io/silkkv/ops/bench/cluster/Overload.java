@@ -7,6 +7,7 @@ import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.device.CpuGroup;
 import io.silkkv.ops.page.Figure;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -116,7 +117,7 @@ final class Overload {
     figures.put(Metric.ORACLE_MISMATCHES, Figure.of((double) flood.wrongReads()));
     List<String> invalid = new ArrayList<>();
     if (flood.wrongReads() > 0) {
-      invalid.add(flood.wrongReads() + " reads returned what they must not");
+      invalid.add(Plural.of(flood.wrongReads(), "read") + " returned what they must not");
     }
     if (step.sent() < LEAST_SENT * step.due()) {
       invalid.add(

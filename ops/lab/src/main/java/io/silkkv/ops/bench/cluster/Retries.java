@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
+import io.silkkv.router.Plural;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -101,7 +102,7 @@ final class Retries {
 
     void expire() {
       result.completeExceptionally(
-          new TimeoutException("after " + attempts + " attempts: " + lastError));
+          new TimeoutException("after " + Plural.of(attempts.get(), "attempt") + ": " + lastError));
     }
   }
 }

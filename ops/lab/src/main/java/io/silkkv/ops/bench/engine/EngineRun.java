@@ -31,6 +31,7 @@ import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.device.BlockDevice;
 import io.silkkv.ops.device.ScheduledThreads;
 import io.silkkv.ops.page.Figure;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,7 +149,11 @@ public final class EngineRun {
     if (errors > 0) {
       throw new OpsException(
           ExitCode.FAULT,
-          errors + " operations of " + phase + " failed, first: " + result.firstErrors());
+          Plural.of(errors, "operation")
+              + " of "
+              + phase
+              + " failed, first: "
+              + result.firstErrors());
     }
   }
 

@@ -7,6 +7,7 @@ import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Benchmark;
 import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.local.LocalCluster;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -165,7 +166,10 @@ final class SpeedBench implements Benchmark {
     if (answer.wrong() > 0) {
       throw new OpsException(
           ExitCode.FAULT,
-          engine.name() + ": " + answer.wrong() + " reads did not return what was written");
+          engine.name()
+              + ": "
+              + Plural.of(answer.wrong(), "read")
+              + " did not return what was written");
     }
     return answer;
   }

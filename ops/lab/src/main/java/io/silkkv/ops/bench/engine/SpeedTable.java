@@ -2,6 +2,7 @@ package io.silkkv.ops.bench.engine;
 
 import io.silkkv.ops.bench.report.TextTable;
 import io.silkkv.ops.bench.report.TextTable.Column;
+import io.silkkv.router.Plural;
 import java.util.List;
 import java.util.Locale;
 
@@ -42,6 +43,11 @@ final class SpeedTable {
               String.format(Locale.ROOT, "%.2f", verdict.theirs().cpuMicros())));
     }
     long met = verdicts.stream().filter(SpeedFigures.Verdict::met).count();
-    return table.text(width) + "\n" + met + " of " + verdicts.size() + " targets met\n";
+    return table.text(width)
+        + "\n"
+        + met
+        + " of "
+        + Plural.of(verdicts.size(), "target")
+        + " met\n";
   }
 }

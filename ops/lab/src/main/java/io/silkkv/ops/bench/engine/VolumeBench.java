@@ -15,6 +15,7 @@ import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.bench.frame.Worker;
 import io.silkkv.ops.bench.load.Progress;
 import io.silkkv.ops.device.ControlGroup;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -175,7 +176,7 @@ public record VolumeBench(int volumes, long limit, long dataBytes, double second
                 String.format(Locale.ROOT, "%.1f%%", 100 * window.copyShare()));
           });
     }
-    return volumes + " volumes of " + ByteSize.text(limit) + "/s\n" + table;
+    return Plural.of(volumes, "volume") + " of " + ByteSize.text(limit) + "/s\n" + table;
   }
 
   private static String ratio(double one, double other) {

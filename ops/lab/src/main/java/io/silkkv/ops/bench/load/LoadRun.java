@@ -7,6 +7,7 @@ import io.silkkv.ops.bench.load.data.OracleFigures;
 import io.silkkv.ops.bench.load.figures.GeneratorFigures;
 import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.load.figures.SecondFigures;
+import io.silkkv.router.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -274,8 +275,8 @@ final class LoadRun {
     }
     if (found.mismatches() > 0) {
       reasons.add(
-          found.mismatches()
-              + " reads returned what they must not: "
+          Plural.of(found.mismatches(), "read")
+              + " returned what they must not: "
               + String.join("; ", found.firstMismatches()));
     }
     if (recorder.answered() == 0) {

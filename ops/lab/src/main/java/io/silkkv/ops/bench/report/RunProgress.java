@@ -5,6 +5,7 @@ import io.silkkv.ops.bench.load.figures.BadSeconds;
 import io.silkkv.ops.bench.load.figures.SecondFigures;
 import io.silkkv.ops.page.Seconds;
 import io.silkkv.ops.page.Unit;
+import io.silkkv.router.Plural;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +106,7 @@ public final class RunProgress implements Progress.Listener {
             + Unit.MICROS.text(worst)
             + "  max "
             + Unit.MICROS.text(max)
-            + (errors > 0 ? "  " + errors + " errors" : "");
+            + (errors > 0 ? "  " + Plural.of(errors, "error") : "");
     p99.add(worst);
     boolean bad = BadSeconds.of(p99).get(p99.size() - 1);
     if ((bad && p99.size() > FIRST_SECONDS) || errors > 0) {

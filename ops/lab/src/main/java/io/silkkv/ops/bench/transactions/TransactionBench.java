@@ -28,6 +28,7 @@ import io.silkkv.ops.bench.load.figures.ProcessFigures;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.Unit;
+import io.silkkv.router.Plural;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
@@ -225,7 +226,10 @@ public record TransactionBench(
     return new Verdict(
         table
             + String.format(
-                Locale.ROOT, "%d calls failed; the accounts add up to %d%n", failed, sum),
+                Locale.ROOT,
+                "%s failed; the accounts add up to %d%n",
+                Plural.of(failed, "call"),
+                sum),
         failed == 0 && sum == 0);
   }
 

@@ -27,6 +27,7 @@ import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.Unit;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -194,9 +195,9 @@ public record WatchBench(
         table
             + String.format(
                 Locale.ROOT,
-                "p99 with watchers: %.2f times that without; %d puts or changes are missing%n",
+                "p99 with watchers: %.2f times that without; %s missing%n",
                 median(rounds, 1, Tail::p99) / median(rounds, 0, Tail::p99),
-                missing),
+                Plural.of(missing, "put or change is", "puts or changes are")),
         missing == 0);
   }
 

@@ -1,6 +1,7 @@
 package io.silkkv.ops.chaos.check;
 
 import io.silkkv.ops.chaos.history.Counter;
+import io.silkkv.router.Plural;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,8 +43,8 @@ public final class CounterCheck {
                   + " is "
                   + value
                   + ", but only "
-                  + steps.acknowledged()
-                  + " increments were acknowledged and "
+                  + Plural.of(steps.acknowledged(), "increment was", "increments were")
+                  + " acknowledged and "
                   + steps.open()
                   + " have an unknown outcome: some were made though the client was told"
                   + " otherwise, or twice"));

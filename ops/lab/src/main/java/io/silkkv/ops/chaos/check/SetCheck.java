@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.check;
 
 import io.silkkv.ops.chaos.history.Element;
 import io.silkkv.ops.chaos.history.Look;
+import io.silkkv.router.Plural;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -65,8 +66,8 @@ public final class SetCheck {
                   + " to "
                   + look.to()
                   + " with "
-                  + look.found().size()
-                  + " keys has "
+                  + Plural.of(look.found().size(), "key")
+                  + " has "
                   + problems.size()
                   + (problems.size() == 1 ? " fault: " : " faults, first: ")
                   + problems.get(0),

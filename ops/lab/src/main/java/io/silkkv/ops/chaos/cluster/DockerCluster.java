@@ -11,6 +11,7 @@ import io.silkkv.ops.device.RamDisk;
 import io.silkkv.ops.local.ThreadDump;
 import io.silkkv.ops.network.Delays;
 import io.silkkv.ops.network.Network;
+import io.silkkv.router.Plural;
 import io.silkkv.testkit.cluster.SilkKvCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -138,7 +139,7 @@ public final class DockerCluster implements ChaosCluster {
 
   @Override
   public String describe() {
-    return options.nodes() + " containers of " + options.image();
+    return Plural.of(options.nodes(), "container") + " of " + options.image();
   }
 
   @Override

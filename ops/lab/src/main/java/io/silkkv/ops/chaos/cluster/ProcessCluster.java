@@ -13,6 +13,7 @@ import io.silkkv.ops.local.NodeProcess;
 import io.silkkv.ops.network.Delays;
 import io.silkkv.ops.network.Network;
 import io.silkkv.ops.network.TcpProxy;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
@@ -144,8 +145,8 @@ public final class ProcessCluster implements ChaosCluster {
 
   @Override
   public String describe() {
-    return cluster.spec().nodes()
-        + " processes on this machine, a TCP proxy between them"
+    return Plural.of(cluster.spec().nodes(), "process", "processes")
+        + " on this machine, a TCP proxy between them"
         + (disks.isEmpty() ? "" : ", each with a disk of its own")
         + (cloud == null ? "" : " (" + cloud + ")");
   }

@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.feed;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.chaos.check.Finding;
+import io.silkkv.router.Plural;
 import java.util.BitSet;
 import java.util.function.Consumer;
 
@@ -46,7 +47,7 @@ final class Tally {
    */
   synchronized void returned(long before, long result) {
     if (result > possible) {
-      found("reached " + result + " after only " + possible + " increments");
+      found("reached " + result + " after only " + Plural.of(possible, "increment"));
     } else if (result <= before) {
       found("was incremented to " + result + " after it had reached " + before);
     } else if (results.get((int) result)) {

@@ -17,6 +17,7 @@ import io.silkkv.ops.chaos.history.Counter;
 import io.silkkv.ops.chaos.history.Element;
 import io.silkkv.ops.chaos.history.Look;
 import io.silkkv.ops.chaos.history.Operation;
+import io.silkkv.router.Plural;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -227,7 +228,10 @@ public final class Judge implements AutoCloseable {
       return List.of(
           new Finding(
               "linearizability",
-              register.key() + ": no order of its " + history.size() + " operations explains them",
+              register.key()
+                  + ": no order of its "
+                  + Plural.of(history.size(), "operation")
+                  + " explains them",
               details));
     }
     return List.of();
@@ -242,7 +246,8 @@ public final class Judge implements AutoCloseable {
             .toList();
     List<Operation> newest = before.subList(Math.max(0, before.size() - CONTEXT), before.size());
     long origin = newest.isEmpty() ? at.called() : newest.get(0).called();
-    List<String> lines = new ArrayList<>(List.of("the " + newest.size() + " calls up to there:"));
+    List<String> lines =
+        new ArrayList<>(List.of("the " + Plural.of(newest.size(), "call") + " up to there:"));
     newest.forEach(operation -> lines.add("  " + operation.describe(origin)));
     return lines;
   }

@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.nemesis;
 
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.Plural;
 import io.silkkv.router.Shard;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -38,7 +39,8 @@ final class AdminFaults {
       }
       Scene.sleep(TimeUnit.MILLISECONDS.toNanos(scene.random().nextInt(200)));
     }
-    scene.note(asked + " transfers of leadership asked for, " + refused + " refused or late");
+    scene.note(
+        Plural.of(asked, "transfer") + " of leadership asked for, " + refused + " refused or late");
   }
 
   private static boolean transfer(Scene scene, String leader, long shard, String target) {
@@ -81,7 +83,7 @@ final class AdminFaults {
       }
       Scene.sleep(TimeUnit.MILLISECONDS.toNanos(100 + scene.random().nextInt(400)));
     }
-    scene.note(asked + " flushes");
+    scene.note(Plural.of(asked, "flush", "flushes"));
   }
 
   /** Replicas of shards go, come back and move, and some of these changes are withdrawn. */
@@ -92,7 +94,7 @@ final class AdminFaults {
       decided += step(scene, false) ? 1 : 0;
       Scene.sleep(TimeUnit.MILLISECONDS.toNanos(100 + scene.random().nextInt(400)));
     } while (scene.now() - end < 0);
-    scene.note(decided + " changes of replicas");
+    scene.note(Plural.of(decided, "change") + " of replicas");
     // Other faults count on a majority that survives them.
     long limit = scene.now() + RESTORE_LIMIT.toNanos();
     // One look decides: the planner may begin its next move at once.

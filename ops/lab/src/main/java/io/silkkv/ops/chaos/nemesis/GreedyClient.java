@@ -11,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.router.Limits;
+import io.silkkv.router.Plural;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.GetRequest;
@@ -42,7 +43,7 @@ final class GreedyClient implements AutoCloseable {
   /** Outside of the keys that the workers use. */
   private static final ByteString KEY = ByteString.copyFromUtf8("~greedy");
 
-  /** The default of limits.batch-bytes. */
+  /** Nearly the default of limits.batch-bytes. */
   private static final int BATCH_BYTES = 2 << 20;
 
   private static final int CONNECTIONS = 8;
@@ -102,10 +103,10 @@ final class GreedyClient implements AutoCloseable {
       scene.note(
           node
               + " sent "
-              + client.answered
-              + " messages and ended "
-              + client.failed
-              + " calls with an error");
+              + Plural.of(client.answered.sum(), "message")
+              + " and ended "
+              + Plural.of(client.failed.sum(), "call")
+              + " with an error");
     } catch (StatusRuntimeException e) {
       scene.note("passed over: " + node + " did not store the value: " + e.getMessage());
     }

@@ -13,6 +13,7 @@ import io.silkkv.ops.page.Palette;
 import io.silkkv.ops.page.Seconds;
 import io.silkkv.ops.page.Timeline;
 import io.silkkv.ops.page.Unit;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,7 +53,9 @@ public final class ChaosPage {
     page.element("p", "SilkKV chaos", "class", "eyebrow");
     page.element(
         "h1",
-        findings.isEmpty() ? "Every promise held" : findings.size() + " promises did not hold");
+        findings.isEmpty()
+            ? "Every promise held"
+            : Plural.of(findings.size(), "promise") + " did not hold");
     page.element(
         "p",
         String.format(

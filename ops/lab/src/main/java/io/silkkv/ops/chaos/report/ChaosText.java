@@ -5,6 +5,7 @@ import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.ops.chaos.load.Judged;
 import io.silkkv.ops.chaos.run.ChaosResult;
+import io.silkkv.router.Plural;
 import java.util.List;
 import java.util.Locale;
 
@@ -82,6 +83,6 @@ public final class ChaosText {
         result.failures(),
         result.findings().isEmpty()
             ? "OK: every promise held"
-            : "VIOLATED: " + result.findings().size() + " findings");
+            : "VIOLATED: " + Plural.of(result.findings().size(), "finding"));
   }
 }

@@ -8,6 +8,7 @@ import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Ownership;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.ops.engine.ReplicaDigest;
+import io.silkkv.router.Plural;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.NodeStatus;
 import java.io.IOException;
@@ -137,7 +138,7 @@ final class ReplicaCheck {
           shards
               .computeIfAbsent(name, key -> new TreeMap<>())
               .computeIfAbsent(digest.sequence(), key -> new HashMap<>())
-              .put(node, digest.entries() + " keys, " + digest.sha256());
+              .put(node, Plural.of(digest.entries(), "key") + ", " + digest.sha256());
         } catch (OpsException e) {
           findings.add(
               Finding.of(NAME, "shard " + name + " of " + node + " is damaged: " + e.getMessage()));

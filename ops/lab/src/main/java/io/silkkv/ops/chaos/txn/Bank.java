@@ -1,6 +1,7 @@
 package io.silkkv.ops.chaos.txn;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.router.Plural;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,7 +94,14 @@ public final class Bank {
       long to = possible.getOrDefault(ledger, 0L);
       if (count < from || count > to) {
         return Optional.of(
-            "has " + count + " transfers in " + ledger + ", not " + from + " to " + to);
+            "has "
+                + Plural.of(count, "transfer")
+                + " in "
+                + ledger
+                + ", not "
+                + from
+                + " to "
+                + to);
       }
     }
     return Optional.empty();

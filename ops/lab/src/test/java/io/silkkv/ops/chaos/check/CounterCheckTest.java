@@ -36,7 +36,7 @@ class CounterCheckTest {
         .singleElement()
         .extracting(Finding::text)
         .asString()
-        .contains("only 1 increments");
+        .contains("only 1 increment was");
   }
 
   @Test

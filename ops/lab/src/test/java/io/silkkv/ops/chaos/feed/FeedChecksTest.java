@@ -37,7 +37,7 @@ class FeedChecksTest {
 
     assertThat(texts())
         .containsExactly(
-            "t reached 2 after only 1 increments",
+            "t reached 2 after only 1 increment",
             "t was incremented to 2 after it had reached 2",
             "t ends at 1, not at 2 to 3");
   }

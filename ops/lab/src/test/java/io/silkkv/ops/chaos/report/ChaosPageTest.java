@@ -112,7 +112,7 @@ class ChaosPageTest {
     assertThat(ChaosText.of(result))
         .contains("seed 42")
         .contains("950 acknowledged writes")
-        .contains("VIOLATED: 1 findings")
+        .contains("VIOLATED: 1 finding")
         .contains("linearizability: t/r2/1 cannot be explained");
   }
 
@@ -131,7 +131,7 @@ class ChaosPageTest {
     String page = Files.readString(file);
     assertThat(page)
         .startsWith("<!DOCTYPE html>")
-        .contains("1 promises did not hold")
+        .contains("1 promise did not hold")
         .contains("n1 &lt;killed&gt;")
         .contains("replicas: a &amp; b", "1 &lt; 2")
         .contains("silkkv chaos --seed 42")

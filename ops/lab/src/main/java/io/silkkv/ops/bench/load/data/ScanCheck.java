@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.load.data;
 
+import io.silkkv.router.Plural;
 import java.util.Arrays;
 
 /** Looks at the entries of one scan as they come. For one thread at a time. */
@@ -29,7 +30,13 @@ public final class ScanCheck {
   public void ended(int entries, int limit) {
     if (entries != given || entries > limit) {
       oracle.mismatch(
-          -1, "a scan of up to " + limit + " entries gave " + given + " and counted " + entries);
+          -1,
+          "a scan of up to "
+              + Plural.of(limit, "entry", "entries")
+              + " gave "
+              + given
+              + " and counted "
+              + entries);
     }
   }
 }

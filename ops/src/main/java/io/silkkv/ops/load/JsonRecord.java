@@ -120,7 +120,8 @@ final class JsonRecord {
     if (value == null) {
       throw new UnreadableLineException("the value" + member(chosen.value()) + " is missing");
     }
-    return new KeyValue(key, value, expiresAt);
+    // A key that is given as a string is UTF-8, or has been refused.
+    return new KeyValue(key, value, expiresAt, /* binaryKey= */ true);
   }
 
   /** Reads the value of the member whose name was just read. */

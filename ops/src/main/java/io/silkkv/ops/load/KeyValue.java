@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
  * What a record says.
  *
  * @param expiresAt null for a key without a TTL
+ * @param binaryKey whether the file spells out the key's bytes, so that no encoding of text applies
  */
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
-record KeyValue(byte[] key, byte[] value, @Nullable Instant expiresAt) {
+record KeyValue(byte[] key, byte[] value, @Nullable Instant expiresAt, boolean binaryKey) {
   KeyValue(byte[] key, byte[] value) {
-    this(key, value, null);
+    this(key, value, null, false);
   }
 
   /** The bytes that the hex digits of this record stand for. */
@@ -23,7 +24,8 @@ record KeyValue(byte[] key, byte[] value, @Nullable Instant expiresAt) {
       return new KeyValue(
           HexFormat.of().parseHex(new String(key, ISO_8859_1)),
           HexFormat.of().parseHex(new String(value, ISO_8859_1)),
-          expiresAt);
+          expiresAt,
+          true);
     } catch (IllegalArgumentException e) {
       throw new UnreadableLineException("with --hex, key and value must be pairs of hex digits");
     }

@@ -126,9 +126,7 @@ public final class LoadReader implements Closeable {
       note(
           "the record 'key' = 'value' looks like a header, but is stored; see --header and --skip-lines");
     }
-    if (dialect.encoding() == null
-        && dialect.fields() != Dialect.Fields.HEX
-        && !ByteText.isUtf8(record.key())) {
+    if (dialect.encoding() == null && !record.binaryKey() && !ByteText.isUtf8(record.key())) {
       note(
           "some keys are not UTF-8; their bytes are kept (--encoding windows-1252 converts such text)");
     }

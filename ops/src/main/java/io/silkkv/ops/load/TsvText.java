@@ -2,6 +2,7 @@ package io.silkkv.ops.load;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.silkkv.ops.base.ByteText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,9 +35,12 @@ public final class TsvText {
     if (tab == 0) {
       throw new UnreadableLineException("the key before the TAB is empty");
     }
-    return escapes
-        ? new KeyValue(unescape(line, 0, tab), unescape(line, tab + 1, line.length))
-        : new KeyValue(Arrays.copyOf(line, tab), Arrays.copyOfRange(line, tab + 1, line.length));
+    if (!escapes) {
+      return new KeyValue(Arrays.copyOf(line, tab), Arrays.copyOfRange(line, tab + 1, line.length));
+    }
+    byte[] key = unescape(line, 0, tab);
+    boolean binaryKey = key.length < tab && ByteText.isUtf8(Arrays.copyOf(line, tab));
+    return new KeyValue(key, unescape(line, tab + 1, line.length), null, binaryKey);
   }
 
   static int indexOf(byte[] line, char wanted) {

@@ -241,6 +241,18 @@ class SavedFilesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{\"key_base64\":\"/A==\",\"value\":1}",
+        "{\"kvs\":[{\"key\":\"/A==\",\"value\":\"MQ==\"}]}",
+        "\\xfc\t1"
+      })
+  void aKeyWhoseBytesAreSpelledOutNeedsNoEncoding(String text) throws IOException {
+    assertThat(read(text)).containsExactly("\\xfc=1");
+    assertThat(notes).isEmpty();
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param valueBytes largest value, from 1 byte to 2 MiB
  * @param batchBytes one write: its keys and values, those of its conditions, and {@link
  *     #ITEM_BYTES} for each mutation and condition; or the keys of one batch get. From 1 byte to 2
- *     MiB + 17 KiB
+ *     MiB + 64 KiB
  */
 public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   /** The most that the limit of a key may be. */
@@ -33,7 +33,11 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   public static final ByteString BEHIND_ALL_KEYS = behindAllKeys();
 
   private static final int MAX_VALUE_BYTES = 2 << 20;
-  private static final int MAX_BATCH_BYTES = MAX_VALUE_BYTES + MAX_KEY_BYTES + 1024;
+
+  /**
+   * The largest value, its key, and conditions on that key and on a lock, however long both are.
+   */
+  private static final int MAX_BATCH_BYTES = MAX_VALUE_BYTES + 4 * MAX_KEY_BYTES;
 
   /**
    * What one mutation or condition counts besides its key and value: many small ones must not
@@ -386,7 +390,13 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
     return KvErrors.badField(
         reason,
         field,
-        field + " has " + bytes + " bytes, the limit is " + limit + " bytes: " + remedy);
+        field
+            + " has "
+            + bytes
+            + " bytes, the limit is "
+            + Plural.of(limit, "byte")
+            + ": "
+            + remedy);
   }
 
   private static void checkLimit(List<String> faults, String what, int bytes, int most) {

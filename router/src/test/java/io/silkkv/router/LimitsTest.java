@@ -29,9 +29,13 @@ class LimitsTest {
   }
 
   @Test
-  void theLargestPutFitsIntoABatch() {
+  void theLargestPutFitsIntoABatchWithConditionsOnItsKeyAndOnALock() {
+    Condition.Builder longKey =
+        Condition.newBuilder().setKey(ByteString.copyFrom(new byte[Limits.MAX_KEY_BYTES]));
     WriteRequest largest =
         WriteRequest.newBuilder()
+            .addConditions(longKey.setVersionEquals(7))
+            .addConditions(longKey.setValueEquals(ByteString.copyFrom(new byte[4 << 10])))
             .addMutations(
                 Mutation.newBuilder()
                     .setPut(

@@ -29,6 +29,7 @@ import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.log.KeptLog;
 import io.silkkv.router.KeepTogether;
+import io.silkkv.router.Limits;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.TlsMode;
@@ -313,9 +314,10 @@ public final class Setting<T> {
   public static final Setting<Integer> LIMITS_BATCH_BYTES =
       of(
           "limits.batch-bytes",
-          size(1, 2 * MIB),
-          "2MiB",
-          "Maximum total size of the keys and values in one write.");
+          size(1, Limits.DEFAULT.batchBytes()),
+          "2112KiB",
+          "Maximum total size of the keys and values in one write, with those of its conditions."
+              + " The default has room for the largest value and its key.");
 
   public static final Setting<Integer> CLIENTS_MAX_CONNECTIONS =
       auto(

@@ -164,7 +164,8 @@ record ValueType<T>(String description, Function<Object, T> parser) {
 
   /** A size as a user would write it, rounded down. */
   static String sizeText(long bytes) {
-    if (bytes >= 1 << 20) {
+    // Of a few MiB, rounding would take too much.
+    if (bytes >= 4 << 20 || (bytes > 0 && bytes % (1 << 20) == 0)) {
       return (bytes >> 20) + "MiB";
     }
     return bytes >= 1 << 10 ? (bytes >> 10) + "KiB" : Long.toString(bytes);

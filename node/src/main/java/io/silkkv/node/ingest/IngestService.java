@@ -46,6 +46,9 @@ public final class IngestService extends IngestGrpc.IngestImplBase implements Au
   private static final Logger LOG = LoggerFactory.getLogger(IngestService.class);
   private static final int RETRY_MILLIS = 500;
 
+  /** Commands up to 0.4.0 fail on a larger limit. It has room for every record of an SST file. */
+  private static final int MOST_TOLD_BATCH_BYTES = (2 << 20) + (17 << 10);
+
   private final String peerId;
   private final ShardMapHolder maps;
   private final Limits limits;
@@ -79,7 +82,7 @@ public final class IngestService extends IngestGrpc.IngestImplBase implements Au
         GetIngestLimitsResponse.newBuilder()
             .setKeyBytes(limits.keyBytes())
             .setValueBytes(limits.valueBytes())
-            .setBatchBytes(limits.batchBytes())
+            .setBatchBytes(Math.min(limits.batchBytes(), MOST_TOLD_BATCH_BYTES))
             .build());
     out.onCompleted();
   }

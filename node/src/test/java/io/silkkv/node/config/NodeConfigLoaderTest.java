@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.IoPolicy;
+import io.silkkv.router.Limits;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.TlsMode;
 import java.io.IOException;
@@ -82,6 +83,7 @@ class NodeConfigLoaderTest {
     assertThat(config.self().raft()).isEqualTo(new NodeAddress("127.0.0.1", 7401));
     assertThat(config.get(Setting.ENGINE_MEMTABLE_BYTES)).isEqualTo(64L << 20);
     assertThat(config.get(Setting.LIMITS_VALUE_BYTES)).isEqualTo(2 << 20);
+    assertThat(config.get(Setting.LIMITS_BATCH_BYTES)).isEqualTo(Limits.DEFAULT.batchBytes());
     assertThat(config.get(Setting.NODE_DATA_DIR)).isAbsolute();
   }
 

@@ -19,6 +19,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.transport.Connections;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
@@ -122,7 +123,8 @@ class GreedyClientTest {
   void theRequestsWithMostItemsAreServed() {
     WriteRequest write =
         WriteRequest.newBuilder()
-            .addAllMutations(Collections.nCopies((2 << 20) / 18, Requests.put("a", "1")))
+            .addAllMutations(
+                Collections.nCopies(Limits.DEFAULT.batchBytes() / 18, Requests.put("a", "1")))
             .build();
 
     assertThat(node.kv().write(write).getApplied()).isTrue();

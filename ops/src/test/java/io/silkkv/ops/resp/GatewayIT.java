@@ -432,13 +432,21 @@ class GatewayIT {
 
   @Test
   void whatIsTooLargeIsRefusedAndTheConnectionGoesOn() throws Exception {
-    String nearlyTwo = MEBIBYTE.repeat(2).substring(100);
+    String largest = MEBIBYTE.repeat(2);
     try (RespServer gateway = node.gateway().start();
         Wire wire = connect(gateway)) {
       wire.send("*3\r\n$3\r\nset\r\n$3\r\nbig\r\n$3145728\r\n");
       assertThat(wire.read()).asString().contains("the limit is 2097152");
       wire.send(MEBIBYTE.repeat(3) + "\r\n");
-      assertThat(wire.call("set", "big", nearlyTwo)).isEqualTo("+OK");
+      assertThat(wire.call("set", "big", largest)).isEqualTo("+OK");
+      String longest = "k".repeat((16 << 10) - "redis/".length());
+      assertThat(wire.call("set", longest, largest, "nx", "ex", "3600")).isEqualTo("+OK");
+      assertThat(wire.call("setrange", longest, "0", "y")).isEqualTo(":" + largest.length());
+      assertThat(
+              wire.call(
+                  "eval", "return redis.call('set', KEYS[1], ARGV[1])", "1", longest, largest))
+          .isEqualTo("+OK");
+      assertThat(wire.call("del", longest)).isEqualTo(":1");
       assertThat(wire.call("append", "big", MEBIBYTE)).asString().contains("exceeds maximum");
       assertThat(wire.call("hset", "big-hash", "a", MEBIBYTE)).isEqualTo(":1");
       assertThat(wire.call("hset", "big-hash", "c", "", "b", MEBIBYTE))
@@ -448,7 +456,7 @@ class GatewayIT {
       assertThat(wire.call(("hmget big-hash" + " a".repeat(40)).split(" ", -1)))
           .asString()
           .contains("the reply would exceed");
-      assertThat(wire.pipeline(times(4, i -> List.of("set", "big" + i, nearlyTwo))))
+      assertThat(wire.pipeline(times(4, i -> List.of("set", "big" + i, largest))))
           .containsOnly("+OK");
       assertThat(wire.call("del", "big", "big0", "big1", "big2", "big3", "big-hash"))
           .isEqualTo(":6");

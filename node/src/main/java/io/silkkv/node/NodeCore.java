@@ -390,13 +390,15 @@ public final class NodeCore implements AutoCloseable {
 
   private List<BindableService> allServices() throws IOException {
     List<BindableService> all = new ArrayList<>(data.services());
-    var relay = new AdminRelay(nodeId, node -> channels.channel(node, Link.SHORT));
+    var relay = new AdminRelay(nodeId, channels::channel);
     all.add(relay.around(new AdminService(facts(), replicas, maps, status, data, client, loop)));
     all.add(relay.around(placementService()));
-    all.addAll(List.of(health, watches, watches.historyService(), access.service(), vitals));
-    all.addAll(List.of(diagnostics, server.transferService(), founding.service()));
-    all.add(closers.add("ingest", ingestService()));
-    all.add(closers.add("backups", backupService()));
+    all.addAll(List.of(health, watches, watches.historyService(), vitals, founding.service()));
+    all.add(relay.around(access.service()));
+    all.add(relay.around(diagnostics));
+    all.add(relay.around(server.transferService()));
+    all.add(relay.around(closers.add("ingest", ingestService())));
+    all.add(relay.around(closers.add("backups", backupService())));
     return List.copyOf(all);
   }
 

@@ -6,7 +6,9 @@ import io.silkkv.node.cluster.Recordings;
 import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.node.diagnosis.Members;
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.admin.Refusals;
+import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.why.TimeRange;
@@ -82,7 +84,12 @@ final class PastOptions {
   }
 
   /** An answer from some nodes is worth having, and says which are missing. */
-  static void requireAnAnswer(Inquiry inquiry, ShardMap map) {
+  static void requireAnAnswer(Inquiry inquiry, ShardMap map, Console console) {
+    for (Throwable failure : inquiry.failures().values()) {
+      if (failure instanceof StatusRuntimeException call && FailedCalls.lacksRelay(call)) {
+        console.report(FailedCalls.describe(call));
+      }
+    }
     if (inquiry.failures().size() < map.nodes().size()) {
       return;
     }

@@ -56,7 +56,7 @@ final class SlowCommand implements Callable<Integer> {
       ShardMap map = admin.map().shards();
       Inquiry inquiry = PastOptions.inquiry(admin, map, clock);
       List<SlowCallLine> calls = inquiry.slowest(range.fromMillis(), range.toMillis(), limit);
-      PastOptions.requireAnAnswer(inquiry, map);
+      PastOptions.requireAnAnswer(inquiry, map, console);
       WhyReport coverage = inquiry.coverage(range.fromMillis(), range.toMillis());
       if (past.json()) {
         console.out().print(WhyJson.calls(range, calls, coverage, inquiry.notes()));

@@ -57,7 +57,7 @@ final class WhyCommand implements Callable<Integer> {
       ShardMap map = admin.map().shards();
       Inquiry inquiry = PastOptions.inquiry(admin, map, clock);
       WhyReport report = inquiry.why(range.fromMillis(), range.toMillis());
-      PastOptions.requireAnAnswer(inquiry, map);
+      PastOptions.requireAnAnswer(inquiry, map, console);
       Instant moment = range.moment();
       if (moment != null) {
         report = nearestFirst(report, moment.toEpochMilli());

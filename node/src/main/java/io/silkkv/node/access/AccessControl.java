@@ -78,14 +78,15 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
   public void refused(NodeTls.Refusal refusal) {
     String port = refusal.port().name().toLowerCase(Locale.ROOT) + " port";
     audit.refused(
-        new AuditLog.Origin("", "none", refusal.remote(), port),
+        new AuditLog.Origin("", "none", refusal.remote(), port, Relaying.NONE),
         KvErrors.refused(Reason.UNAUTHENTICATED, refusal.reason()));
   }
 
   /** Why an HTTP request is refused; null when it is served. */
   public @Nullable ErrorDetail check(
       String route, Peer peer, @Nullable String authorization, SocketAddress remote) {
-    return new Caller(checks, route, peer, authorization, remote).refusal(Right.of(route));
+    return new Caller(checks, route, peer, authorization, remote, Relaying.NONE)
+        .refusal(Right.of(route));
   }
 
   @Override
@@ -98,7 +99,8 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
             method,
             Peer.of(call.getAttributes()),
             headers.get(BearerToken.HEADER),
-            call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+            call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+            Relaying.of(call.getMethodDescriptor(), headers));
     Right right = Right.of(method);
     ErrorDetail refusal = caller.refusal(right);
     if (refusal != null) {

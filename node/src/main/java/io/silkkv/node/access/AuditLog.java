@@ -14,6 +14,7 @@ import io.silkkv.node.runtime.Mount;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.KeyText;
+import io.silkkv.router.Plural;
 import io.silkkv.v1.ErrorDetail;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,7 +72,7 @@ final class AuditLog implements AutoCloseable {
    *
    * @param via the kind of credentials
    */
-  record Origin(String user, String via, String remote, String call) {}
+  record Origin(String user, String via, String remote, String call, Relaying relaying) {}
 
   AuditLog(Mount files, Path directory, long fileBytes, InstantSource clock, Platform platform) {
     this.files = files;
@@ -111,14 +112,22 @@ final class AuditLog implements AutoCloseable {
   }
 
   private Struct.Builder line(Origin origin, String outcome, String detail) {
-    return Struct.newBuilder()
-        .putFields("time", text(clock.instant().truncatedTo(ChronoUnit.MILLIS)))
-        .putFields("user", text(origin.user()))
-        .putFields("via", text(origin.via()))
-        .putFields("remote", text(origin.remote()))
-        .putFields("call", text(origin.call()))
-        .putFields("outcome", text(outcome))
-        .putFields("detail", text(detail));
+    Struct.Builder line =
+        Struct.newBuilder()
+            .putFields("time", text(clock.instant().truncatedTo(ChronoUnit.MILLIS)))
+            .putFields("user", text(origin.user()))
+            .putFields("via", text(origin.via()))
+            .putFields("remote", text(origin.remote()))
+            .putFields("call", text(origin.call()));
+    Relaying relaying = origin.relaying();
+    if (!relaying.target().isEmpty()) {
+      line.putFields("target", text(relaying.target()));
+    }
+    if (!relaying.relay().isEmpty()) {
+      line.putFields("relayed_by", text(relaying.relay()))
+          .putFields("relayed_from", text(relaying.from()));
+    }
+    return line.putFields("outcome", text(outcome)).putFields("detail", text(detail));
   }
 
   /** What may be logged of a request: it is short, and has no values and no secrets. */
@@ -144,7 +153,7 @@ final class AuditLog implements AutoCloseable {
       return text(
           KEY_FIELDS.contains(name)
               ? KeyText.format(bytes.substring(0, Math.min(bytes.size(), TEXT_CHARS + 1)))
-              : bytes.size() + " bytes");
+              : Plural.of(bytes.size(), "byte"));
     }
     return value instanceof Boolean flag ? Values.of(flag) : text(value);
   }

@@ -2,6 +2,7 @@ package io.silkkv.node.access;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
+import io.grpc.Metadata;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.Peer;
@@ -49,6 +50,7 @@ public final class Caller {
   private final Peer peer;
   private final @Nullable Token token;
   private final @Nullable SocketAddress remote;
+  private final Relaying relaying;
 
   /** A cache; a race costs one more look-up. */
   private volatile @Nullable Identity known;
@@ -58,12 +60,14 @@ public final class Caller {
       String call,
       Peer peer,
       @Nullable String authorization,
-      @Nullable SocketAddress remote) {
+      @Nullable SocketAddress remote,
+      Relaying relaying) {
     this.checks = checks;
     this.call = call;
     this.peer = peer;
     this.token = authorization == null ? null : Token.ofHeader(authorization);
     this.remote = remote;
+    this.relaying = relaying;
   }
 
   /** Of the gRPC call that this thread serves; null in a server without access control. */
@@ -83,6 +87,11 @@ public final class Caller {
   public String address() {
     String text = String.valueOf(remote);
     return text.substring(text.lastIndexOf('/') + 1);
+  }
+
+  /** The headers by which a node that relays this call tells the target's audit log whose it is. */
+  public Metadata relayedBy(String nodeId) {
+    return Relaying.headers(nodeId, address(), name());
   }
 
   /** Whether it may see all keys. The question is not audited. */
@@ -256,7 +265,14 @@ public final class Caller {
     } else if (peer instanceof Peer.Client) {
       via = "certificate";
     }
-    return new AuditLog.Origin(name(), via, address(), call);
+    // In plaintext a node cannot be told from a client, and there are no users.
+    boolean mayRelay = isNode() || peer instanceof Peer.Plaintext;
+    return new AuditLog.Origin(
+        isNode() ? relaying.user() : name(),
+        via,
+        address(),
+        call,
+        mayRelay ? relaying : relaying.ofClient());
   }
 
   private @Nullable User validUser(Identity identity) {

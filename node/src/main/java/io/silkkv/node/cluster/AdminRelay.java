@@ -3,6 +3,7 @@ package io.silkkv.node.cluster;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -12,29 +13,46 @@ import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.node.access.Caller;
+import io.silkkv.node.diagnosis.KeyMask;
 import io.silkkv.router.CallFailures;
+import io.silkkv.router.Link;
 import io.silkkv.router.names.Addressee;
+import io.silkkv.v1.BackupGrpc;
+import io.silkkv.v1.DiagnosticsGrpc;
+import io.silkkv.v1.IngestGrpc;
+import io.silkkv.v1.Recording;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.function.BiFunction;
 
 /**
  * Passes a command's call on to a node that the command cannot reach, as behind a port-forward or a
- * load balancer. The other node sees this node as the caller, so the relay must stand behind access
- * control, which checks and audits the user. Deadline and cancellation travel with the gRPC
- * context, and the limits on open calls bound the relayed ones. Thread-safe.
+ * load balancer. The other node grants it the rights of a node, and learns of the user only for its
+ * audit log. So the relay must stand behind access control, and takes out of an answer what the
+ * user may not see. Deadline and cancellation travel with the gRPC context, and the limits on open
+ * calls bound the relayed ones. Thread-safe.
  */
 public final class AdminRelay implements ServerInterceptor {
+  /** Calls whose request or answer may have hundreds of kilobytes. */
+  private static final Set<String> LARGE =
+      Set.of(
+          BackupGrpc.getReadMethod().getFullMethodName(),
+          IngestGrpc.getUploadMethod().getFullMethodName(),
+          DiagnosticsGrpc.getGetRecordingMethod().getFullMethodName());
+
   private final String nodeId;
-  private final Function<String, Channel> channels;
+  private final BiFunction<String, Link, Channel> channels;
 
   /**
    * @param channels gives the channel to a node, by its id; see {@link NodeChannels#channel}
    */
-  public AdminRelay(String nodeId, Function<String, Channel> channels) {
+  public AdminRelay(String nodeId, BiFunction<String, Link, Channel> channels) {
     this.nodeId = nodeId;
     this.channels = channels;
   }
@@ -60,22 +78,33 @@ public final class AdminRelay implements ServerInterceptor {
       String target, MethodDescriptor<Q, A> method, Q request, StreamObserver<A> out) {
     // With a handler, what is sent to a client that went away is dropped instead of thrown.
     ((ServerCallStreamObserver<A>) out).setOnCancelHandler(() -> {});
+    Caller caller = Caller.current();
+    Metadata origin = caller == null ? new Metadata() : caller.relayedBy(nodeId);
+    Link link = LARGE.contains(method.getFullMethodName()) ? Link.BULK : Link.SHORT;
     var unused =
         PeerClient.<Channel, A>call(
                 target,
-                () -> channels.apply(target),
+                () ->
+                    ClientInterceptors.intercept(
+                        channels.apply(target, link),
+                        MetadataUtils.newAttachHeadersInterceptor(origin)),
                 (channel, answer) ->
                     ClientCalls.asyncUnaryCall(
                         channel.newCall(method, CallOptions.DEFAULT), request, answer))
             .whenComplete(
                 (answer, failure) -> {
                   if (failure == null) {
-                    out.onNext(answer);
+                    out.onNext(caller == null || caller.isAdmin() ? answer : withoutKeys(answer));
                     out.onCompleted();
                   } else {
                     out.onError(explain(target, failure));
                   }
                 });
+  }
+
+  @SuppressWarnings("unchecked") // the same type as the answer's
+  private static <A> A withoutKeys(A answer) {
+    return answer instanceof Recording recording ? (A) KeyMask.masked(recording) : answer;
   }
 
   private Throwable explain(String target, Throwable failure) {

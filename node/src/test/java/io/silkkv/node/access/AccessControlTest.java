@@ -23,6 +23,7 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.names.Addressee;
@@ -30,16 +31,20 @@ import io.silkkv.router.tls.BearerToken;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.AccessGrpc;
 import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.ChangeRulesRequest;
 import io.silkkv.v1.CreateTokenRequest;
 import io.silkkv.v1.CreateTokenResponse;
+import io.silkkv.v1.DiagnosticsGrpc;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.FlushRequest;
 import io.silkkv.v1.GetNodeStatusRequest;
+import io.silkkv.v1.GetRecordingRequest;
 import io.silkkv.v1.GetRulesRequest;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.Reason;
+import io.silkkv.v1.Recording;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
@@ -54,11 +59,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -215,6 +223,65 @@ class AccessControlTest {
                   .isEqualTo("n1"));
       assertRelayed("Flush", caller, () -> admin.flush(FlushRequest.getDefaultInstance()));
     }
+  }
+
+  @Test
+  void aRelayedRecordingHasKeysAndSettingsOnlyForAnAdmin() {
+    var request = GetRecordingRequest.newBuilder().setWithSettings(true).build();
+    Function<String, Recording> ofN1 =
+        caller ->
+            DiagnosticsGrpc.newBlockingStub(nodes.channel(caller, 0))
+                .withInterceptors(Addressee.relayedTo("n1"))
+                .getRecording(request);
+
+    assertThat(ofN1.apply("root").getKeysShown()).isTrue();
+    assertThat(ofN1.apply("root").getSettingsMap()).containsEntry("node.id", "n1");
+    assertThat(ofN1.apply("watcher").getKeysShown()).isFalse();
+    assertThat(ofN1.apply("watcher").getSettingsMap()).isEmpty();
+  }
+
+  @Test
+  void usersAreNotChangedWithTheRightsOfARelay() {
+    var access =
+        AccessGrpc.newBlockingStub(nodes.channel("root", 0))
+            .withInterceptors(Addressee.relayedTo("n1"));
+
+    assertThat(access.getRules(GetRulesRequest.getDefaultInstance()).getEnabled()).isTrue();
+    assertThatThrownBy(() -> access.changeRules(ChangeRulesRequest.getDefaultInstance()))
+        .hasMessageContaining("node n0 answers at its address");
+  }
+
+  @Test
+  void bothEndsOfARelayAuditTheUser() {
+    nodes.change("add_user {user: 'far' roles: 'admin'}");
+    var unused =
+        AdminGrpc.newBlockingStub(nodes.channel("far", 0))
+            .withInterceptors(
+                Addressee.relayedTo("n1"),
+                MetadataUtils.newAttachHeadersInterceptor(Relaying.headers("x", "x", "forged")))
+            .flush(FlushRequest.getDefaultInstance());
+
+    String atRelay = auditLineOf("far", 0);
+    assertThat(atRelay).contains("Admin/Flush", "\"target\":\"n1\"").doesNotContain("relayed_by");
+    String remote = atRelay.replaceFirst(".*\"remote\":(\"[^\"]+\").*", "$1");
+    assertThat(auditLineOf("far", 1))
+        .contains(
+            "Admin/Flush", "\"via\":\"node ", "\"relayed_by\":\"n0\"", "\"relayed_from\":" + remote)
+        .doesNotContain("\"target\"");
+  }
+
+  private static String auditLineOf(String user, int node) {
+    Path file = nodes.data(node).resolve("audit/admin.log");
+    return await()
+        .atMost(Duration.ofMinutes(2))
+        .ignoreException(NoSuchFileException.class)
+        .until(
+            () ->
+                Files.readAllLines(file).stream()
+                    .filter(line -> line.contains("Z\",\"user\":\"" + user + "\""))
+                    .findFirst(),
+            Optional::isPresent)
+        .orElseThrow();
   }
 
   private static void assertRelayed(String method, String caller, ThrowingCallable call) {

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AuditLogTest {
-  private static final AuditLog.Origin ORIGIN = new AuditLog.Origin("a\nb", "none", "", "call");
+  private static final AuditLog.Origin ORIGIN =
+      new AuditLog.Origin("a\nb", "none", "", "call", Relaying.NONE);
   private static final InstantSource CLOCK = InstantSource.fixed(Instant.EPOCH);
 
   @TempDir private Path dir;

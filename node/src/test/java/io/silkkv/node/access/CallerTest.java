@@ -54,7 +54,7 @@ class CallerTest {
   }
 
   private Caller caller(Peer peer, @Nullable String authorization) {
-    return new Caller(checks, "call", peer, authorization, null);
+    return new Caller(checks, "call", peer, authorization, null, Relaying.NONE);
   }
 
   private static @Nullable ErrorDetail get(Caller caller) {

@@ -155,7 +155,7 @@ public final class AdminClient implements AutoCloseable {
 
   /** An older node answers in the place of another, which would show this one as up. */
   private StatusOrFailure statusOf(NodeInfo node) {
-    NodeStatus status = routes.call(node, this::status);
+    NodeStatus status = status(channel(node));
     if (status.getNodeId().equals(node.nodeId())) {
       return new StatusOrFailure(status, "");
     }
@@ -199,7 +199,7 @@ public final class AdminClient implements AutoCloseable {
 
   /** The same of a node, wherever it is reached. */
   public List<Event> events(NodeInfo node) {
-    return routes.call(node, this::events);
+    return events(channel(node));
   }
 
   private List<Event> events(Channel node) {
@@ -219,7 +219,7 @@ public final class AdminClient implements AutoCloseable {
 
   /** The same at a node, wherever it is reached. */
   public List<EngineOptionStatus> changeEngineOptions(NodeInfo node, Map<String, String> values) {
-    return explained(() -> routes.call(node, at -> changeEngineOptions(at, values)));
+    return explained(() -> changeEngineOptions(channel(node), values));
   }
 
   private List<EngineOptionStatus> changeEngineOptions(Channel node, Map<String, String> values) {
@@ -351,7 +351,7 @@ public final class AdminClient implements AutoCloseable {
   /** The same from one try at a node; empty when that fails, as at an older release. */
   public Optional<PlacementReport> placementAt(NodeInfo node) {
     try {
-      return Optional.of(routes.call(node, at -> explainPlacement(withDeadline(at))));
+      return Optional.of(explainPlacement(withDeadline(channel(node))));
     } catch (StatusRuntimeException e) {
       LOG.debug("{} does not explain the placement", node.nodeId(), e);
       return Optional.empty();
@@ -429,7 +429,7 @@ public final class AdminClient implements AutoCloseable {
       }
       try {
         if (leader != null) {
-          return routes.call(known.shards().node(leader), call.compose(this::withDeadline));
+          return call.apply(withDeadline(channel(known.shards().node(leader))));
         }
       } catch (StatusRuntimeException e) {
         ErrorDetail detail = KvErrors.fromStatus(e);
@@ -484,11 +484,11 @@ public final class AdminClient implements AutoCloseable {
   }
 
   /**
-   * The channel to a node, without a relay. Finding its address may take calls, so keep the result.
-   * Any other node refuses its calls, and the next call resolves the name again.
+   * The channel to a node, through a relay if need be. Finding its address may take calls, so keep
+   * the result. Any other node refuses its calls, and the next call resolves the name again.
    */
   public Channel channel(NodeInfo node) {
-    return routes.direct(node);
+    return routes.to(node);
   }
 
   /** A channel without a deadline, which is closed with this client. */

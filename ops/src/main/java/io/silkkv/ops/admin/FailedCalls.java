@@ -1,11 +1,13 @@
 package io.silkkv.ops.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.router.CallFailures;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.names.Addressee;
 import io.silkkv.router.names.ClusterChannel;
@@ -13,11 +15,29 @@ import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** What the failure of an administrative call means. */
 public final class FailedCalls {
+  private static final Metadata.Key<byte[]> AT_RELAY =
+      Metadata.Key.of("silkkv-at-relay-bin", Metadata.BINARY_BYTE_MARSHALLER);
+  private static final Metadata.Key<String> NO_RELAY =
+      Metadata.Key.of("silkkv-no-relay", Metadata.ASCII_STRING_MARSHALLER);
+
   private FailedCalls() {}
+
+  static void noteWhatTheRelayMet(Metadata trailers, String why) {
+    trailers.put(AT_RELAY, why.getBytes(UTF_8));
+  }
+
+  static void noteThatNoNodeRelays(Metadata trailers) {
+    trailers.put(NO_RELAY, "1");
+  }
+
+  /** Whether a node was out of reach, and the endpoint would not pass the call on. */
+  public static boolean lacksRelay(StatusRuntimeException e) {
+    Metadata trailers = e.getTrailers();
+    return trailers != null && trailers.containsKey(NO_RELAY);
+  }
 
   /** Whether a node did nothing, and expects that to be different soon. */
   public static boolean asksForRetry(ErrorDetail detail) {
@@ -34,16 +54,22 @@ public final class FailedCalls {
   /** Why a call has failed, and why a relay did not reach the node either, if that differs. */
   static String reason(StatusRuntimeException e) {
     String direct = KvErrors.fromStatus(e).getMessage();
-    return Stream.of(e.getSuppressed())
-        .map(CallFailures::describe)
+    return Optional.ofNullable(e.getTrailers())
+        .map(trailers -> trailers.get(AT_RELAY))
+        .map(relayed -> new String(relayed, UTF_8))
         .filter(relayed -> !relayed.equals(direct))
-        .map(relayed -> "; from inside the cluster: " + relayed)
-        .reduce(direct, String::concat);
+        .map(relayed -> direct + "; from inside the cluster: " + relayed)
+        .orElse(direct);
   }
 
   /** Why a call has failed. It names the address, unless the right node has given its own words. */
   public static String describe(StatusRuntimeException e) {
-    String why = reason(e);
+    String why =
+        reason(e)
+            + (lacksRelay(e)
+                ? "; the endpoint does not relay this call, so if that node is up, run the command in"
+                    + " the nodes' network, or give a tunnel to each node as --endpoint"
+                : "");
     boolean fromNode =
         StatusProto.fromStatusAndTrailers(e.getStatus(), e.getTrailers()).getDetailsCount() > 0;
     String link = hasNotArrived(e) ? " cannot be reached from here: " : ": ";

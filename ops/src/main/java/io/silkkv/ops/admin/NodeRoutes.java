@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,9 +105,11 @@ final class NodeRoutes implements AutoCloseable {
     }
   }
 
-  /** A channel to a node's {@link #address}, whose calls any other node refuses. */
-  Channel direct(NodeInfo node) {
-    return ClientInterceptors.intercept(at(address(node)), Addressee.naming(node.nodeId()));
+  /** A channel to a node's {@link #address}, or else through a relay. No other node serves it. */
+  Channel to(NodeInfo node) {
+    return new NodeChannel(
+        ClientInterceptors.intercept(at(address(node)), Addressee.naming(node.nodeId())),
+        () -> relayed(node));
   }
 
   /** A channel through another node; null if no endpoint is known to relay. */
@@ -117,34 +118,6 @@ final class NodeRoutes implements AutoCloseable {
     return through == null
         ? null
         : ClientInterceptors.intercept(at(through), Addressee.relayedTo(node.nodeId()));
-  }
-
-  /**
-   * Makes one call at a node. It is repeated through a relay only if it has not arrived.
-   *
-   * @throws StatusRuntimeException that of the direct call, if the relay could not deliver either;
-   *     it has what the relay met as a suppressed exception
-   */
-  <R> R call(NodeInfo node, Function<Channel, R> call) {
-    try {
-      return call.apply(direct(node));
-    } catch (StatusRuntimeException direct) {
-      Channel detour = relayed(node);
-      if (detour == null || !FailedCalls.hasNotArrived(direct)) {
-        throw direct;
-      }
-      try {
-        return call.apply(detour);
-      } catch (StatusRuntimeException relayed) {
-        if (!FailedCalls.hasNotArrived(relayed)) {
-          throw relayed;
-        }
-        if (Addressee.wasNotRelayed(relayed.getTrailers())) {
-          direct.addSuppressed(relayed);
-        }
-        throw direct;
-      }
-    }
   }
 
   /** The channel to an address, without a deadline. */

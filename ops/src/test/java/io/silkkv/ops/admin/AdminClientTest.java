@@ -197,6 +197,16 @@ class AdminClientTest {
   }
 
   @Test
+  void aNodeOutOfReachThatNoEndpointRelaysToIsNamedWithTheRemedy() throws InterruptedException {
+    servers.get(1).shutdownNow().awaitTermination();
+    try (AdminClient admin = new AdminClient(List.of(address(1)), DEADLINE)) {
+      assertThat(explained(() -> admin.events(map.node("n2"))))
+          .startsWith(address(2) + " cannot be reached from here: connection refused")
+          .contains("does not relay", "nodes' network", "--endpoint");
+    }
+  }
+
+  @Test
   void replicasOutOfReachAreNamedInsteadOfAMissingLeader() {
     assertThat(new ClusterMap(map, Map.of(), Set.of("n1", "n2", "n3")).whyNoLeader(FIRST))
         .contains(address(1), address(2), address(3))

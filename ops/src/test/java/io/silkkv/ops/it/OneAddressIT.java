@@ -62,15 +62,29 @@ class OneAddressIT {
         .ends(2, refusal);
     through(1, "kv", "scan", "--count").ends(0, "4");
 
-    Invocation backup =
-        silkkv("backup", dir.resolve("backup"), endpoint(nodeWithoutData()), "--deadline=3");
-    backup.ends(3, "cannot be reached from here");
-    assertThat(backup.err()).contains("shop_kv").doesNotContain("leader");
+    assertRecordingsAndBackupsPass(nodeWithoutData());
 
     processes.get(2).destroyForcibly().waitFor();
     TestCluster.within(TestCluster.START_LIMIT)
         .untilAsserted(
             () -> through(1, "status").ends(3, "from inside the cluster: connection refused"));
+  }
+
+  private void assertRecordingsAndBackupsPass(int node) throws IOException {
+    Invocation why = through(node, "why");
+    why.ends(0, "");
+    assertThat(why.out() + why.err()).doesNotContain("does not answer", "cannot be reached");
+
+    Path backups = dir.resolve("backups");
+    through(node, "backup", backups).ends(0, "backup ");
+    Path file = Files.writeString(dir.resolve("more.tsv"), "k5\tv\n");
+    through(node, "load", "--ingest", file).ends(0, "loaded 1 record from 1 line ");
+    try (Following following = new Following(backups, endpoint(node))) {
+      following.nextPoint();
+    }
+    through(node, "kv", "del", "--prefix", "k").ends(0, "");
+    through(node, "restore", backups, "--at=latest", "--overwrite", "--yes")
+        .ends(0, "restored 5 keys");
   }
 
   private int nodeWithoutData() {

@@ -3,6 +3,7 @@ package io.silkkv.ops.backup.follow;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -52,6 +53,7 @@ record Continuity(Set<String> processIds, Set<String> losses) {
                         .getContinuity(GetContinuityRequest.getDefaultInstance())));
     Set<String> processIds = new HashSet<>();
     Set<String> losses = new HashSet<>();
+    String why = "";
     for (var call : calls.entrySet()) {
       try {
         GetContinuityResponse answer = call.getValue().get();
@@ -66,6 +68,7 @@ record Continuity(Set<String> processIds, Set<String> losses) {
         }
         if (e.getCause() instanceof StatusRuntimeException refusal) {
           Refusals.check(refusal);
+          why = ": " + FailedCalls.describe(refusal);
         }
         LOG.debug("{} does not tell its continuity", call.getKey(), e);
       }
@@ -73,7 +76,7 @@ record Continuity(Set<String> processIds, Set<String> losses) {
     // Of fewer nodes, two readings might have none in common.
     if (2 * processIds.size() <= map.meta().staying().size()) {
       throw new OpsException(
-          ExitCode.UNAVAILABLE, "too few nodes answer at their own addresses; see 'silkkv status'");
+          ExitCode.UNAVAILABLE, "too few nodes answer" + why + "; see 'silkkv status'");
     }
     return new Continuity(processIds, losses);
   }

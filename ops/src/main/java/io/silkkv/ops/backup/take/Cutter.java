@@ -62,11 +62,7 @@ final class Cutter {
         String why = String.valueOf(e.getMessage());
         if (nanoTime.getAsLong() - began >= patience.toNanos()) {
           throw new OpsException(
-              ExitCode.UNAVAILABLE,
-              "no backup was taken: "
-                  + why
-                  + "; a backup must reach the nodes at their own addresses or at --endpoint, see 'silkkv status'",
-              e);
+              ExitCode.UNAVAILABLE, "no backup was taken: " + why + "; see 'silkkv status'", e);
         }
         if (told.add(why)) {
           notes.accept(why + "; trying again");

@@ -52,26 +52,28 @@ public final class KvNode implements AutoCloseable {
    * @throws StartException when it cannot start, with what to do about it
    */
   public static KvNode start(NodeConfig config, FaultHandler faults, LongSupplier nanoTime) {
-    return start(config, faults, nanoTime, 0, () -> {});
+    return start(config, faults, nanoTime, 0, () -> {}, () -> {});
   }
 
   /**
    * For a node that has its process to itself, and so may warm up first.
    *
-   * @param warmedUp runs after that, before the node opens its replicas
+   * @param locked runs once no other process can be this node
+   * @param warmedUp runs after the warm-up, before the node opens its replicas
    */
   static KvNode start(
       NodeConfig config,
       FaultHandler faults,
       LongSupplier nanoTime,
       int warmUpMillis,
+      Runnable locked,
       Runnable warmedUp) {
     Closers closers = new Closers();
     boolean started = false;
     try {
       OwnNames.await(config.listen(), nanoTime);
       NodeConfig complete = SeedDiscovery.complete(config, nanoTime);
-      KvNode node = new KvNode(complete, faults, nanoTime, warmUpMillis, warmedUp, closers);
+      KvNode node = new KvNode(complete, faults, nanoTime, warmUpMillis, locked, warmedUp, closers);
       started = true;
       return node;
     } catch (IOException | RuntimeException e) {
@@ -88,6 +90,7 @@ public final class KvNode implements AutoCloseable {
       FaultHandler faults,
       LongSupplier nanoTime,
       int warmUpMillis,
+      Runnable locked,
       Runnable warmedUp,
       Closers closers)
       throws IOException {
@@ -96,7 +99,7 @@ public final class KvNode implements AutoCloseable {
     Host.log(config);
     machine = new LocalMachine(config, nanoTime, closers);
     Host.smallness(machine.cpuLimit().getAsDouble()).ifPresent(LOG::warn);
-    EarlySteps early = new EarlySteps(warmUpMillis, warmedUp);
+    EarlySteps early = new EarlySteps(warmUpMillis, locked, warmedUp);
     core = new NodeCore(config, machine, faults, closers, early);
     NodeMetrics metrics = closers.add("metrics", new NodeMetrics(core.replicas()));
     metrics.counter(
@@ -121,11 +124,13 @@ public final class KvNode implements AutoCloseable {
   /** Confined to the thread that starts the node. */
   private final class EarlySteps implements StartSteps {
     private final int warmUpMillis;
+    private final Runnable locked;
     private final Runnable warmedUp;
     private @Nullable AdminHttp http;
 
-    EarlySteps(int warmUpMillis, Runnable warmedUp) {
+    EarlySteps(int warmUpMillis, Runnable locked, Runnable warmedUp) {
       this.warmUpMillis = warmUpMillis;
+      this.locked = locked;
       this.warmedUp = warmedUp;
     }
 
@@ -134,6 +139,7 @@ public final class KvNode implements AutoCloseable {
     public void locked() throws IOException {
       http = closers.add("HTTP", startHttp());
       http.allowHosts(config.get(Setting.NODE_HTTP_HOSTS));
+      locked.run();
     }
 
     @Override

@@ -11,6 +11,8 @@ import io.silkkv.node.fault.UncaughtErrors;
 import io.silkkv.node.output.StandardStreams;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.SuppressForbidden;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +70,9 @@ public final class NodeMain {
             StandardStreams.guardJvm();
           };
       int warmUpMillis = config.get(Setting.NODE_WARM_UP_MILLIS);
-      KvNode node = KvNode.start(config, faults, System::nanoTime, warmUpMillis, warmedUp);
+      KvNode node =
+          KvNode.start(
+              config, faults, System::nanoTime, warmUpMillis, NodeMain::writePid, warmedUp);
       Runtime.getRuntime()
           .addShutdownHook(Threads.thread("silkkv-stop", () -> stop(node, config, uncaught)));
       var unused = node.ready().thenRun(() -> System.out.println(readyLine(node.self())));
@@ -82,6 +86,21 @@ public final class NodeMain {
     } catch (RuntimeException | Error e) {
       LOG.error("start failed", e);
       fail(FaultHandler.EXIT_CODE, "cannot start: " + e);
+    }
+  }
+
+  /**
+   * Updates the file that the launcher names for a node of {@code silkkv up}. The launcher cannot
+   * write it: a start that finds the node running must leave it alone.
+   */
+  private static void writePid() {
+    String file = System.getProperty("silkkv.pid-file");
+    if (file != null) {
+      try {
+        Files.writeString(Path.of(file), ProcessHandle.current().pid() + "\n");
+      } catch (IOException e) {
+        LOG.warn("cannot write this node's process id to {}: {}", file, e.toString());
+      }
     }
   }
 

@@ -40,7 +40,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  *   certs/             with TLS: a {@link CertificateDirectory}
  *   disk/VOLUME        what the disk carries, if the nodes divide that
  *   n1/node.yaml        configuration of the node, written anew at every start
- *   n1/node.pid        process id of the last start
+ *   n1/node.pid        process id of the last start, also of one by hand
  *   n1/data/           the node's data directory
  *   n1/log/node.log    standard error of the node; the previous 16 MiB are in node.log.1
  *   n1/log/node.out    standard output of the last start

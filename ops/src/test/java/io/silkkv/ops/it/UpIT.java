@@ -95,6 +95,7 @@ class UpIT {
       assertOptionsChangeWhileNodesRun(endpoint);
       assertShardsChangeGroupsAndMerge(endpoint);
       killNode(err, "n2");
+      assertAStartByHandIsInThePidFile("n2");
       stop(first);
     } finally {
       first.destroyForcibly();
@@ -149,6 +150,28 @@ class UpIT {
                     .content()
                     .contains("node " + id + " was killed by signal 9; 2 of 3 nodes run")
                     .contains("node --config"));
+  }
+
+  private void assertAStartByHandIsInThePidFile(String id) throws Exception {
+    Path home = dir.resolve("data").resolve(id);
+    ProcessBuilder byHand =
+        new ProcessBuilder(
+                TestCluster.launcher().script().toString(),
+                "node",
+                "--config",
+                home.resolve("node.yaml").toString())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    Process node = byHand.start();
+    try {
+      TestCluster.within(TestCluster.START_LIMIT)
+          .untilAsserted(
+              () -> assertThat(home.resolve("node.pid")).hasContent(String.valueOf(node.pid())));
+      assertThat(byHand.start().waitFor()).as("a second start").isEqualTo(75);
+      assertThat(home.resolve("node.pid")).hasContent(String.valueOf(node.pid()));
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
   }
 
   private static void stop(Process process) throws InterruptedException {

@@ -48,6 +48,6 @@ STOPSIGNAL SIGTERM
 # A start replays the log first, at most raft.unflushed-log-bytes of each shard.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 \
   CMD ["/opt/silkkv/bin/silkkv-ready"]
-# The launcher replaces itself by the Java process, so signals of the engine reach that.
+# As process 1, the launcher stays, and passes the engine's signals on to the Java process.
 ENTRYPOINT ["/opt/silkkv/bin/silkkv"]
 CMD ["node", "--config", "/etc/silkkv/node.yaml"]

@@ -36,14 +36,21 @@ public final class NativeLibraries {
   @CanIgnoreReturnValue
   public static synchronized Path load(Path fallback) {
     if (loadedFrom == null) {
-      String temporary = System.getProperty("java.io.tmpdir");
-      Path first = Path.of(System.getProperty("ZstdTempFolder", temporary));
-      Path directory = loadZstd(first, fallback);
+      Path directory = loadZstd(temporary(), fallback);
       loadJna(directory);
       LOG.debug("LZ4 uses {}", Lz4.factory());
       loadedFrom = directory;
     }
     return loadedFrom;
+  }
+
+  /** The same for a process that has no directory of its own. */
+  public static void load() {
+    load(temporary());
+  }
+
+  private static Path temporary() {
+    return Path.of(System.getProperty("ZstdTempFolder", System.getProperty("java.io.tmpdir")));
   }
 
   private static Path loadZstd(Path first, Path fallback) {
@@ -60,8 +67,7 @@ public final class NativeLibraries {
       throw new NativeLibraryException(
           "cannot load the zstd library from "
               + first
-              + " or "
-              + fallback
+              + (fallback.equals(first) ? "" : " or " + fallback)
               + " ("
               + reason(e)
               + "). Name a writable directory that is not mounted noexec:"

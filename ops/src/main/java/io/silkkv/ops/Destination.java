@@ -105,11 +105,7 @@ final class Destination {
   }
 
   Path scratch(Console console) {
-    String usual = console.environment().getOrDefault("TMPDIR", "");
-    Path directory =
-        temporary != null
-            ? temporary
-            : UserFiles.path(usual.isEmpty() ? System.getProperty("java.io.tmpdir") : usual);
+    Path directory = temporary != null ? temporary : console.temporaryDirectory();
     if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
       throw new OpsException(
           ExitCode.BAD_INPUT, directory + " is not a writable directory; name one with --temp-dir");

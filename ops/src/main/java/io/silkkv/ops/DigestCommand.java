@@ -53,7 +53,8 @@ final class DigestCommand implements Callable<Integer> {
 
   private RecordDigest ofFile(Path loadFile) {
     try (LoadReader reader = fileOptions.open(loadFile, console)) {
-      return FileDigest.of(loadFile, reader, fileOptions.skipUnreadable());
+      return FileDigest.of(
+          loadFile, reader, fileOptions.skipUnreadable(), console.temporaryDirectory());
     } catch (IOException e) {
       throw UserFiles.unreadable("load file", loadFile, e);
     }

@@ -1,5 +1,6 @@
 package io.silkkv.ops;
 
+import io.silkkv.engine.NativeLibraries;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -9,6 +10,7 @@ import io.silkkv.ops.ingest.KeyRange;
 import io.silkkv.ops.ingest.Scratch;
 import io.silkkv.ops.restore.BackupReader;
 import io.silkkv.ops.restore.Source;
+import io.silkkv.router.Plural;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -61,6 +63,7 @@ final class ExportCommand implements Callable<Integer> {
     if (!UserFiles.isDash(output) && Files.exists(output)) {
       throw new OpsException(ExitCode.BAD_INPUT, output + " exists; name a new file");
     }
+    NativeLibraries.load();
     try (Catalog catalog = destination.open(console)) {
       Source source = what.choose(catalog, catalog.history(), clock, console);
       try (var reader =
@@ -78,7 +81,7 @@ final class ExportCommand implements Callable<Integer> {
           "the export is incomplete: " + UserFiles.reason(e) + "; see --output and --temp-dir",
           e);
     }
-    console.err().println("exported " + keys + " keys");
+    console.err().println("exported " + Plural.of(keys, "key"));
     return ExitCode.OK;
   }
 

@@ -1,6 +1,7 @@
 package io.silkkv.ops;
 
 import io.silkkv.client.KvClient;
+import io.silkkv.engine.NativeLibraries;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.PointName;
@@ -68,6 +69,7 @@ final class FollowCommand implements Callable<Integer> {
             duration("--max-hold", maxHold, "1ms", "4s"),
             duration("--base-every", baseEvery, "1s", "30d"),
             copy.of(cluster));
+    NativeLibraries.load();
     try (Catalog catalog =
             destination.open(
                 console, options.base().patience().multipliedBy(CopyOptions.STORE_DEADLINES));

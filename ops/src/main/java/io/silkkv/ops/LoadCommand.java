@@ -18,6 +18,7 @@ import io.silkkv.ops.load.LoadReader;
 import io.silkkv.ops.load.LoadState;
 import io.silkkv.ops.load.RecordSink;
 import io.silkkv.ops.load.RefusedRecordException;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -256,11 +257,7 @@ final class LoadCommand implements Callable<Integer> {
   }
 
   private Path scratch() {
-    if (tempDir != null) {
-      return tempDir;
-    }
-    String named = console.environment().getOrDefault("TMPDIR", "");
-    return named.isEmpty() ? Ingester.Options.DEFAULT.scratch() : UserFiles.path(named);
+    return tempDir != null ? tempDir : console.temporaryDirectory();
   }
 
   private void skipOrStop(LoadLine.Unreadable bad) {
@@ -284,15 +281,19 @@ final class LoadCommand implements Callable<Integer> {
         .print(
             String.format(
                 Locale.ROOT,
-                "loaded %,d records from %,d lines (%s) in %.1f s, %,.0f/s; skipped %,d%n",
-                totals.loaded(),
-                totals.lines(),
+                "loaded %s from %s (%s) in %.1f s, %,.0f/s; skipped %,d%n",
+                Plural.grouped(totals.loaded(), "record"),
+                Plural.grouped(totals.lines(), "line"),
                 ByteSize.rounded(reader.bytesRead()),
                 seconds,
                 (totals.loaded() - before.loaded()) / seconds,
                 totals.skipped()));
     if (expired > 0) {
-      console.report(expired + " of these records had expired, and were not stored");
+      console.report(
+          expired
+              + " of these records had expired, and "
+              + (expired == 1 ? "was" : "were")
+              + " not stored");
     }
     if (totals.loaded() == 0 && totals.skipped() > 0) {
       throw new OpsException(ExitCode.BAD_INPUT, "every line was skipped; check the --format");

@@ -2,6 +2,7 @@ package io.silkkv.ops;
 
 import io.grpc.StatusRuntimeException;
 import io.silkkv.client.KvException;
+import io.silkkv.engine.NativeLibraryException;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.fault.UncaughtErrors;
 import io.silkkv.node.output.StandardStreams;
@@ -165,7 +166,7 @@ public final class OpsMain {
     if (failure instanceof StatusRuntimeException call) {
       return FailedCalls.explain(call);
     }
-    return failure instanceof CredentialFileException
+    return failure instanceof CredentialFileException || failure instanceof NativeLibraryException
         ? new OpsException(ExitCode.BAD_INPUT, String.valueOf(failure.getMessage()), failure)
         : failure;
   }

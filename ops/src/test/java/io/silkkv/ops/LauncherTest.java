@@ -1,6 +1,7 @@
 package io.silkkv.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.silkkv.ops.local.ClusterDirectory;
 import io.silkkv.ops.local.ClusterSpec;
@@ -27,6 +28,9 @@ class LauncherTest {
 
   @TempDir private Path dir;
   private Path script;
+
+  /** What runs the shell of the launcher. */
+  private final List<String> prefix = new ArrayList<>();
 
   private record Result(int exitCode, String out, String err) {}
 
@@ -75,19 +79,24 @@ class LauncherTest {
 
   private Result run(Path launcher, Map<String, String> environment, String... arguments)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("bash", launcher.toString()));
+    List<String> command = new ArrayList<>(prefix);
+    command.addAll(List.of("bash", launcher.toString()));
     command.addAll(List.of(arguments));
     Path out = dir.resolve("out");
     Path err = dir.resolve("err");
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
     builder.environment().keySet().removeIf(name -> name.contains("SILKKV_"));
-    builder.environment().remove("JAVA_HOME");
+    builder.environment().keySet().removeAll(List.of("JAVA_HOME", "XDG_CACHE_HOME"));
     builder.environment().put("HOME", dir.toString());
     builder.environment().put("PATH", dir.resolve("tools") + ":" + System.getenv("PATH"));
     builder.environment().putAll(environment);
     Process process = builder.start();
-    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    try {
+      assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    } finally {
+      process.destroyForcibly();
+    }
     return new Result(process.exitValue(), Files.readString(out), Files.readString(err));
   }
 
@@ -133,6 +142,143 @@ class LauncherTest {
     Result incomplete = runWith(script, command);
     assertThat(incomplete.exitCode()).isEqualTo(2);
     assertThat(incomplete.err()).contains("grpc-2.jar is missing");
+  }
+
+  /** The last one counts; /tmp without any. */
+  private static String temporaryDirectory(Result started) {
+    return started
+        .out()
+        .lines()
+        .filter(line -> line.startsWith("-Djava.io.tmpdir="))
+        .map(line -> line.substring(line.indexOf('=') + 1))
+        .reduce("/tmp", (earlier, later) -> later);
+  }
+
+  /** As on a mount with noexec, which only root could make, files elsewhere cannot be run. */
+  private void onlyRunsCodeIn(String name) throws IOException {
+    tool("chmod", "case \"$2\" in " + dir.resolve(name) + "/*) exec /bin/chmod \"$@\" ;; esac");
+  }
+
+  @Test
+  void aTemporaryDirectoryThatWorksIsKeptAndLeftEmpty() throws Exception {
+    Path asked = Files.createDirectory(dir.resolve("asked"));
+    Result result =
+        runWith(
+            script,
+            "restore",
+            "SILKKV_JAVA_OPTS",
+            "-Djava.io.tmpdir=" + asked,
+            "TMPDIR",
+            dir.toString());
+
+    assertThat(temporaryDirectory(result)).isEqualTo(asked.toString());
+    assertThat(asked).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node", "resp", "restore", "engine", "bench"})
+  void aTemporaryDirectoryThatCannotHoldLibrariesIsReplaced(String command) throws Exception {
+    String other = Files.createDirectory(dir.resolve("other")).toString();
+    String missing = "-Djava.io.tmpdir=" + dir.resolve("missing");
+    assertThat(
+            temporaryDirectory(
+                runWith(script, command, "SILKKV_JAVA_OPTS", missing, "TMPDIR", other)))
+        .isEqualTo(other);
+
+    onlyRunsCodeIn("cache");
+    String cache = Files.createDirectory(dir.resolve("cache")).toString();
+    Result result = runWith(script, command, "TMPDIR", other, "XDG_CACHE_HOME", cache);
+    assertThat(temporaryDirectory(result)).isEqualTo(cache + "/silkkv");
+    assertThat(result.out()).contains("-Djna.tmpdir=" + cache + "/silkkv");
+    assertThat(result.err()).isEmpty();
+  }
+
+  @Test
+  void kvSpendsNoTimeOnAProbe() throws Exception {
+    tool("mktemp", "touch " + dir.resolve("probed"));
+    assertThat(runWith(script, "kv").exitCode()).isZero();
+    assertThat(dir.resolve("probed")).doesNotExist();
+  }
+
+  @Test
+  void theFilesOfARestoreStayInATemporaryDirectoryThatRunsNoCode() throws Exception {
+    Files.writeString(fakeJdk("jdk25", "25").resolve("bin/java"), "#!/bin/sh\necho \"$TMPDIR\"\n");
+    Path asked = Files.createDirectory(dir.resolve("asked"));
+    onlyRunsCodeIn(".cache");
+
+    Result result =
+        runWith(
+            script,
+            "restore",
+            "SILKKV_JAVA_OPTS",
+            "-Djava.io.tmpdir=" + asked,
+            "TMPDIR",
+            dir.resolve("missing").toString());
+
+    assertThat(result.out()).isEqualTo(asked + "\n");
+  }
+
+  @Test
+  void withoutAnyTemporaryDirectoryOnlyWhatNeedsOneIsRefused() throws Exception {
+    onlyRunsCodeIn("nowhere");
+
+    assertThat(runWith(script, "node").exitCode()).isZero();
+    assertThat(runWith(script, "kv").exitCode()).isZero();
+    Result demo = runWith(script, "demo");
+    assertThat(demo.exitCode()).isEqualTo(2);
+    assertThat(demo.err()).contains("/tmp", "noexec", "TMPDIR");
+  }
+
+  /** The launcher as the first process of a container. Fakes send it the signals. */
+  @Nested
+  class AsProcessOne {
+    private final List<String> unshare =
+        List.of("unshare", "--map-root-user", "--pid", "--mount-proc", "--kill-child");
+
+    @BeforeEach
+    void needsNamespaces() throws Exception {
+      // A signal that this JVM was told to ignore would be ignored by all of its children.
+      prefix.addAll(List.of("env", "--default-signal"));
+      prefix.addAll(unshare);
+      String probe = String.join(" ", prefix) + " true";
+      assumeTrue(new ProcessBuilder("sh", "-c", probe).start().waitFor() == 0);
+    }
+
+    private Result runJava(String body) throws Exception {
+      Files.writeString(fakeJdk("jdk25", "25").resolve("bin/java"), "#!/bin/sh\n" + body + "\n");
+      return runWith(script, "node");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TERM, 143", "INT, 130"})
+    void aSignalBeforeJavaEndsIt(String signal, int exitCode) throws Exception {
+      tool("locale", "kill -" + signal + " 1");
+      Result result = runJava("echo started");
+      assertThat(result.exitCode()).isEqualTo(exitCode);
+      assertThat(result.out()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TERM, 143", "INT, 130"})
+    void aSignalEndsAJavaWithoutHandlers(String signal, int exitCode) throws Exception {
+      assertThat(runJava("kill -" + signal + " 1; exec sleep 600").exitCode()).isEqualTo(exitCode);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TERM", "INT", "QUIT"})
+    void aJavaWithHandlersEndsInItsOwnWay(String signal) throws Exception {
+      // The launcher's last step is to catch SIGQUIT.
+      Result result =
+          runJava(
+              "trap 'echo stopped; exit 7' "
+                  + signal
+                  + "\n"
+                  + "until grep -q '^SigCgt:.*[4-7c-f]$' /proc/1/status; do :; done\n"
+                  + "kill -"
+                  + signal
+                  + " 1; sleep 600 & wait");
+      assertThat(result).isEqualTo(new Result(7, "stopped\n", ""));
+    }
   }
 
   @Test

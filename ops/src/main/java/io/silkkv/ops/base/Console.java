@@ -2,6 +2,7 @@ package io.silkkv.ops.base;
 
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
@@ -44,6 +45,12 @@ public record Console(
   /** Whether a person watches {@code err}, so that a line may be redrawn. */
   public boolean interactive() {
     return terminals.err();
+  }
+
+  /** For large temporary files, unless an option names a place. */
+  public Path temporaryDirectory() {
+    String named = environment.getOrDefault("TMPDIR", "");
+    return UserFiles.path(named.isEmpty() ? System.getProperty("java.io.tmpdir", "") : named);
   }
 
   /** Tells of a problem. The message may quote any input, so control bytes are escaped. */

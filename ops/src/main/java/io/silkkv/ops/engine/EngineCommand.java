@@ -2,12 +2,14 @@ package io.silkkv.ops.engine;
 
 import io.silkkv.engine.EngineInspector;
 import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.NativeLibraries;
 import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Table;
+import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,6 +91,15 @@ public final class EngineCommand implements Runnable {
     return path;
   }
 
+  /**
+   * Loads the libraries that read SST files, so that a missing one is not taken for damage. As for
+   * a node, the directory of those files is the last resort.
+   */
+  private static Path withLibraries(Path tables) {
+    NativeLibraries.load(Files.isDirectory(tables) ? tables : tables.resolveSibling("."));
+    return tables;
+  }
+
   private static OpsException damaged(EngineException cause) {
     return new OpsException(ExitCode.NOT_FOUND, String.valueOf(cause.getMessage()), cause);
   }
@@ -112,7 +123,8 @@ public final class EngineCommand implements Runnable {
 
     @Override
     public Integer call() throws IOException {
-      ReplicaDigest digest = ReplicaDigest.of(directory(directory), console.nanoClock());
+      ReplicaDigest digest =
+          ReplicaDigest.of(withLibraries(directory(directory)), console.nanoClock());
       console
           .out()
           .print(
@@ -145,7 +157,7 @@ public final class EngineCommand implements Runnable {
     @Override
     public Integer call() throws IOException {
       List<EngineInspector.Problem> problems =
-          EngineInspector.local().verify(directory(directory), this::show);
+          EngineInspector.local().verify(withLibraries(directory(directory)), this::show);
       if (console.interactive()) {
         console.err().println();
       }
@@ -160,9 +172,9 @@ public final class EngineCommand implements Runnable {
       String line =
           String.format(
               Locale.ROOT,
-              "%d of %d SST files, %s of %s MiB, %s",
+              "%d of %s, %s of %s MiB, %s",
               progress.tables(),
-              progress.allTables(),
+              Plural.of(progress.allTables(), "SST file"),
               mebibytes(progress.bytes()),
               mebibytes(progress.allBytes()),
               progress.file());
@@ -218,8 +230,8 @@ public final class EngineCommand implements Runnable {
             .out()
             .println(
                 "of that in "
-                    + blobs.files()
-                    + " blob files: "
+                    + Plural.of(blobs.files(), "blob file")
+                    + ": "
                     + mebibytes(blobs.bytes())
                     + " MiB, with "
                     + mebibytes(blobs.garbageBytes())
@@ -236,8 +248,7 @@ public final class EngineCommand implements Runnable {
                   + ", sequence "
                   + summary.flushed().sequence()
                   + "; attachment of "
-                  + summary.attachmentBytes()
-                  + " bytes");
+                  + Plural.of(summary.attachmentBytes(), "byte"));
       return ExitCode.OK;
     }
 
@@ -280,7 +291,7 @@ public final class EngineCommand implements Runnable {
         throw new OpsException(ExitCode.BAD_INPUT, "--limit must be 0 or more but is " + limit);
       }
       try {
-        EngineInspector.local().dumpTable(file(file), limit, console.out()::println);
+        EngineInspector.local().dumpTable(withLibraries(file(file)), limit, console.out()::println);
       } catch (EngineException e) {
         throw damaged(e);
       }

@@ -1,6 +1,7 @@
 package io.silkkv.ops.ingest;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.NativeLibraries;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.OpsException;
@@ -104,6 +105,7 @@ public final class Ingester implements AutoCloseable {
    * @throws OpsException when the cluster cannot ingest, or the caller may not
    */
   public Ingester(AdminClient admin, Options options) {
+    NativeLibraries.load();
     this.options = options;
     this.client = new IngestClient(admin, threads);
     this.limits = client.prepare();

@@ -20,17 +20,18 @@ public final class FileDigest {
   public static RecordDigest of(Path file, LoadFormat format, boolean skipUnreadable)
       throws IOException {
     try (LoadReader reader = new LoadReader(Files.newInputStream(file), format)) {
-      return of(file, reader, skipUnreadable);
+      return of(file, reader, skipUnreadable, Path.of(System.getProperty("java.io.tmpdir", "")));
     }
   }
 
   /**
    * @param file its name, for messages
    * @param skipUnreadable as {@code load --on-error skip} would
+   * @param scratch where it sorts
    * @throws OpsException for an unreadable record that is not to be skipped, or when all are
    */
-  public static RecordDigest of(Path file, LoadReader reader, boolean skipUnreadable) {
-    Path scratch = Path.of(System.getProperty("java.io.tmpdir", ""));
+  public static RecordDigest of(
+      Path file, LoadReader reader, boolean skipUnreadable, Path scratch) {
     try (SortedRecords sorted = new SortedRecords(scratch, SortedRecords.MEMORY_BYTES)) {
       boolean skipped = false;
       for (LoadLine line = next(reader, file); line != null; line = next(reader, file)) {
@@ -62,9 +63,11 @@ public final class FileDigest {
     } catch (IOException e) {
       throw new OpsException(
           ExitCode.FAULT,
-          "cannot sort in the temporary directory: "
+          "cannot sort in "
+              + scratch
+              + ": "
               + UserFiles.reason(e)
-              + "; name another with SILKKV_JAVA_OPTS=-Djava.io.tmpdir=DIR",
+              + "; name another directory with TMPDIR",
           e);
     }
   }

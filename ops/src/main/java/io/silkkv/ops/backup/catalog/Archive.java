@@ -6,6 +6,7 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.silkkv.engine.NativeLibraries;
 import io.silkkv.ops.backup.store.ObjectStore;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -194,6 +195,7 @@ public final class Archive {
   }
 
   void put(String path, MessageLite message) throws IOException {
+    NativeLibraries.load();
     byte[] packed = Zstd.compress(message.toByteArray(), COMPRESSION_LEVEL);
     ByteBuffer object = ByteBuffer.allocate(HASH_BYTES + 1 + packed.length);
     if (object.capacity() > MAX_OBJECT_BYTES) {
@@ -218,6 +220,7 @@ public final class Archive {
       throw catalog.damaged(
           path, "has format " + object[HASH_BYTES] + ", which needs a newer release");
     }
+    NativeLibraries.load();
     try (InputStream in =
         new ZstdInputStreamNoFinalizer(
             new ByteArrayInputStream(object, HASH_BYTES + 1, object.length))) {

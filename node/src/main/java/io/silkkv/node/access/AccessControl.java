@@ -47,7 +47,7 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
       throws IOException {
     Platform platform = loop.platform();
     InstantSource clock = platform.wallClock();
-    this.cache = new PolicyCache(store, new RulesFile(directory), options, clock, loop);
+    this.cache = new PolicyCache(store, new RulesFile(directory), options, loop);
     this.audit =
         new AuditLog(
             directory.mount(),
@@ -56,7 +56,7 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
             clock,
             platform);
     this.service = new AccessService(store, cache, options, platform);
-    this.checks = new Caller.Checks(cache::policy, audit, clock);
+    this.checks = new Caller.Checks(cache::policy, audit, clock, platform.nanoTime());
   }
 
   /** Begins to follow the rules in the meta shard. */

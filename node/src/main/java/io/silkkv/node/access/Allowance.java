@@ -33,8 +33,9 @@ final class Allowance {
   @GuardedBy("this")
   private double bytes;
 
+  /** On the monotonic clock, whose origin is arbitrary; the lowest value before the first call. */
   @GuardedBy("this")
-  private long filledMillis;
+  private long filledMillis = Long.MIN_VALUE;
 
   Allowance(String role, RoleLimits limits) {
     this(role, limits, new Allowance(role, renewalLimits(limits), null));
@@ -100,12 +101,11 @@ final class Allowance {
     bytes -= (double) spentBytes;
   }
 
-  /** A wall clock that is set back must not stop the filling. */
   @GuardedBy("this")
   private void fill(long nowMillis) {
-    double seconds = Math.max(0, nowMillis - filledMillis) / 1000.0;
+    double seconds = Math.max(0, (double) nowMillis - (double) filledMillis) / 1000;
     // Threads read the clock before they get the lock, so their times come slightly out of order.
-    filledMillis = filledMillis - nowMillis > 1000 ? nowMillis : Math.max(filledMillis, nowMillis);
+    filledMillis = Math.max(filledMillis, nowMillis);
     calls = filled(calls, limits.getCallsPerSecond(), seconds);
     bytes = filled(bytes, limits.getBytesPerSecond(), seconds);
   }

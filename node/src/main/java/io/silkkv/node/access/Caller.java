@@ -1,5 +1,7 @@
 package io.silkkv.node.access;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -16,6 +18,7 @@ import java.net.SocketAddress;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +37,8 @@ public final class Caller {
           "this node has not read users and roles from the meta shard since its start");
 
   /** What the callers of a node share. */
-  record Checks(Supplier<Policy> policy, AuditLog audit, InstantSource clock) {}
+  record Checks(
+      Supplier<Policy> policy, AuditLog audit, InstantSource clock, LongSupplier nanoTime) {}
 
   /**
    * What the credentials mean under one policy.
@@ -190,7 +194,7 @@ public final class Caller {
 
   private @Nullable ErrorDetail spend(StreamCall request, List<Allowance> allowances) {
     for (Allowance allowance : allowances) {
-      ErrorDetail refusal = allowance.refusal(checks.clock().millis());
+      ErrorDetail refusal = allowance.refusal(NANOSECONDS.toMillis(checks.nanoTime().getAsLong()));
       if (refusal != null) {
         return refusal;
       }

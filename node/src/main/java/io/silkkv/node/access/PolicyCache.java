@@ -7,10 +7,10 @@ import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.RefreshRulesRequest;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,29 +26,24 @@ final class PolicyCache {
   private final RulesStore store;
   private final RulesFile file;
   private final AccessControl.Options options;
-  private final InstantSource clock;
+  private final LongSupplier nanoTime;
   private final MetaFollower follower;
   private final Executor lane;
 
   // Below: written by one read at a time.
   private volatile Policy policy;
-  private volatile long readMillis;
+  private volatile long readNanos;
 
   /** What the file holds. */
   private volatile @Nullable AccessRules saved;
 
-  PolicyCache(
-      RulesStore store,
-      RulesFile file,
-      AccessControl.Options options,
-      InstantSource clock,
-      ControlLoop loop)
+  PolicyCache(RulesStore store, RulesFile file, AccessControl.Options options, ControlLoop loop)
       throws IOException {
     this.store = store;
     this.file = file;
     this.options = options;
-    this.clock = clock;
-    this.readMillis = clock.millis();
+    this.nanoTime = loop.nanoTime();
+    this.readNanos = nanoTime.getAsLong();
     this.saved = file.read();
     // Access control needs TLS, so a node without it has nothing to wait for.
     boolean tls = options.tls() != TlsMode.OFF;
@@ -75,7 +70,7 @@ final class PolicyCache {
 
   /** Seconds since the last read; 0 while the rules are not enforced. */
   double ageSeconds() {
-    return policy.enforced() ? Math.max(0, clock.millis() - readMillis) / 1000.0 : 0;
+    return policy.enforced() ? Math.max(0, nanoTime.getAsLong() - readNanos) / 1e9 : 0;
   }
 
   /** The policy by a read that begins after this call. */
@@ -95,7 +90,7 @@ final class PolicyCache {
                 news
                     ? store.read(lane).thenAcceptAsync(rules -> take(known, rules), lane)
                     : CompletableFuture.completedFuture(null))
-        .thenRun(() -> readMillis = clock.millis());
+        .thenRun(() -> readNanos = nanoTime.getAsLong());
   }
 
   private void take(AccessRules known, Optional<AccessRules> stored) {

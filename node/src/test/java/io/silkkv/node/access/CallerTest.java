@@ -40,6 +40,7 @@ class CallerTest {
 
   private Policy policy = new Policy(RULES, true, true);
   private long millis;
+  private long monotonicMillis;
   private Caller.Checks checks;
 
   @BeforeEach
@@ -50,7 +51,7 @@ class CallerTest {
             new LocalMount(), dir, AuditLog.FILE_BYTES, clock, Platform.system(System::nanoTime));
     // Closed, it counts refusals and writes nothing.
     audit.close();
-    checks = new Caller.Checks(() -> policy, audit, clock);
+    checks = new Caller.Checks(() -> policy, audit, clock, () -> monotonicMillis * 1_000_000);
   }
 
   private Caller caller(Peer peer, @Nullable String authorization) {
@@ -97,7 +98,7 @@ class CallerTest {
 
   /** Ann and Bob share the role r, and Bob also has s. */
   private void limit(String ofR, String ofS) {
-    millis = 1_000_000;
+    monotonicMillis = -1_000_000;
     policy =
         new Policy(
             Protos.rules(
@@ -131,15 +132,15 @@ class CallerTest {
     assertThat(refusal.getReason()).isEqualTo(Reason.RATE_LIMITED);
     assertThat(refusal.getApplied()).isEqualTo(Applied.NEVER);
     assertThat(refusal.getMessage()).contains("role r is limited to 100 calls");
-    millis += refusal.getRetryAfterMillis();
+    monotonicMillis += refusal.getRetryAfterMillis();
     assertThat(admitted("ann", 500)).isOne();
 
-    millis += 60_000;
+    monotonicMillis += 60_000;
     assertThat(admitted("ann", 500)).as("a second's worth").isEqualTo(100);
     millis -= 500_000;
     assertThat(admitted("ann", 500)).isZero();
-    millis += 500;
-    assertThat(admitted("ann", 500)).as("after the clock was set back").isEqualTo(50);
+    monotonicMillis += 500;
+    assertThat(admitted("ann", 500)).as("after the wall clock was set back").isEqualTo(50);
   }
 
   @Test
@@ -164,7 +165,9 @@ class CallerTest {
 
     int delay = admit("ann").getRetryAfterMillis();
     assertThat(delay).isBetween(2_000, 2_050);
-    millis += delay;
+    millis += 3_600_000;
+    assertThat(admit("ann")).as("after a step of the wall clock").isNotNull();
+    monotonicMillis += delay;
     assertThat(admit("ann")).isNull();
   }
 

@@ -143,7 +143,11 @@ public final class AdminClient implements AutoCloseable {
       try {
         statuses.put(node, statusOf(node));
       } catch (StatusRuntimeException e) {
-        statuses.put(node, new StatusOrFailure(null, FailedCalls.reason(e)));
+        String why =
+            Addressee.isWrongCluster(e.getTrailers())
+                ? "a node of another cluster answers at its address"
+                : FailedCalls.reason(e);
+        statuses.put(node, new StatusOrFailure(null, why));
         causes.add(e);
       }
     }

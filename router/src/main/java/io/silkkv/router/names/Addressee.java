@@ -54,9 +54,19 @@ public record Addressee(UUID clusterId, String nodeId) {
   /** The value of {@link #REFUSED} from a node of another cluster. */
   private static final String OTHER_CLUSTER = "cluster";
 
-  /** The services that nodes relay. Their calls are unary, and no answer depends on the user. */
+  /**
+   * The services and single methods that nodes relay. The calls are unary, and their effect does
+   * not depend on the user, as that of a change of users and roles does.
+   */
   private static final Set<String> RELAYED =
-      Set.of(AdminGrpc.SERVICE_NAME, PlacementGrpc.SERVICE_NAME);
+      Set.of(
+          AdminGrpc.SERVICE_NAME,
+          PlacementGrpc.SERVICE_NAME,
+          "silkkv.v1.Backup",
+          "silkkv.v1.Ingest",
+          "silkkv.v1.Diagnostics",
+          "silkkv.v1.Access/GetRules",
+          "silkkv.v1.Transfer/GetTime");
 
   /** Whether a call has failed because another node got it. */
   public static boolean isWrongNode(@Nullable Metadata trailers) {
@@ -122,7 +132,9 @@ public record Addressee(UUID clusterId, String nodeId) {
   /** The node to which a call asks to be passed on; null if it does not, or may not. */
   public static @Nullable String relayTarget(MethodDescriptor<?, ?> method, Metadata headers) {
     byte[] node = headers.containsKey(RELAY) ? headers.get(NODE) : null;
-    return node != null && RELAYED.contains(method.getServiceName())
+    return node != null
+            && (RELAYED.contains(method.getServiceName())
+                || RELAYED.contains(method.getFullMethodName()))
         ? new String(node, UTF_8)
         : null;
   }

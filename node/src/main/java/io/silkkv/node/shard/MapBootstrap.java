@@ -6,6 +6,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.raftsm.command.Condition;
+import io.silkkv.router.Plural;
 import io.silkkv.router.ShardMap;
 import java.time.Duration;
 import java.util.Objects;
@@ -101,7 +102,10 @@ public final class MapBootstrap {
     try {
       ShardMap read = ShardMap.fromProto(io.silkkv.v1.ShardMap.parseFrom(bytes));
       if (maps.update(read)) {
-        LOG.info("Uses shard map version {} with {} shards", read.version(), read.shards().size());
+        LOG.info(
+            "Uses shard map version {} with {}",
+            read.version(),
+            Plural.of(read.shards().size(), "shard"));
       }
       lastTaken = bytes;
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {

@@ -6,6 +6,7 @@ import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Table;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Plural;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GroupStatus;
@@ -148,7 +149,10 @@ public final class StatusText {
   private List<String> regrowth() {
     return map.regrowTo() == 0
         ? List.of()
-        : List.of("recovered: groups grow back to " + map.regrowTo() + " replicas as nodes join");
+        : List.of(
+            "recovered: groups grow back to "
+                + Plural.of(map.regrowTo(), "replica")
+                + " as nodes join");
   }
 
   private String head() {
@@ -256,8 +260,8 @@ public final class StatusText {
   }
 
   private String totals(int needAttention) {
-    return map.shards().size()
-        + " data shards: "
+    return Plural.of(map.shards().size(), "data shard")
+        + ": "
         + sum(map.shards(), ReplicaStatus::getMemtableBytes)
         + " in memtables, "
         + sum(map.shards(), StatusText::fileBytes)

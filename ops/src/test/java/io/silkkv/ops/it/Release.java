@@ -14,7 +14,8 @@ enum Release {
   SECOND("a75fbf78", "0.1.0"),
   THIRD("6977bedb", "0.1.0"),
   FOURTH("a91b9849", "0.2.0"),
-  FIFTH("e7d87a6d", "0.3.0");
+  FIFTH("e7d87a6d", "0.3.0"),
+  SIXTH("2a379498", "0.4.0");
 
   private static final String WITH_SDK = "-Dno-release -Psdk --projects=ops,client/sdk --also-make";
   private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));

@@ -61,6 +61,9 @@ final class SampleData {
     } else if (release.compareTo(Release.FOURTH) >= 0) {
       SampleIntents.LEVEL_SEVEN.write(dir, build);
     }
+    if (release.compareTo(Release.SIXTH) >= 0) {
+      SampleLevelEight.write(dir, build);
+    }
   }
 
   static void write(TestCluster cluster) {

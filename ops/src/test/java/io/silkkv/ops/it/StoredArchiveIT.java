@@ -4,6 +4,7 @@ import static io.silkkv.ops.it.Invocation.silkkv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.base.ExitCode;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,10 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A plain and an encrypted destination as release 0.4.0 writes them. Each has a base, and points
- * after a split, a range delete and a TTL. The plain one also has a later backup.
- */
+/** The destinations that release 0.4.0 wrote as a {@link SampleArchive} stay readable. */
 class StoredArchiveIT {
   @TempDir Path dir;
 
@@ -33,6 +31,17 @@ class StoredArchiveIT {
     run("backup export", dir.resolve("encrypted"), keyFile("key"))
         .ends(0, "--at reaches later restore points");
     assertWhole(dir.resolve("encrypted"), keyFile("key"));
+  }
+
+  @Test
+  void anEncryptedPointFillsACluster() throws Exception {
+    try (TestCluster empty = PointInTimeIT.started(dir.resolve("cluster"), 1, 1)) {
+      silkkv("restore", dir.resolve("encrypted"), keyFile("key"), "--at=latest", empty).ends(0, "");
+
+      assertThat(empty.client().stream(ScanOptions.all()))
+          .map(entry -> entry.keyText() + ": " + entry.valueText())
+          .containsExactly("a/kept: base", "a/ttl: base", "r/2: again", "z/ttl: change");
+    }
   }
 
   @Test

@@ -62,7 +62,7 @@ class StoredDataIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"FOURTH, false", "FIFTH, true"})
+  @CsvSource({"FOURTH, false", "FIFTH, true", "SIXTH, true"})
   void aClusterKilledWhileItPreparedASplitFinishesItAndItsBackupRestores(
       Release release, boolean hasRecordings) throws Exception {
     unpack(release);
@@ -82,11 +82,22 @@ class StoredDataIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"THIRD, LEVEL_SIX", "FOURTH, LEVEL_SEVEN", "FIFTH, LEVEL_SEVEN"})
+  @CsvSource({
+    "THIRD, LEVEL_SIX",
+    "FOURTH, LEVEL_SEVEN",
+    "FIFTH, LEVEL_SEVEN",
+    "SIXTH, LEVEL_SEVEN"
+  })
   void transactionsThatAReleaseLeftOpenEndAsTheirVotesSay(Release release, SampleIntents intents)
       throws Exception {
     unpack(release);
     intents.assertDecided(dir);
+  }
+
+  @Test
+  void aKilledNodeWithCompressedEntriesAndWaitingRunsGoesOn() throws Exception {
+    unpack(Release.SIXTH);
+    SampleLevelEight.assertWhole(dir);
   }
 
   @Test

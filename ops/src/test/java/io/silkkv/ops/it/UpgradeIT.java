@@ -137,15 +137,24 @@ class UpgradeIT {
   }
 
   @Test
+  void transactionsAndALockGoOnThroughAnUpgradeFromTheFifthRelease() throws Exception {
+    upgradeWithRecordings(Release.FIFTH, 7);
+  }
+
+  @Test
   void transactionsAndALockGoOnThroughAnUpgradeFromTheLatestRelease() throws Exception {
-    try (TestCluster cluster = oldClusterForSamples(Release.latest())) {
+    upgradeWithRecordings(Release.latest(), 8);
+  }
+
+  private void upgradeWithRecordings(Release release, int level) throws Exception {
+    try (TestCluster cluster = oldClusterForSamples(release)) {
       SampleRecording recording = new SampleRecording(cluster);
       recording.writeSlowCall();
       SampleLevelSeven sample = new SampleLevelSeven(cluster);
-      sample.write(Release.latest().launcher());
+      sample.write(release.launcher());
       upgradeUnderTransactions(
-          Release.latest(),
-          7,
+          release,
+          level,
           cluster,
           () -> {
             sample.assertWhole();
@@ -168,7 +177,11 @@ class UpgradeIT {
     }
   }
 
-  /** The load comes from the release's SDK. */
+  /**
+   * The load comes from the release's SDK.
+   *
+   * @param level the release's feature level, which may be that of this build
+   */
   private void upgradeUnderTransactions(
       Release release, int level, TestCluster cluster, Check assertWhole) throws Exception {
     Launcher current = TestCluster.launcher();
@@ -220,6 +233,11 @@ class UpgradeIT {
     assertSplitsAndMergesFailNoCall(Release.FIFTH);
   }
 
+  @Test
+  void splitsAndMergesGoOnThroughAnUpgradeFromTheSixthRelease() throws Exception {
+    assertSplitsAndMergesFailNoCall(Release.SIXTH);
+  }
+
   private void assertSplitsAndMergesFailNoCall(Release release) throws Exception {
     Launcher current = TestCluster.launcher();
     try (TestCluster cluster = oldCluster(release, 1, List.of());
@@ -268,6 +286,11 @@ class UpgradeIT {
   @Test
   void checkpointsPassToAndFromTheFifthRelease() throws Exception {
     assertCheckpointsPassBothWays(Release.FIFTH);
+  }
+
+  @Test
+  void checkpointsPassToAndFromTheSixthRelease() throws Exception {
+    assertCheckpointsPassBothWays(Release.SIXTH);
   }
 
   private void assertCheckpointsPassBothWays(Release release) throws Exception {

@@ -341,11 +341,11 @@ final class MapLoader {
    * @param failures of all addresses
    */
   private void noteReplacement(Map<String, ErrorDetail> failures) {
-    List<String> taken =
-        failures.keySet().stream().filter(at -> Denials.isOtherCluster(failures.get(at))).toList();
+    Map<String, ErrorDetail> taken = new LinkedHashMap<>(failures);
+    taken.values().removeIf(failure -> !Denials.isOtherCluster(failure));
     if (2 * taken.size() >= failures.size()
-        || endpoints.stream().map(HostPort::toString).allMatch(taken::contains)) {
-      replaced = failures.get(taken.get(0));
+        || endpoints.stream().map(HostPort::toString).allMatch(taken::containsKey)) {
+      replaced = taken.values().iterator().next();
     }
   }
 

@@ -4,6 +4,7 @@ import io.silkkv.engine.NativeLibraries;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
+import io.silkkv.router.Plural;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -48,9 +49,9 @@ public final class Host {
   public static void log(NodeConfig config) {
     Capacity capacity = config.capacity();
     LOG.info(
-        "{} CPUs, heap {} MiB, off-heap {} MiB, GC {}: block cache {} MiB, memtables {} MiB"
+        "{}, heap {} MiB, off-heap {} MiB, GC {}: block cache {} MiB, memtables {} MiB"
             + " (flushed at {} MiB), {} disk readers, {} client connections",
-        capacity.processors(),
+        Plural.of(capacity.processors(), "CPU"),
         capacity.heapBytes() >> 20,
         capacity.directBytes() >> 20,
         ManagementFactory.getGarbageCollectorMXBeans().stream()

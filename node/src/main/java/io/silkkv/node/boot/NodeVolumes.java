@@ -27,6 +27,7 @@ import io.silkkv.node.storage.NodeDisks;
 import io.silkkv.node.storage.WatchedVolume;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.Feature;
+import io.silkkv.router.Plural;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -155,9 +156,9 @@ public final class NodeVolumes {
     }
     if (map.shards().size() != configured.shards().size()) {
       LOG.info(
-          "cluster.shards={} only counts when a cluster is created; this one has {} shards",
+          "cluster.shards={} only counts when a cluster is created; this one has {}",
           configured.shards().size(),
-          map.shards().size());
+          Plural.of(map.shards().size(), "shard"));
     }
     return new ShardMapHolder(map, true);
   }

@@ -132,7 +132,7 @@ final class LoadRules {
     boolean strained = slow.getShed() > 0 || slow.getOverloaded() > 0;
     boolean many = hasManyCalls(slow);
     boolean overloaded =
-        many && rateDuring > RISEN * rateBefore
+        (many && rateDuring > RISEN * rateBefore)
             ? strained || (rateBefore > 0 && rateDuring > 2 * rateBefore)
             : slow.getShed() > 0 && slow.getCpuUsed() >= SATURATED * slow.getCpuLimit();
     // On a shared machine, a node that serves many times its calls may get no more CPU for them.

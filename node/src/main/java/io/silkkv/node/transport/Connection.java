@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.silkkv.node.admission.Account;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
+import io.silkkv.router.Plural;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.StreamRequest;
@@ -130,8 +131,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     return KvErrors.overloaded(
         "this node has "
-            + all.limits().connections()
-            + " connections, its limit (clients.max-connections); close clients that are not in"
+            + Plural.of(all.limits().connections(), "connection")
+            + ", its limit (clients.max-connections); close clients that are not in"
             + " use, or share one between threads");
   }
 

@@ -19,6 +19,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.silkkv.engine.NativeLibraries;
+import io.silkkv.engine.NativeLibraryException;
 import io.silkkv.engine.api.Quantities;
 import java.util.Timer;
 import java.util.concurrent.ExecutorService;
@@ -82,7 +84,11 @@ class ArchitectureTest {
           .resideOutsideOfPackages(ENGINE_BENCH, ENGINE_COMMANDS, INGEST, RESTORE, "..chaos.backup")
           .should()
           .dependOnClassesThat(
-              resideInAPackage(ENGINE).and(DescribedPredicate.not(equivalentTo(Quantities.class))))
+              // These three know nothing of an engine's data.
+              resideInAPackage(ENGINE)
+                  .and(DescribedPredicate.not(equivalentTo(Quantities.class)))
+                  .and(DescribedPredicate.not(equivalentTo(NativeLibraries.class)))
+                  .and(DescribedPredicate.not(equivalentTo(NativeLibraryException.class))))
           .allowEmptyShould(true);
 
   @ArchTest

@@ -223,7 +223,7 @@ class LocalClusterTest {
     assertThatThrownBy(() -> open(wish(0, null, null), good()))
         .hasMessageContaining("1 to 9 nodes, not 0");
     assertThatThrownBy(() -> open(wish(3, 4, List.of("m")), good()))
-        .hasMessageContaining("1 split keys make 2 shards, not 4");
+        .hasMessageContaining("1 split key makes 2 shards, not 4");
   }
 
   @Test

@@ -255,7 +255,13 @@ public final class DockerCluster implements ChaosCluster {
     if (pid == null) {
       throw new IllegalStateException("node " + node + " was not started");
     }
-    return pid;
+    // The container's first process is the launcher, unless its image is older than 0.5.0.
+    return ProcessHandle.of(pid).stream()
+        .flatMap(ProcessHandle::children)
+        .filter(child -> child.info().command().orElse("").endsWith("/java"))
+        .mapToLong(ProcessHandle::pid)
+        .findFirst()
+        .orElse(pid);
   }
 
   @Override

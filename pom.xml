@@ -93,10 +93,11 @@
     <!-- javac's view of the main and the test sources; see the profiles. "-g" changes nothing, but an argument is needed. -->
     <errorprone.main>-g</errorprone.main>
     <errorprone.test>-g</errorprone.test>
-    <!-- These take minutes. The profiles "lint" and "releasable" turn them on, and CI uses both. -->
+    <!-- These take minutes. The profiles "lint" and "system" turn them on, and CI uses both. -->
     <checkstyle.skip>true</checkstyle.skip>
     <spotless.check.skip>true</spotless.check.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <release-extras.skip>true</release-extras.skip>
+    <maven.javadoc.skip>${release-extras.skip}</maven.javadoc.skip>
 
     <!-- A warning of javac ends the build, but not with "quick" or on a newer JDK, which warns of more. -->
     <compiler.warnings>-Werror</compiler.warnings>
@@ -107,6 +108,8 @@
     <test.jvm.args/>
     <!-- Tests end before the optimizing compiler has paid for its CPU; so does Maven, in .mvn/jvm.config. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
+    <!-- The seed of all random tests, here and in CI. The profile "soak" takes a new one each time. -->
+    <silkkv.seed>1</silkkv.seed>
     <!-- The percentage of their rounds that seeded tests run. -->
     <test.rounds>25</test.rounds>
     <!-- Test classes at a time. Many tests wait, for a disk or for an election. -->
@@ -114,14 +117,10 @@
     <it.forks>2</it.forks>
     <!-- Free for the command line, e.g. -Dtest.args=-Xmx4g. -->
     <test.args/>
-    <!-- Tags of tests that need more than a JDK. -Dtest.excluded-groups=none runs them. -->
-    <test.excluded-groups>browser,containers,prometheus,root,tools</test.excluded-groups>
-    <!-- Tags of tests that take long; the profiles of these names run them. -->
-    <test.excluded-long>releasable,thorough,long</test.excluded-long>
+    <!-- The tiers that do not run. A test's tier is its tag; see .github/CONTRIBUTING.md. -->
+    <test.excluded-groups>system,soak</test.excluded-groups>
     <!-- Whether tests make the class archive, which pays only if they start many processes. -->
     <test.class-archive>false</test.class-archive>
-    <!-- Whether tests open the stored data of all releases, not only the latest, and serve from the new archive. -->
-    <test.releases>false</test.releases>
     <!-- For tests and their set-up without a limit of their own: it ends what hangs, not what is slow. -->
     <test.timeout>10m</test.timeout>
   </properties>
@@ -793,10 +792,10 @@
           <version>3.6.1</version>
           <configuration>
             <jvm>${test.jvm}</jvm>
-            <argLine>-ea ${test.jit} -Dsilkkv.rounds=${test.rounds} ${test.jvm.args} ${test.args}</argLine>
+            <argLine>-ea ${test.jit} -Dsilkkv.seed=${silkkv.seed} -Dsilkkv.rounds=${test.rounds} ${test.jvm.args} ${test.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
-            <excludedGroups>${test.excluded-groups},${test.excluded-long}</excludedGroups>
+            <excludedGroups>${test.excluded-groups}</excludedGroups>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
@@ -812,14 +811,13 @@
           <version>3.6.1</version>
           <configuration>
             <jvm>${test.jvm}</jvm>
-            <argLine>-ea ${test.jit} -Dsilkkv.rounds=${test.rounds} ${test.jvm.args} ${test.args}</argLine>
+            <argLine>-ea ${test.jit} -Dsilkkv.seed=${silkkv.seed} -Dsilkkv.rounds=${test.rounds} ${test.jvm.args} ${test.args}</argLine>
             <forkCount>${it.forks}</forkCount>
             <reuseForks>true</reuseForks>
-            <excludedGroups>${test.excluded-groups},${test.excluded-long}</excludedGroups>
+            <excludedGroups>${test.excluded-groups}</excludedGroups>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <silkkv.class-archive>${test.class-archive}</silkkv.class-archive>
-              <silkkv.releases>${test.releases}</silkkv.releases>
             </systemPropertyVariables>
             <!-- Testcontainers without images of its own, which a machine may not be able to pull. -->
             <environmentVariables>
@@ -1015,20 +1013,6 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Dreleasable: what ops/release/make needs, older releases' data, and the tests with that tag. See also ops/pom.xml. -->
-    <profile>
-      <id>releasable</id>
-      <activation>
-        <property>
-          <name>releasable</name>
-        </property>
-      </activation>
-      <properties>
-        <maven.javadoc.skip>false</maven.javadoc.skip>
-        <test.excluded-long>thorough,long</test.excluded-long>
-        <test.releases>true</test.releases>
-      </properties>
-    </profile>
     <!-- -Plint: formatting, Checkstyle, Error Prone and NullAway. -->
     <profile>
       <id>lint</id>
@@ -1040,26 +1024,54 @@
       </properties>
     </profile>
 
-    <!-- -Pthorough: all rounds of the seeded tests, and the tests with that tag. -->
+    <!-- -Psystem, or -Dreleasable: also the tests with that tag, and the Javadoc and bill of materials of a release. -->
     <profile>
-      <id>thorough</id>
+      <id>system</id>
+      <activation>
+        <property>
+          <name>releasable</name>
+        </property>
+      </activation>
       <properties>
-        <test.excluded-long>long</test.excluded-long>
-        <test.rounds>100</test.rounds>
-        <test.releases>true</test.releases>
+        <test.excluded-groups>soak</test.excluded-groups>
+        <release-extras.skip>false</release-extras.skip>
         <test.class-archive>true</test.class-archive>
       </properties>
     </profile>
-    <!-- -Plong: all those tests, and sabotage, chaos, upgrades, and the benchmarks' own tests. -->
+    <!-- -Psoak: all tests, with all rounds and a new seed. -->
+    <profile>
+      <id>soak</id>
+      <properties>
+        <test.excluded-groups>none</test.excluded-groups>
+        <release-extras.skip>false</release-extras.skip>
+        <test.class-archive>true</test.class-archive>
+        <test.rounds>100</test.rounds>
+        <test.timeout>30m</test.timeout>
+        <!-- Starved of CPU, nodes under chaos miss their limits for recovery. -->
+        <it.forks>1</it.forks>
+        <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
+        <silkkv.seed>${maven.build.timestamp}</silkkv.seed>
+      </properties>
+    </profile>
+    <!-- Deprecated: runs the tests of -Psoak. -->
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <test.excluded-groups>none</test.excluded-groups>
+        <release-extras.skip>false</release-extras.skip>
+        <test.rounds>100</test.rounds>
+        <test.timeout>30m</test.timeout>
+        <it.forks>1</it.forks>
+      </properties>
+    </profile>
+    <!-- Deprecated: runs the tests of -Psoak. -->
     <profile>
       <id>long</id>
       <properties>
-        <test.excluded-long>none</test.excluded-long>
+        <test.excluded-groups>none</test.excluded-groups>
+        <release-extras.skip>false</release-extras.skip>
         <test.rounds>100</test.rounds>
-        <test.releases>true</test.releases>
-        <test.class-archive>true</test.class-archive>
         <test.timeout>30m</test.timeout>
-        <!-- Starved of CPU, nodes under chaos miss their limits for recovery. -->
         <it.forks>1</it.forks>
       </properties>
     </profile>

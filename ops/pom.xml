@@ -364,19 +364,7 @@
               </execution>
             </executions>
           </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- -Dreleasable: the archive's bill of materials. Not by default: the plugin is slow, and needs the network. -->
-    <profile>
-      <id>releasable</id>
-      <activation>
-        <property>
-          <name>releasable</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
+          <!-- The bill of materials. Not by default: the plugin is slow, and needs the network. -->
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
@@ -388,6 +376,7 @@
                   <goal>makeBom</goal>
                 </goals>
                 <configuration>
+                  <skip>${release-extras.skip}</skip>
                   <projectType>application</projectType>
                   <includeProvidedScope>false</includeProvidedScope>
                   <outputName>silkkv-${project.version}.cdx</outputName>

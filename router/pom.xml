@@ -69,7 +69,7 @@
 
   <profiles>
     <profile>
-      <id>long</id>
+      <id>soak</id>
       <properties>
         <!-- These simulations compute for minutes, so the optimizing compiler pays. -->
         <test.jit/>

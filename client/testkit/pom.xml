@@ -78,6 +78,12 @@
     </dependency>
     <dependency>
       <groupId>io.silkkv</groupId>
+      <artifactId>silkkv-engine</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.silkkv</groupId>
       <artifactId>silkkv-router</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

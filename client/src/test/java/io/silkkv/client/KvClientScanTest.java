@@ -263,7 +263,7 @@ class KvClientScanTest {
 
   @Test
   void randomScansAgreeWithASortedMap() {
-    long seed = Long.getLong("silkkv.seed", System.nanoTime());
+    long seed = Long.getLong("silkkv.seed", 1);
     Random random = new Random(seed);
     TreeMap<String, String> model = new TreeMap<>();
     keys.forEach(key -> model.put(key, ""));

@@ -103,7 +103,7 @@ class WriteSessionsTest {
 
   @Test
   void anyOrderOfEndsKeepsTheInvariant() {
-    long seed = Long.getLong("silkkv.seed", System.nanoTime());
+    long seed = Long.getLong("silkkv.seed", 1);
     Random random = new Random(seed);
     List<WriteSessions.Ticket> open = new ArrayList<>();
     TreeSet<Long> unfinished = new TreeSet<>();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dsilkkv.kills=N} kills more often than a usual build does.
  */
-@Tag("long")
+@Tag("soak")
 class EngineKillIT {
   @RegisterExtension final Seeded seeded = new Seeded();
 

@@ -52,7 +52,7 @@ class EngineLockTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("soak")
   void clientsNeverWaitForACallOfTheFileSystemThatAJobMakes() throws Exception {
     EngineOptions options = EngineFixture.TINY.toBuilder().manifestRollBytes(1 << 10).build();
     ExecutorService client = Executors.newSingleThreadExecutor();

@@ -76,7 +76,7 @@ class EngineShapeTest {
 
   /** facebook/rocksdb#9423: the estimate of the work exploded when level 0 became smaller. */
   @Test
-  @Tag("thorough")
+  @Tag("soak")
   void debtFollowsWhatIsWrittenAndNeverJumpsUp() {
     try (EngineFixture fixture = open(TINY, BackgroundJobs.manual())) {
       long before = 0;
@@ -253,7 +253,7 @@ class EngineShapeTest {
 
   /** facebook/rocksdb#5663: space of a store whose keys are overwritten for ever. */
   @Test
-  @Tag("long")
+  @Tag("soak")
   void overwritingTakesLittleMoreSpaceThanTheData() {
     EngineOptions options =
         TINY.toBuilder().levelMultiplier(10).levelBaseBytes(8 << 10).bloomBitsPerKey(0).build();
@@ -272,7 +272,7 @@ class EngineShapeTest {
 
   /** A small tree may keep much on its upper levels while it is written to, but not for ever. */
   @Test
-  @Tag("thorough")
+  @Tag("soak")
   void treeThatIsNotWrittenToSettlesWithATenthAboveTheLastLevel() {
     for (long base : new long[] {4 << 10, 64 << 10, 1 << 20}) {
       EngineOptions options = TINY.toBuilder().levelBaseBytes(base).bloomBitsPerKey(0).build();
@@ -469,7 +469,7 @@ class EngineShapeTest {
 
   /** facebook/rocksdb#10536: a view that is open for long. */
   @Test
-  @Tag("thorough")
+  @Tag("soak")
   void longViewHoldsOneMoreVersionOfEachKeyAndNoFileOfItsOwn() {
     try (EngineFixture fixture = open(TINY, BackgroundJobs.inline())) {
       for (int i = 0; i < 40; i++) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * {@link MetamorphicTest} for longer: one and a half minutes on an idle machine, two on a busy one.
  * {@code -Dsilkkv.metamorphic.histories=N} decides how many; 10,000 run for hours.
  */
-@Tag("long")
+@Tag("soak")
 class MetamorphicIT {
   private static final int USUAL = 650;
 

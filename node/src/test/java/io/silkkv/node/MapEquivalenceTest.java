@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Lincheck runs commits, snapshot gets and plain calls at once, on three shards in two groups of a
  * real node. Their results must be those of some order of the same calls on a plain map.
  */
-@Tag("thorough")
+@Tag("soak")
 public class MapEquivalenceTest {
   /** Each run has keys of its own under these. The first two share a shard. */
   private static final List<String> PREFIXES = List.of("a", "b", "m", "z");

@@ -6,7 +6,9 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.router.KvErrors;
@@ -33,7 +35,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole node on a small file system that fills up. */
-@Tag("root")
+@Tag("system")
+@Needs(Tool.ROOT)
 @Timeout(180)
 class SmallDiskTest {
   private static final int VALUE_BYTES = 32 << 10;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A command meets a step of the planner that outlasts the deadline of its calls. */
-@Tag("thorough")
+@Tag("soak")
 class BusyShardTest {
   private static final ErrorDetail BUSY =
       KvErrors.retryLater(Reason.INVALID_ARGUMENT, 500, "shard 2 is being split");

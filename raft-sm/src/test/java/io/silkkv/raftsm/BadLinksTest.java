@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three replicas on Ratis, whose links carry heartbeats well and entries badly. */
-@Tag("thorough")
+@Tag("soak")
 @Timeout(180)
 class BadLinksTest {
   private static final long GROUP = 2;

@@ -154,7 +154,7 @@ class DamagedLogTest {
   }
 
   @Test
-  @Tag("thorough")
+  @Tag("soak")
   void aDamagedByteInAClosedFileIsMendedByTheOthersWhileTheyGoOn() throws Exception {
     try (ReplicaCluster cluster =
         new ReplicaCluster(directory, smallFiles(), EngineOptions.DEFAULTS, List.of(SHARD))

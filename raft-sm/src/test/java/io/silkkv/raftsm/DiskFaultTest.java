@@ -82,7 +82,7 @@ class DiskFaultTest {
   }
 
   @Test
-  @Tag("thorough")
+  @Tag("soak")
   void aCheckpointThatFindsNoRoomAtSourceOrReceiverIsInstalledOnceThereIs() throws Exception {
     RaftSettings settings = HostCluster.fast().withPreservedEntries(0).withSegmentBytes(6 << 20);
     try (ReplicaCluster cluster = cluster(settings)) {

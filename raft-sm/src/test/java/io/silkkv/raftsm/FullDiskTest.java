@@ -5,6 +5,8 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three replicas on one small file system, on which no block is free for a while. */
-@Tag("root")
+@Tag("system")
+@Needs(Tool.ROOT)
 @Timeout(180)
 class FullDiskTest {
   private static final long SHARD = 2;

@@ -108,7 +108,7 @@ class LostFilesTest {
     }
   }
 
-  @Tag("long")
+  @Tag("soak")
   @TestFactory
   Stream<DynamicTest> oneOfThreeIsRepairedAndVotesOnlyIfItLostNothing() throws Exception {
     live("n1", "n2", "n3");
@@ -131,7 +131,7 @@ class LostFilesTest {
     assertThat(startsBanned()).as("banned after its repair").isFalse();
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Test
   void anOnlyReplicaRefusesToStartUntilItsFilesAreBackOrGivenUp() throws Exception {
     live("n1");
@@ -163,7 +163,7 @@ class LostFilesTest {
     }
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Test
   void aFirstStartThatIsKilledAtAnyStepIsNoLoss() throws IOException {
     create("n1", "n2", "n3");

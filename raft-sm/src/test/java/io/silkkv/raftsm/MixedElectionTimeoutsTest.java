@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("thorough")
+@Tag("soak")
 class MixedElectionTimeoutsTest {
   private static final RaftSettings PATIENT =
       RaftSettings.defaults().withElectionTimeouts(Duration.ofSeconds(60), Duration.ofSeconds(120));

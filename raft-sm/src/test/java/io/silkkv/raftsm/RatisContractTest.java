@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("thorough")
+@Tag("system")
 class RatisContractTest extends ConsensusContract {
   private final Set<String> stalledDisks = ConcurrentHashMap.newKeySet();
   private ReplicaCluster cluster;

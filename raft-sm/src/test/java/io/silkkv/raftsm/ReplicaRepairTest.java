@@ -117,7 +117,7 @@ class ReplicaRepairTest {
   }
 
   @Test
-  @Tag("thorough")
+  @Tag("soak")
   void aFollowerWithAFlippedByteInATableIsHealedAndLosesNothing() throws Exception {
     try (ReplicaCluster cluster = cluster(HostCluster.fast(), SCRUBBING)) {
       fill(cluster);
@@ -174,7 +174,7 @@ class ReplicaRepairTest {
   }
 
   @Test
-  @Tag("thorough")
+  @Tag("soak")
   void aReplicaWhoseManifestIsLostIsHealedAlthoughItsLogBeginsLater() throws Exception {
     RaftSettings settings = HostCluster.fast().withPreservedEntries(0).withSegmentBytes(6 << 20);
     try (ReplicaCluster cluster = cluster(settings, SMALL)) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas of one shard on three replica servers with real engines and logs, in one process. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
-@Tag("long")
+@Tag("soak")
 class ReplicaServerIT {
   private static final long SHARD = 2;
   private static final UUID CLIENT = new UUID(7, 7);

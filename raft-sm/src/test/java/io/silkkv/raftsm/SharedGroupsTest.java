@@ -191,7 +191,7 @@ class SharedGroupsTest {
     awaitKeys(200, "c", "x");
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Test
   void aReplicaWithoutTheTableFetchesTheShard() throws Exception {
     found(210, ALL, 210, 211);
@@ -309,7 +309,7 @@ class SharedGroupsTest {
     assertThat(cluster.replica("n3", 40).group()).isSameAs(joining);
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Test
   void aFollowerBeyondTheLogFetchesEachChangedShardOnce() throws Exception {
     found(50, ALL, 50, 51, 52);
@@ -330,7 +330,7 @@ class SharedGroupsTest {
     awaitKeys(53, "x", "y");
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Test
   void aFollowerThatMissedTheFoundingKeepsItsVoteWhenItsCatchUpIsInterrupted() throws Exception {
     open(55, ALL);
@@ -346,7 +346,7 @@ class SharedGroupsTest {
     assertThat(happened("n3 VOTE_BANNED 55")).isFalse();
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Test
   void damagedAndLostShardsAreRepairedWhileTheOthersGoOn() throws Exception {
     found(60, ALL, 60, 61, 62);
@@ -374,7 +374,7 @@ class SharedGroupsTest {
     assertThat(happened("n3 VOTE_BANNED 60")).isFalse();
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Test
   void aLostRosterComesFromItsSecondCopyOrFromAPeer() throws Exception {
     found(70, ALL, 71, 72);
@@ -395,7 +395,7 @@ class SharedGroupsTest {
     assertThat(fetched).isEmpty();
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Test
   void anOnlyReplicaGivesUpAShardOrItsLogOnlyWhenToldTo() throws Exception {
     found(80, ALONE, 80, 81, 82);
@@ -424,7 +424,7 @@ class SharedGroupsTest {
     assertThat(cluster.content("n3", 81)).containsKey("c").doesNotContainKey("a");
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Test
   void anOnlyReplicaNeedsItsRosterOnceTheLogIsPurged() throws Exception {
     found(90, ALONE, 91);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Lookups against a naive walk over all shards; repeat one run with -Dsilkkv.seed=N. */
 class ShardMapRandomTest {
-  private final long seed = Long.getLong("silkkv.seed", System.nanoTime());
+  private final long seed = Long.getLong("silkkv.seed", 1);
   private final Random random = new Random(seed);
 
   @Test

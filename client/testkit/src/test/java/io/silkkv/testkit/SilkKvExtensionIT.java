@@ -27,7 +27,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Runs the static classes below as an application's build would, and looks at what they met. */
-@Tag("releasable")
+@Tag("system")
 class SilkKvExtensionIT {
   private static final Duration PATIENT = Duration.ofMinutes(1);
   private static final List<EmbeddedSilkKv> seen = new CopyOnWriteArrayList<>();

@@ -75,7 +75,7 @@ class SpaceBudgetTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("soak")
   void thousandShardsAndOneOfAHundredGigabytes() {
     NodeModel.Result many = steady(TIERED, 1_000, NodeModel.Keys.UNIFORM, AMPLE);
 

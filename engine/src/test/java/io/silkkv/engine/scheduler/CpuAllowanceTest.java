@@ -2,6 +2,8 @@ package io.silkkv.engine.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -112,7 +114,8 @@ class CpuAllowanceTest {
   }
 
   @Test
-  @Tag("root")
+  @Tag("system")
+  @Needs(Tool.ROOT)
   void aRealQuotaOfHalfACpuIsRead() throws Exception {
     String script =
         """

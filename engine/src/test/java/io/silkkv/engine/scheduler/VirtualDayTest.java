@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A day of bursts, in seconds: 90 % of the peaks last 10 to 20 s, a few up to 400 s; valleys last 5
  * to 20 s. In a peak, clients use more than half of the volume, in one of five nearly all of it.
  */
-@Tag("long")
+@Tag("soak")
 class VirtualDayTest {
   private static final long SECOND = 1_000_000_000;
 

@@ -1,8 +1,8 @@
 package io.silkkv.engine.testkit;
 
-import java.security.SecureRandom;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -14,8 +14,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  *   &#64;RegisterExtension final Seeded seeded = new Seeded();
  * </pre>
  *
- * Every test gets a new seed, or the one of {@code -Dsilkkv.seed=N}. When a test fails, its seed
- * and the options that repeat it are printed.
+ * Every test starts from the seed of the run, and each repetition from one derived from it. When a
+ * test fails, the options that repeat it are printed.
  */
 public final class Seeded implements BeforeEachCallback, AfterTestExecutionCallback {
   private static final String PROPERTY = "silkkv.seed";
@@ -23,10 +23,15 @@ public final class Seeded implements BeforeEachCallback, AfterTestExecutionCallb
   private long seed;
   private RandomGenerator random = new SplittableRandom(0);
 
+  /** The seed of {@code -Dsilkkv.seed=N}. The pom fixes it, except in the tier "soak". */
+  public static long ofThisRun() {
+    return Long.getLong(PROPERTY, 1);
+  }
+
   @Override
   public void beforeEach(ExtensionContext context) {
-    Long wanted = Long.getLong(PROPERTY);
-    seed = wanted != null ? wanted : new SecureRandom().nextLong();
+    boolean repeated = context.getRequiredTestMethod().isAnnotationPresent(RepeatedTest.class);
+    seed = ofThisRun() + (repeated ? context.getUniqueId().hashCode() : 0);
     random = new SplittableRandom(seed);
   }
 
@@ -39,7 +44,7 @@ public final class Seeded implements BeforeEachCallback, AfterTestExecutionCallb
               context.getDisplayName(),
               seed,
               PROPERTY,
-              seed,
+              ofThisRun(),
               context.getRequiredTestClass().getSimpleName(),
               context.getRequiredTestMethod().getName()));
     }

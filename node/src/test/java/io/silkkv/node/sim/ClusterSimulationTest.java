@@ -29,7 +29,7 @@ class ClusterSimulationTest {
               ClusterSimulation.Variant.PLAIN,
               repeated == null ? null : System.out::println);
 
-      assertThat(outcome.findings()).as("seed %d; see .github/CONTRIBUTING.md", seed).isEmpty();
+      assertThat(outcome.findings()).as("seed %d; see .github/simulation.md", seed).isEmpty();
       assertThat(outcome.writes()).isPositive();
     }
   }

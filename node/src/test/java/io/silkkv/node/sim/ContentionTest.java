@@ -56,7 +56,7 @@ class ContentionTest extends TransactionFixture {
     world.run(Duration.ofSeconds(40));
   }
 
-  @Tag("thorough")
+  @Tag("soak")
   @ParameterizedTest
   @EnumSource
   void throughputLevelsOffAndRefusalsAreDefinite(Load load) {

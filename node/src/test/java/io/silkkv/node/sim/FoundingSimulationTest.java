@@ -21,7 +21,7 @@ class FoundingSimulationTest {
     for (int founded = 0; founded < Rounds.of(16); ) {
       long seed = seeded.random().nextLong(1L << 40);
       var outcome = FoundingSimulation.run(seed, null);
-      assertThat(outcome.findings()).as("seed %d; see .github/CONTRIBUTING.md", seed).isEmpty();
+      assertThat(outcome.findings()).as("seed %d; see .github/simulation.md", seed).isEmpty();
       founded += outcome.foundedAgain() ? 1 : 0;
     }
   }

@@ -3,10 +3,13 @@ package io.silkkv.ops.deploy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("prometheus")
+@Tag("system")
+@Needs(Tool.PROMETHEUS)
 class AlertRulesIT {
   @Test
   void lastingFaultsAlertWithNodeAndReason() throws Exception {

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * command. Each has a loopback address for its own, and a hosts file stands in for the cluster's
  * DNS.
  */
-@Tag("long")
+@Tag("soak")
 class KubernetesScaleIT {
   private static final Path MANIFESTS = Path.of("kubernetes");
   private static final String CONTAINER = "spec.template.spec.containers.0";

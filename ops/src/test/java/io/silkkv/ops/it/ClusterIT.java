@@ -114,7 +114,7 @@ class ClusterIT {
   @Test
   @Order(1)
   @EnabledOnOs(OS.LINUX)
-  @Tag("thorough")
+  @Tag("system")
   void aNodeRunsFromTheClassArchiveAndSaysNothingOfIt() throws IOException {
     // A JVM that refuses an archive closes it before the node starts.
     Path maps = Path.of("/proc", String.valueOf(cluster.node("n1").pid()), "maps");

@@ -2,6 +2,8 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example of compose, as the manual tells it. It publishes the ports of compose.yaml. */
-@Tag("containers")
-@Tag("long")
+@Tag("system")
+@Needs({Tool.CONTAINERS, Tool.COMPOSE})
 class ComposeIT {
   /** Apart from a cluster that the user may have. */
   private static final String PROJECT = "silkkv-readme-it";

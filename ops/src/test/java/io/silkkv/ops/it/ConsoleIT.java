@@ -2,7 +2,9 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.console.ClusterConsole;
 import io.silkkv.ops.local.ClusterWish;
@@ -24,7 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The web console in Chromium. The pictures stay in {@code target/console}. */
-@Tag("browser")
+@Tag("system")
+@Needs(Tool.CHROMIUM)
 class ConsoleIT {
   private static Browser browser;
 

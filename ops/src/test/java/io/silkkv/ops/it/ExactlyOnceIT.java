@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with a short log and small memtables for all tests.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("system")
 class ExactlyOnceIT {
   private static final int INCREMENTS = 40;
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lifetimes, counters and counts on real nodes. */
-@Tag("thorough")
+@Tag("soak")
 class ExpiryIT {
   private static final Duration HOUR = Duration.ofHours(1);
 

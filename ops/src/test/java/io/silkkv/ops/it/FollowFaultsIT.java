@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.backup.catalog.BackupKey;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.PointName;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restore points while shards change, and while nodes and the follower die. */
-@Tag("releasable")
+@Tag("system")
 class FollowFaultsIT {
   @TempDir Path dir;
   private ProcessBuilder command;
@@ -64,7 +66,7 @@ class FollowFaultsIT {
   }
 
   @Test
-  @Tag("tools")
+  @Needs(Tool.S3_SERVER)
   void everyEncryptedPointInS3HasTheBankThroughKills() throws Exception {
     BackupKey key = BackupKey.create(dir.resolve("key"));
     String keyFile = "--encryption-key-file=" + dir.resolve("key");
@@ -151,7 +153,7 @@ class FollowFaultsIT {
   }
 
   @Test
-  @Tag("thorough")
+  @Tag("soak")
   void whatMayTakeWritesBackOrLoseTheBaseBeginsANewSeries() throws Exception {
     Path backups = dir.resolve("backups");
     try (TestCluster cluster = PointInTimeIT.started(dir.resolve("cluster"), 3, 1)) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Round after round rewrites one of a few blocks of keys with one table. A split cuts a block in
  * the middle, so half a block must always be of one round.
  */
-@Tag("long")
+@Tag("soak")
 @Timeout(900)
 class IngestKillIT {
   private static final Executor OWN_THREAD = task -> new Thread(task).start();

@@ -2,6 +2,8 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -14,9 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the manual on a real Kubernetes of one machine, while a pod writes. */
-@Tag("containers")
-@Tag("root")
-@Tag("long")
+@Tag("soak")
+@Needs({Tool.ROOT, Tool.CONTAINERS, Tool.KUBERNETES, Tool.S3_SERVER})
 @Timeout(1_800)
 class KubernetesIT {
   /** Three pods on one small machine. Nothing else differs from the manifests. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Values in blob files, where features meet. */
-@Tag("long")
+@Tag("soak")
 class LargeValuesIT {
   private static final int VALUE_BYTES = 16 << 10;
 

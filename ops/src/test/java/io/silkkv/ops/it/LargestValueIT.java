@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The largest value, under the longest key, on three nodes with the default limits. */
-@Tag("thorough")
+@Tag("soak")
 class LargestValueIT {
   private static final Duration HOUR = Duration.ofHours(1);
 

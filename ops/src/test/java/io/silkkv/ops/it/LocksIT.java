@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Locks, elections, ephemeral keys and conditions on a real node, also from the command line. */
-@Tag("thorough")
+@Tag("soak")
 class LocksIT {
   @TempDir private static Path dir;
   private static TestCluster cluster;

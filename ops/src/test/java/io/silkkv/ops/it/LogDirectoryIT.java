@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An only replica, which nobody can help: what it has acknowledged must be in its own log. */
-@Tag("thorough")
+@Tag("soak")
 class LogDirectoryIT {
   @TempDir Path dir;
 

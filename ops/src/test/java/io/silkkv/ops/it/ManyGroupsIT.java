@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dsilkkv.groups=100} for as many groups as the product promises; a usual build takes
  * fewer.
  */
-@Tag("long")
+@Tag("soak")
 class ManyGroupsIT {
   private static final int GROUPS = Integer.getInteger("silkkv.groups", 24);
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes and replicas come and go under load. One cluster of four processes, a meta shard and four
  * data shards in two groups with three replicas each, short logs and small memtables for all tests.
  */
-@Tag("long")
+@Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MembershipIT {

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.admin.BackupReports;
 import io.silkkv.ops.deploy.MonitoringFiles;
 import io.silkkv.ops.deploy.MonitoringFiles.Query;
@@ -36,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Dashboards and alerts beside nodes that run. */
-@Tag("thorough")
+@Tag("system")
 class MonitoringIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int VALUE_BYTES = 32 << 10;
@@ -161,7 +163,7 @@ class MonitoringIT {
   }
 
   @Test
-  @Tag("prometheus")
+  @Needs(Tool.PROMETHEUS)
   void promtoolObjectsToNoneOfOurMetrics() throws Exception {
     List<String> promised = Files.readAllLines(Checkout.file("ops/api/metrics.txt"));
     eventually(() -> assertThat(metrics("n1")).containsAll(promised));
@@ -182,7 +184,7 @@ class MonitoringIT {
   }
 
   @Test
-  @Tag("prometheus")
+  @Needs(Tool.PROMETHEUS)
   void prometheusAnswersEveryQueryAndSeesALostQuorum() throws Exception {
     int port = TestPorts.one();
     String prometheus = "http://127.0.0.1:" + port;

@@ -2,6 +2,8 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.router.Feature;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
@@ -10,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Node.js example of the release archive, against a cluster. */
-@Tag("tools")
+@Tag("system")
+@Needs(Tool.NODE_JS)
 class NodeJsIT {
   @Test
   void itPassesItsTestsAndRunsAsTheManualShows(@TempDir Path dir) throws Exception {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that cannot start says why, and what to do, and its exit code tells the kind. */
-@Tag("thorough")
+@Tag("soak")
 class NodeRefusalIT {
   @TempDir private Path dir;
   private LocalCluster cluster;

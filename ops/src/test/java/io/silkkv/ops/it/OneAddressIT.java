@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Four nodes whose host names, which have underscores, resolve only for themselves. Commands reach
  * one node by its IP address, as through a port-forward.
  */
-@Tag("thorough")
+@Tag("soak")
 class OneAddressIT {
   private static final String CLUSTER = new UUID(1, 1).toString();
   private static final List<Integer> NODES = List.of(1, 2, 3, 4);

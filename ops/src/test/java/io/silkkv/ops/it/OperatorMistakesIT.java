@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Commands against nodes in this JVM. Machine 5 + i has ports and a directory of its own, but the
  * node id of machine i.
  */
-@Tag("thorough")
+@Tag("soak")
 class OperatorMistakesIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
@@ -160,7 +160,6 @@ class OperatorMistakesIT {
   }
 
   @Test
-  @Tag("long")
   void aCopyOfASingleNodeLivesApartAndCanBeDrainedAndForgotten() throws IOException {
     startAll(1);
     run(1, "kv put owner original");
@@ -183,7 +182,6 @@ class OperatorMistakesIT {
   }
 
   @Test
-  @Tag("long")
   void doneMeansDoneThroughEveryEndpointEvenWithAWebProxySet() throws IOException {
     System.setProperty("https.proxyHost", "127.0.0.1");
     System.setProperty("https.proxyPort", Integer.toString(ports));
@@ -208,7 +206,6 @@ class OperatorMistakesIT {
   }
 
   @Test
-  @Tag("long")
   void aMoveToASlowNodeOrADeadOneIsWithdrawn() throws IOException {
     startAll(1);
     join(2, 1);

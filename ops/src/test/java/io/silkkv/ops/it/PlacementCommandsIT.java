@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator sees of automatic placement, and how it is steered. */
-@Tag("releasable")
+@Tag("system")
 class PlacementCommandsIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dsilkkv.placement.split-mib} that of a shard, and {@code -Dsilkkv.placement.value-bytes}
  * that of a value.
  */
-@Tag("long")
+@Tag("soak")
 class PlacementIT {
   private static final long MIB = 1 << 20;
   private static final long BYTES = Long.getLong("silkkv.placement.mib", 64) * MIB;

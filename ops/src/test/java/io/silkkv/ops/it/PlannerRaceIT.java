@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A script that places replicas by hand, beside a planner that is quicker. */
-@Tag("thorough")
+@Tag("soak")
 class PlannerRaceIT {
   @Test
   void aScriptGetsWhatItAsksForWhateverThePlannerHasBegun(@TempDir Path dir) throws Exception {

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restore points and partial restores, on one node in this JVM. Each test has its own prefix. */
-@Tag("releasable")
+@Tag("system")
 class PointInTimeIT {
   private static final Duration DAY = Duration.ofDays(1);
 

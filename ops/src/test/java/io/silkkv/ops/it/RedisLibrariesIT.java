@@ -3,6 +3,8 @@ package io.silkkv.ops.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.client.KvClient;
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.resp.RespServer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unchanged lock and rate-limit libraries from npm, on two gateways, while a leader is killed. */
-@Tag("long")
-@Tag("tools")
+@Tag("system")
+@Needs(Tool.NODE_JS)
 class RedisLibrariesIT {
   @Test
   void aLockHasOneHolderAndALimiterAdmitsExactlyItsLimit(@TempDir Path dir) throws Exception {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** n1 and n2 lose their disks while n3 is away, and are founded again from the same files. */
-@Tag("releasable")
+@Tag("system")
 class RefoundingIT {
   private static final List<String> MAJORITY = List.of("n1", "n2");
 

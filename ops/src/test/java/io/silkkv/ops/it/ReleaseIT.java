@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.local.Launcher;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,11 +19,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The release archive, unpacked far from the sources. */
+@Tag("system")
 class ReleaseIT {
   @TempDir private Path dir;
   private Path installed;
@@ -70,7 +71,6 @@ class ReleaseIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "releasable", matches = "true")
   void theBillOfMaterialsHasTheChecksumOfEveryLibraryAndNothingElse() throws Exception {
     Path file = ReleaseArchive.file().resolveSibling(installed.getFileName() + ".cdx.json");
     JsonObject bill = JsonParser.parseString(Files.readString(file)).getAsJsonObject();
@@ -107,13 +107,12 @@ class ReleaseIT {
   }
 
   @Test
-  @DisabledIfSystemProperty(named = "silkkv.releases", matches = "false")
   void itServesAPut() throws Exception {
     assertServes(List.of());
   }
 
   @Test
-  @Tag("root")
+  @Needs(Tool.ROOT)
   void itServesAUserWhoMayNotWriteToIt() throws Exception {
     Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxrwxrwx"));
     assertServes(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));

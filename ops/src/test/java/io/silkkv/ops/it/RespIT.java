@@ -3,7 +3,9 @@ package io.silkkv.ops.it;
 import static io.silkkv.ops.it.Invocation.silkkv;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.certs.CertificateDirectory;
 import io.silkkv.ops.certs.Holder;
 import java.io.IOException;
@@ -24,7 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Redis' own tools on the gateway of {@code up --tls}, and on a second one in plaintext. */
-@Tag("tools")
+@Tag("system")
+@Needs(Tool.REDIS)
 class RespIT {
   @TempDir private static Path dir;
   private static final List<Process> SERVERS = new ArrayList<>();

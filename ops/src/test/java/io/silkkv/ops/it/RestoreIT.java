@@ -52,7 +52,7 @@ class RestoreIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("soak")
   void threeNodesRestoreToOneAndToFive() throws Exception {
     Path backups = dir.resolve("backups");
     String digest;

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the runbooks for disasters and moves, with their own commands and nodes in this JVM. */
-@Tag("thorough")
+@Tag("soak")
 class RunbooksIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String JOIN = "cluster.join=true";
@@ -97,7 +97,6 @@ class RunbooksIT {
   }
 
   @Test
-  @Tag("long")
   void oneOfThreeKeepsTheOthersOutAndGrowsBack() throws Exception {
     found(3, "cluster.groups=1");
     try (KvClient client = client(1, 2, 3)) {
@@ -136,7 +135,6 @@ class RunbooksIT {
   }
 
   @Test
-  @Tag("long")
   void twoOfFiveGoOnWithoutTheMetaShardAndOneRange() throws Exception {
     found(5, "cluster.groups=5");
     Map<String, String> written;
@@ -181,7 +179,6 @@ class RunbooksIT {
   }
 
   @Test
-  @Tag("long")
   void oneNodeMovesAndThenAll() throws Exception {
     found(3, "cluster.groups=1");
     Map<String, String> written;

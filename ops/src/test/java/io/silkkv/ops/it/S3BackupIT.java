@@ -3,6 +3,8 @@ package io.silkkv.ops.it;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.backup.catalog.CatalogContract;
 import io.silkkv.ops.backup.store.ObjectStore;
 import io.silkkv.ops.local.Launcher;
@@ -19,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups in a real S3 server. */
-@Tag("tools")
+@Tag("system")
+@Needs(Tool.S3_SERVER)
 class S3BackupIT extends CatalogContract {
   @TempDir static Path serverDir;
   private static S3Server server;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Shards 2 to 9 begin in group 2, on n1, n2 and n3; n4 begins empty. */
-@Tag("long")
+@Tag("soak")
 @Timeout(300)
 class SharedGroupsIT {
   private static final Executor OWN_THREAD = task -> new Thread(task).start();

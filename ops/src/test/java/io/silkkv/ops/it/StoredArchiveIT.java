@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.client.ScanOptions;
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.base.ExitCode;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,7 +60,8 @@ class StoredArchiveIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("soak")
+  @Needs(Tool.GIT_HISTORY)
   void thePruneOfTheFifthReleaseDeletesNothingOfThisBuild() throws Exception {
     try (TestCluster cluster = PointInTimeIT.started(dir.resolve("cluster"), 1, 1)) {
       Path followed = dir.resolve("followed");

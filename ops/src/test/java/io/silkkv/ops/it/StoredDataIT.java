@@ -2,26 +2,26 @@ package io.silkkv.ops.it;
 
 import static io.silkkv.ops.it.Invocation.silkkv;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.local.ClusterWish;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Data directories that releases wrote with {@link SampleData#main} open whole. */
+@Tag("system")
 class StoredDataIT {
   @TempDir private Path dir;
 
   @Test
   void aKilledClusterOfTheFirstReleaseGoesOn() throws Exception {
-    unpack(Release.FIRST);
+    Release.FIRST.unpackCluster(dir);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER)) {
       assertThat(cluster.admin().map().shards().shards()).hasSize(2);
       assertReplayed(cluster);
@@ -32,7 +32,7 @@ class StoredDataIT {
 
   @Test
   void aKilledClusterWithAllFeaturesGoesOnAndItsBackupRestores() throws Exception {
-    unpack(Release.SECOND);
+    Release.SECOND.unpackCluster(dir);
     ClusterWish single = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER);
         TestCluster empty = TestCluster.inThisJvm(dir.resolve("restored"), single)) {
@@ -49,7 +49,7 @@ class StoredDataIT {
 
   @Test
   void aKilledClusterWithBlobFilesAndHashesGoesOnAndItsBackupRestores() throws Exception {
-    unpack(Release.THIRD);
+    Release.THIRD.unpackCluster(dir);
     ClusterWish single = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER);
         TestCluster empty = TestCluster.inThisJvm(dir.resolve("restored"), single)) {
@@ -65,7 +65,7 @@ class StoredDataIT {
   @CsvSource({"FOURTH, false", "FIFTH, true", "SIXTH, true"})
   void aClusterKilledWhileItPreparedASplitFinishesItAndItsBackupRestores(
       Release release, boolean hasRecordings) throws Exception {
-    unpack(release);
+    release.unpackCluster(dir);
     assertThat(SampleLevelSeven.earlyChildren(dir)).hasSize(2);
     ClusterWish single = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER);
@@ -90,19 +90,19 @@ class StoredDataIT {
   })
   void transactionsThatAReleaseLeftOpenEndAsTheirVotesSay(Release release, SampleIntents intents)
       throws Exception {
-    unpack(release);
+    release.unpackCluster(dir);
     intents.assertDecided(dir);
   }
 
   @Test
   void aKilledNodeWithCompressedEntriesAndWaitingRunsGoesOn() throws Exception {
-    unpack(Release.SIXTH);
+    Release.SIXTH.unpackCluster(dir);
     SampleLevelEight.assertWhole(dir);
   }
 
   @Test
   void aStoredUsersTokenHasItsRightsAndNoMore() throws Exception {
-    unpack(Release.SECOND);
+    Release.SECOND.unpackCluster(dir);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER.withTls())) {
       Map<String, String> trust = Map.of("SILKKV_CACERT", cluster.credentials().ca().toString());
       String token = "--token-file=" + new SampleFeatures(cluster).userToken();
@@ -111,13 +111,6 @@ class StoredDataIT {
       Invocation.run(trust, "kv", "get", "bulk/1", token, "--deadline=60", cluster)
           .ends(ExitCode.DENIED, "shop");
     }
-  }
-
-  private void unpack(Release release) throws IOException, InterruptedException {
-    boolean all = Boolean.parseBoolean(System.getProperty("silkkv.releases", "true"));
-    assumeTrue(
-        all || release == Release.latest(), "-Dreleasable and -Pthorough open older releases");
-    release.unpackCluster(dir);
   }
 
   private static void assertReplayed(TestCluster cluster) {

@@ -2,7 +2,9 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -32,7 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A node of {@code up --tls} with files from openssl, as the command line and other tools see it.
  */
-@Tag("tools")
+@Tag("system")
+@Needs({Tool.CURL, Tool.GRPCURL})
 class TlsIT {
   private static final Duration DAY = Duration.ofDays(1);
   private static final Subject ALICE = Subject.client("alice");

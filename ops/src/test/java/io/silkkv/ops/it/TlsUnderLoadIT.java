@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The two procedures of the manual that must fail no call, on three processes. */
-@Tag("long")
+@Tag("soak")
 class TlsUnderLoadIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration YEAR = Duration.ofDays(365);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The client's transactions on real nodes, whose shards change meanwhile. */
-@Tag("thorough")
+@Tag("soak")
 class TransfersIT {
   private static final List<String> ACCOUNTS = List.of("0", "8", "e", "k", "t", "z");
   private static final List<byte[]> KEYS =

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of the README, as a user types them. */
-@Tag("long")
+@Tag("soak")
 class UpIT {
   @TempDir private Path dir;
 

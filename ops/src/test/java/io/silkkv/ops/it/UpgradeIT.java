@@ -7,7 +7,9 @@ import com.google.protobuf.ByteString;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
+import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
@@ -35,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes and clients of each {@link Release} beside those of this build. Each release has tests of
  * its own, because Maven cannot select one parameter.
  */
-@Tag("long")
+@Tag("system")
+@Needs(Tool.GIT_HISTORY)
 class UpgradeIT {
   private static final Duration DEADLINE = Duration.ofMinutes(1);
   private static final Duration SETTLE_LIMIT = Duration.ofMinutes(2);
@@ -47,6 +50,7 @@ class UpgradeIT {
   }
 
   @Test
+  @Tag("soak")
   void aClusterIsUpgradedNodeByNodeUnderLoadAndOldClientsGoOn() throws Exception {
     Launcher current = TestCluster.launcher();
     try (TestCluster cluster = oldCluster(Release.FIRST, 3, List.of());
@@ -84,6 +88,7 @@ class UpgradeIT {
   }
 
   @Test
+  @Tag("soak")
   void aClusterWithAllFeaturesIsUpgradedNodeByNodeAndItsSdkGoesOn() throws Exception {
     Release release = Release.SECOND;
     Launcher current = TestCluster.launcher();
@@ -119,6 +124,7 @@ class UpgradeIT {
   }
 
   @Test
+  @Tag("soak")
   void transactionsAndALockGoOnThroughAnUpgradeFromLevelSix() throws Exception {
     try (TestCluster cluster = oldClusterForSamples(Release.THIRD)) {
       SampleLevelSix sample = new SampleLevelSix(cluster);
@@ -128,6 +134,7 @@ class UpgradeIT {
   }
 
   @Test
+  @Tag("soak")
   void transactionsAndALockGoOnThroughAnUpgradeFromTheFourthRelease() throws Exception {
     try (TestCluster cluster = oldClusterForSamples(Release.FOURTH)) {
       SampleLevelSeven sample = new SampleLevelSeven(cluster);
@@ -137,6 +144,7 @@ class UpgradeIT {
   }
 
   @Test
+  @Tag("soak")
   void transactionsAndALockGoOnThroughAnUpgradeFromTheFifthRelease() throws Exception {
     upgradeWithRecordings(Release.FIFTH, 7);
   }
@@ -219,21 +227,25 @@ class UpgradeIT {
   }
 
   @Test
+  @Tag("soak")
   void splitsAndMergesGoOnThroughAnUpgradeFromTheThirdRelease() throws Exception {
     assertSplitsAndMergesFailNoCall(Release.THIRD);
   }
 
   @Test
+  @Tag("soak")
   void splitsAndMergesGoOnThroughAnUpgradeFromTheFourthRelease() throws Exception {
     assertSplitsAndMergesFailNoCall(Release.FOURTH);
   }
 
   @Test
+  @Tag("soak")
   void splitsAndMergesGoOnThroughAnUpgradeFromTheFifthRelease() throws Exception {
     assertSplitsAndMergesFailNoCall(Release.FIFTH);
   }
 
   @Test
+  @Tag("soak")
   void splitsAndMergesGoOnThroughAnUpgradeFromTheSixthRelease() throws Exception {
     assertSplitsAndMergesFailNoCall(Release.SIXTH);
   }
@@ -264,31 +276,37 @@ class UpgradeIT {
   }
 
   @Test
+  @Tag("soak")
   void checkpointsPassToAndFromTheFirstRelease() throws Exception {
     assertCheckpointsPassBothWays(Release.FIRST);
   }
 
   @Test
+  @Tag("soak")
   void checkpointsPassToAndFromTheSecondRelease() throws Exception {
     assertCheckpointsPassBothWays(Release.SECOND);
   }
 
   @Test
+  @Tag("soak")
   void checkpointsPassToAndFromTheThirdRelease() throws Exception {
     assertCheckpointsPassBothWays(Release.THIRD);
   }
 
   @Test
+  @Tag("soak")
   void checkpointsPassToAndFromTheFourthRelease() throws Exception {
     assertCheckpointsPassBothWays(Release.FOURTH);
   }
 
   @Test
+  @Tag("soak")
   void checkpointsPassToAndFromTheFifthRelease() throws Exception {
     assertCheckpointsPassBothWays(Release.FIFTH);
   }
 
   @Test
+  @Tag("soak")
   void checkpointsPassToAndFromTheSixthRelease() throws Exception {
     assertCheckpointsPassBothWays(Release.SIXTH);
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An only replica, which nobody can help, from one volume to three and back. */
 @Timeout(240)
-@Tag("thorough")
+@Tag("soak")
 class VolumesIT {
   private static final List<String> NODE = List.of("n1");
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("soak")
 class WarmUpIT {
   private static final List<String> WARM = List.of("node.warm-up-millis=80s");
 

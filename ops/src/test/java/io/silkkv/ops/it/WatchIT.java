@@ -105,7 +105,7 @@ class WatchIT {
 
   /** One watcher is there all the time, one is away, and one begins with a scan under writes. */
   @Test
-  @Tag("long")
+  @Tag("soak")
   void watchersMissNothingThroughKillsSplitsMergesAndMoves(@TempDir Path dir) throws Exception {
     try (TestCluster cluster =
             TestCluster.start(dir, 4, 2, List.of("cluster.groups=1", "io.probe-millis=0"));

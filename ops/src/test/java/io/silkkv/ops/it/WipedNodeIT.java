@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node has no trace of its replicas left, and must not vote before it has caught up. */
-@Tag("thorough")
+@Tag("soak")
 class WipedNodeIT {
   @Test
   void theOtherNodesOrItsShardMapTellItWhatItHad(@TempDir Path dir) throws Exception {

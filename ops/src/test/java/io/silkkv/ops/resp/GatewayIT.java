@@ -59,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** What a comparison with Redis cannot show: order, folding, limits, tokens and TLS. */
-@Tag("thorough")
+@Tag("system")
 class GatewayIT {
   private static final String MEBIBYTE = "x".repeat(1 << 20);
   private static OneNode node;

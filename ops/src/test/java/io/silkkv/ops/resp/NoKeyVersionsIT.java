@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With {@code engine.key-versions=false}, each feature is right or refuses. */
-@Tag("thorough")
+@Tag("soak")
 class NoKeyVersionsIT {
   private static OneNode node;
   private static KvClient client;

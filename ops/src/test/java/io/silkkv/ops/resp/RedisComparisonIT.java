@@ -3,9 +3,11 @@ package io.silkkv.ops.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Together;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.resp.RespServer;
 import io.silkkv.router.SuppressForbidden;
 import java.io.IOException;
@@ -24,7 +26,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The gateway and a real redis-server get the same commands, and must give the same replies. */
-@Tag("tools")
+@Tag("system")
+@Needs(Tool.REDIS)
 class RedisComparisonIT {
   private static final int CONNECTIONS = 50;
   private static final int PIPELINES = 10;

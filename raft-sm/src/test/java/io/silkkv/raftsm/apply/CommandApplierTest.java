@@ -7,6 +7,7 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
@@ -164,7 +165,7 @@ class CommandApplierTest {
 
   @Test
   void conditionsAmongOverlappingRangesEqualTheModel() {
-    long seed = Long.getLong("silkkv.seed", 1);
+    long seed = Seeded.ofThisRun();
     Random random = new Random(seed);
     CommandModel model = new CommandModel();
     for (int step = 0; step < 300; step++) {
@@ -196,7 +197,7 @@ class CommandApplierTest {
 
   @Test
   void replicasThatFlushAndRestartAtDifferentPointsAreEqualAndEqualTheModel() {
-    long seed = new Random().nextLong();
+    long seed = Seeded.ofThisRun();
     Random random = new Random(seed);
     CommandModel model = new CommandModel();
     List<ShardEntry> log = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.silkkv.raftsm.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.CommandResult.SessionExpired;
@@ -80,7 +81,7 @@ class SessionCloseTest {
 
   @Test
   void aReplicaThatRestartsAtEveryStepStaysEqual() {
-    long seed = Long.getLong("silkkv.seed", 1);
+    long seed = Seeded.ofThisRun();
     Random random = new Random(seed);
     SessionTable restarted = new SessionTable(FOUR);
     for (int step = 0; step < 5_000; step++) {

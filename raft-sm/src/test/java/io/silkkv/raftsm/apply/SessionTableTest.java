@@ -3,6 +3,7 @@ package io.silkkv.raftsm.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
@@ -243,7 +244,7 @@ class SessionTableTest {
 
   @Test
   void aTableThatIsStoredAndReadAtEveryPointBehavesTheSame() {
-    long seed = new Random().nextLong();
+    long seed = Seeded.ofThisRun();
     Random random = new Random(seed);
     SessionOptions options = new SessionOptions(Duration.ofSeconds(20), 6, 5, 20);
     SessionTable kept = new SessionTable(options);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.ingest.TableSummary;
+import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.command.EntryFormatException.Fault;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ class EntryCodecTest {
 
   @Test
   void whatWasEncodedIsDecoded() {
-    long seed = new Random().nextLong();
+    long seed = Seeded.ofThisRun();
     Random random = new Random(seed);
     for (int round = 0; round < 300; round++) {
       List<Command> commands = RandomCommands.some(random, random.nextInt(5));
@@ -216,7 +217,7 @@ class EntryCodecTest {
 
   @Test
   void everyDamagedEntryIsRefusedAndNothingElseHappens() {
-    long seed = new Random().nextLong();
+    long seed = Seeded.ofThisRun();
     Random random = new Random(seed);
     byte[] entry = Entries.encode(77, 0, RandomCommands.some(random, 6));
 
@@ -238,7 +239,7 @@ class EntryCodecTest {
 
   @Test
   void nonsenseWithAGoodChecksumIsRefusedToo() {
-    long seed = new Random().nextLong();
+    long seed = Seeded.ofThisRun();
     Random random = new Random(seed);
     byte[] body = Entries.encode(77, 0, RandomCommands.some(random, 4));
     List<byte[]> survivors = new ArrayList<>();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many histories, and one of the largest cluster. */
-@Tag("long")
+@Tag("soak")
 class LargeSimulationTest {
   private static final Duration HOUR = Duration.ofHours(1);
 

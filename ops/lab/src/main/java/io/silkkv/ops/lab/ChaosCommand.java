@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "chaos",
     description =
-        "Faults against a cluster of its own, under load, with checkers. See .github/CONTRIBUTING.md.",
+        "Faults against a cluster of its own, under load, with checkers. See .github/chaos.md.",
     mixinStandardHelpOptions = true)
 final class ChaosCommand implements Callable<Integer> {
   private static final int FIRST_PORT = 23_800;

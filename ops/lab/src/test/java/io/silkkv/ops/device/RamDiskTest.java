@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.base.OpsException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +59,8 @@ class RamDiskTest {
   }
 
   @Test
-  @Tag("root")
+  @Tag("system")
+  @Needs(Tool.LOOP_DEVICES)
   void powerComesBackAlsoWhenAnotherProcessHoldsTheDeadFileSystemForAWhile() throws Exception {
     RamDisk disk = RamDisk.journaled(Files.createDirectory(dir.resolve("ram")), dir.resolve("d"));
     try {

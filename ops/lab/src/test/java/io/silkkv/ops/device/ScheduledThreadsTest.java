@@ -3,6 +3,8 @@ package io.silkkv.ops.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +41,8 @@ class ScheduledThreadsTest {
   }
 
   @Test
-  @Tag("root")
+  @Tag("system")
+  @Needs(Tool.LOOP_DEVICES)
   void whatServesLoopDevicesGoesBeforeAllOthersUntilItIsReleased() throws Exception {
     Process first = new ProcessBuilder("sleep", "60").start();
     Process second = new ProcessBuilder("sleep", "60").start();

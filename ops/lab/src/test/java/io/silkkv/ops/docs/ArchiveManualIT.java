@@ -2,6 +2,8 @@ package io.silkkv.ops.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.docs.Page.Example;
 import io.silkkv.ops.docs.Terminal.Job;
 import io.silkkv.ops.it.Checkout;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The manual as the release archive has it, far from the sources. */
 @Timeout(600)
-@Tag("releasable")
+@Tag("system")
 class ArchiveManualIT {
   private static final String AS_USER = "setpriv --reuid=7411 --regid=7411 --clear-groups ";
 
@@ -54,7 +56,7 @@ class ArchiveManualIT {
   }
 
   @Test
-  @Tag("root")
+  @Needs(Tool.ROOT)
   void gettingStartedWorksWordForWordForAPlainUser() throws Exception {
     Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
     Files.writeString(dir.resolve("passwd"), "ada:x:7411:7411::" + home + ":/bin/bash\n");

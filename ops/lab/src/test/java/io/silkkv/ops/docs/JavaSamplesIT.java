@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the Java samples of the user pages, and runs them against a node with three shards. */
 @Timeout(300)
-@Tag("releasable")
+@Tag("system")
 class JavaSamplesIT {
   /** What a sample may take for granted. */
   private static final String FRAME =

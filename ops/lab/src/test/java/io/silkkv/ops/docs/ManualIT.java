@@ -3,6 +3,8 @@ package io.silkkv.ops.docs;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.docs.Page.Block;
 import io.silkkv.ops.docs.Page.Example;
 import io.silkkv.ops.docs.Terminal.Job;
@@ -28,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * starts. A new example is run without a change here, unless {@link Samples} lists it. The tables
  * name a section as {@code page#heading} and a command by its beginning.
  */
-@Tag("root")
-@Tag("tools")
+@Tag("system")
+@Needs({Tool.ROOT, Tool.GIT_HISTORY, Tool.CURL, Tool.OPENSSL, Tool.REDIS})
 @Timeout(1200)
 class ManualIT {
   /** In this order; all other sections come at the star. */
@@ -134,7 +136,6 @@ class ManualIT {
 
   /** Of the last commit. Without a network, Maven needs what this build has downloaded. */
   @Test
-  @Tag("long")
   void gettingStartedWorksInAFreshClone(@TempDir Path home) throws Exception {
     try (Terminal opened = new Terminal(home, variables(home))) {
       terminal = opened;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One transfer of leadership under a small load; whether its limit is kept decides nothing. */
-@Tag("long")
+@Tag("soak")
 class BenchAvailabilityIT {
   @TempDir private Path dir;
 

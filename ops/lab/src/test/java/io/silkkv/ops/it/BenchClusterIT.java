@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A short run of {@code bench cluster} against SilkKV alone: that needs nothing which the build
  * does not bring along.
  */
-@Tag("long")
+@Tag("soak")
 class BenchClusterIT {
   @TempDir private Path dir;
 

@@ -1,8 +1,9 @@
 package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.Row;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The benchmark of engines as a user types it, but tiny. No figure is judged: machines differ. */
-@Tag("long")
+@Tag("soak")
 class BenchEngineIT {
   private static final Path BLKIO = Path.of("/sys/fs/cgroup/blkio");
 
@@ -63,9 +64,8 @@ class BenchEngineIT {
   }
 
   @Test
+  @Needs(Tool.LOOP_DEVICES)
   void placementsAreComparedOnSeveralVolumes() throws Exception {
-    assumeTrue(Files.isWritable(BLKIO), "devices cannot be limited here");
-    assumeTrue(Files.isWritable(Path.of("/dev/loop-control")), "no loop devices");
     List<String> arguments =
         List.of("bench engine --volumes 2 --prefill 20MB --seconds 4".split(" "));
     assertThat(Programs.output(TestCluster.launcher().command(arguments)))
@@ -114,10 +114,8 @@ class BenchEngineIT {
   }
 
   @Test
+  @Needs(Tool.LOOP_DEVICES)
   void aLimitedDeviceIsMadeProbedAndTakenAway() throws Exception {
-    assumeTrue(System.getProperty("user.name").equals("root"), "not root");
-    assumeTrue(Files.isWritable(Path.of("/dev/loop-control")), "no loop devices");
-    assumeTrue(Files.isDirectory(BLKIO), "blkio is not mounted");
     Process process =
         start("--systems", "silkkv-none", "--seconds", "2", "--device-limit", "10MB/s");
     assertEnds(process);
@@ -131,9 +129,8 @@ class BenchEngineIT {
   }
 
   @Test
+  @Needs(Tool.LOOP_DEVICES)
   void whoIsToldToEndTakesItsDeviceAway() throws Exception {
-    assumeTrue(System.getProperty("user.name").equals("root"), "not root");
-    assumeTrue(Files.isWritable(Path.of("/dev/loop-control")), "no loop devices");
     Process process = start("--systems", "rocksdb", "--seconds", "1000", "--device", "ram");
     Awaitility.await()
         .atMost(Duration.ofMinutes(2))

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every default event under a small load; its latencies decide nothing. */
-@Tag("long")
+@Tag("soak")
 class BenchEventfulIT {
   @TempDir private Path dir;
 

@@ -2,6 +2,8 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.RunReport;
@@ -16,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster under peaks as a user types it, but tiny. No figure is judged: machines differ. */
-@Tag("long")
-@Tag("root")
+@Tag("soak")
+@Needs(Tool.LOOP_DEVICES)
 class BenchPeaksIT {
   @TempDir private Path dir;
 

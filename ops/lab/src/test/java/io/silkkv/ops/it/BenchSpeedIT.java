@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The benchmarks with targets as a user types them, but tiny. No figure is judged. */
-@Tag("long")
+@Tag("soak")
 class BenchSpeedIT {
   @TempDir private Path dir;
 

@@ -1,16 +1,18 @@
 package io.silkkv.ops.it;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.chaos.cluster.DockerCluster;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The quick profile of the chaos suite in containers: partitions, disks, processors. */
-@Tag("containers")
-@Tag("long")
+@Tag("system")
+@Needs({Tool.CONTAINERS, Tool.LOOP_DEVICES})
 class ChaosContainersIT {
   private static final int SECONDS_EACH = 12;
   private static final List<String> NEMESES =
@@ -31,7 +33,7 @@ class ChaosContainersIT {
           "little-memory",
           "rolling-restart");
 
-  private final long seed = Long.getLong("silkkv.seed", new Random().nextLong());
+  private final long seed = Seeded.ofThisRun();
 
   @Test
   void containersKeepEveryPromiseWhateverHappensToThem(@TempDir Path dir) throws Exception {

@@ -2,6 +2,7 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
@@ -18,14 +19,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The quick profile of the chaos suite: each nemesis in its turn, judged by itself. */
-@Tag("long")
+@Tag("soak")
 class ChaosIT {
   private static final int RATE = 150;
   static final List<String> SETTINGS =
@@ -37,7 +37,7 @@ class ChaosIT {
           "node.warm-up-millis=0",
           "cluster.groups=3");
 
-  private final long seed = Long.getLong("silkkv.seed", new Random().nextLong());
+  private final long seed = Seeded.ofThisRun();
 
   static void run(ChaosCluster cluster, List<String> nemeses, int secondsEach, long seed, Path page)
       throws Exception {

@@ -1,11 +1,13 @@
 package io.silkkv.ops.it;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
 import io.silkkv.ops.local.ClusterWish;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,14 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dsilkkv.chaos.seconds=N} gives each of them more time than a usual build does.
  */
-@Tag("root")
-@Tag("long")
+@Tag("soak")
+@Needs(Tool.LOOP_DEVICES)
 class ChaosMachineIT {
   private static final long DISK_BYTES = 512L << 20;
   private static final List<String> NEMESES =
       List.of("power-cut", "dead-disk", "full-disk", "filled-disk", "returning-volumes", "clock");
 
-  private final long seed = Long.getLong("silkkv.seed", new Random().nextLong());
+  private final long seed = Seeded.ofThisRun();
   private final int seconds = Integer.getInteger("silkkv.chaos.seconds", 15);
 
   @Test

@@ -2,6 +2,8 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -9,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The benchmark under the profile; a step of CI runs chaos under it. */
-@Tag("root")
-@Tag("long")
+@Tag("soak")
+@Needs(Tool.LOOP_DEVICES)
 class CloudProfileIT {
   @Test
   void everyKindOfCallRunsAndTheSchedulersCountIsCompared(@TempDir Path dir) throws Exception {

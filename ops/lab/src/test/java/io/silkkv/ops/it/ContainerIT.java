@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
 import io.silkkv.client.KvClient;
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.testkit.cluster.SilkKvCluster;
 import io.silkkv.v1.NodeStatus;
@@ -21,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.GenericContainer;
 
 /** The image, with a client outside of the containers' network. Needs a container engine. */
-@Tag("containers")
+@Tag("system")
+@Needs({Tool.CONTAINERS, Tool.LOOP_DEVICES})
 class ContainerIT {
   /** The least that a node starts with. */
   private static final long MEMORY_BYTES = 512L << 20;

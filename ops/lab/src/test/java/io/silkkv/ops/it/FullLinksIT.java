@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** More is written than the network carries. */
-@Tag("long")
+@Tag("soak")
 class FullLinksIT {
   private static final int BYTES_PER_SECOND = 2_000_000;
 

@@ -2,7 +2,9 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.device.CpuGroup;
 import io.silkkv.ops.local.ClusterWish;
@@ -20,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
  * goodput is promised. Rates are compared only with each other, and loosely: a collapse takes the
  * goodput to almost nothing.
  */
-@Tag("long")
-@Tag("root")
+@Tag("soak")
+@Needs(Tool.ROOT)
 class OverloadIT {
   private final CpuGroup quota =
       CpuGroup.create(Path.of("/proc"), "silkkv-test-" + ProcessHandle.current().pid());

@@ -3,6 +3,8 @@ package io.silkkv.ops.it;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,8 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Document;
 
-/** {@code ops/release/make} on what this build has made, which needs {@code -Dreleasable}. */
-@Tag("tools")
+/** {@code ops/release/make} on what this build has made. */
+@Tag("system")
+@Needs(Tool.GNUPG)
 class ReleaseCommandIT {
   private static final List<String> ARTIFACTS =
       List.of(

@@ -4,7 +4,9 @@ import static io.silkkv.ops.it.Invocation.silkkv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.device.Leftovers;
 import io.silkkv.ops.device.RamDisk;
 import io.silkkv.ops.local.ClusterWish;
@@ -23,7 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One of three nodes has four volumes, which run full, die and hang, one after the other. */
-@Tag("root")
+@Tag("soak")
+@Needs(Tool.LOOP_DEVICES)
 @Timeout(400)
 class VolumeFaultsIT {
   private static final Duration HEALING = Duration.ofMinutes(2);

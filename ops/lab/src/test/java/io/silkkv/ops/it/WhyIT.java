@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.device.Leftovers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * asked. The bundle stays in {@code target/why}, with the times of the incidents. Long tests run
  * one at a time; a test beside this one would be a cause of its own.
  */
-@Tag("root")
-@Tag("long")
+@Tag("soak")
+@Needs(Tool.LOOP_DEVICES)
 @Timeout(900)
 class WhyIT {
   private static final Path KEPT = Path.of("target", "why");

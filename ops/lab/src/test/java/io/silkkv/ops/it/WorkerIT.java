@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real worker, started by the launcher. */
-@Tag("thorough")
+@Tag("soak")
 class WorkerIT {
   private interface Engine {
     long load(Path file) throws IOException, InterruptedException;

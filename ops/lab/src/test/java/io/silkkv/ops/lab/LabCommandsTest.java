@@ -39,7 +39,7 @@ class LabCommandsTest {
     assertThat(text(err)).contains("kv", "bench", "chaos").doesNotContain("bench-worker");
   }
 
-  @Tag("thorough")
+  @Tag("soak")
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

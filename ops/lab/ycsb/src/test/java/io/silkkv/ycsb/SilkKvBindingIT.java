@@ -25,7 +25,7 @@ import site.ycsb.Status;
 import site.ycsb.StringByteIterator;
 
 @SuppressWarnings("JdkObsolete") // YCSB's interface has a Vector.
-@Tag("releasable")
+@Tag("system")
 class SilkKvBindingIT {
   @RegisterExtension static final SilkKvExtension silkkv = new SilkKvExtension();
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What every registered system must do. */
-@Tag("thorough")
+@Tag("soak")
 class EnginesTest {
   private static final int MEMTABLE_BYTES = 4 << 20;
   private static final int VALUE_BYTES = 16 << 10;

@@ -3,6 +3,8 @@ package io.silkkv.ops.bench.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.page.PageFrame;
 import java.awt.image.BufferedImage;
 import java.io.File;
@@ -28,7 +30,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The page in a real browser: headless Chromium, Debian's package of that name. The pictures stay
  * in {@code target/page}.
  */
-@Tag("browser")
+@Tag("soak")
+@Needs(Tool.CHROMIUM)
 class HtmlPageIT {
   private static final Path PICTURES = Path.of("target", "page").toAbsolutePath();
   private static final int WIDTH = 1_200;

@@ -8,6 +8,7 @@ import static io.silkkv.ops.chaos.history.Operation.refused;
 import static io.silkkv.ops.chaos.history.Operation.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.ops.chaos.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +118,7 @@ class LinearizabilityTest {
   /** The oracle decides, over histories that a register made and histories of mere chance. */
   @Test
   void theVerdictIsThatOfTryingAllOrders() {
-    long seed = Long.getLong("silkkv.seed", new Random().nextLong());
+    long seed = Seeded.ofThisRun();
     System.out.println("LinearizabilityTest seed " + seed);
     Random random = new Random(seed);
     int good = 0;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Real clients with their default options offer four times what the simulated nodes can do, and
  * then half of it. The leader stops in the middle of the overload.
  */
-@Tag("thorough")
+@Tag("soak")
 class OverloadSimulationTest {
   private static final Processor.Costs COSTS =
       new Processor.Costs(Duration.ofNanos(100_000), Duration.ofNanos(1_900_000));
@@ -55,7 +55,7 @@ class OverloadSimulationTest {
     for (long seed = first; seed < first + (repeated == null ? Rounds.of(2) : 1); seed++) {
       try (var simulation = new ScriptedSimulation(seed, COSTS, reader)) {
         simulation.start();
-        new Run(simulation, "seed " + seed + "; see .github/CONTRIBUTING.md").play();
+        new Run(simulation, "seed " + seed + "; see .github/simulation.md").play();
       }
     }
   }

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Real clients lose their leader while its connections stay open. Whatever their deadline, their
  * calls and the number of their callers, they are served again as soon as a patient client is.
  */
-@Tag("thorough")
+@Tag("soak")
 class ShortDeadlineSimulationTest {
   private static final List<Integer> DEADLINES_MILLIS =
       List.of(50, 120, 240, 500, 900, 1_100, 1_900, 5_000);

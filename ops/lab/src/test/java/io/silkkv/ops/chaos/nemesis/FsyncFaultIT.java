@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
 import io.silkkv.ops.chaos.report.ChaosText;
@@ -16,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A disk that cannot sync: the node must end itself, because what it said to be durable may not be,
  * and nothing that was acknowledged may be lost.
  */
-@Tag("long")
+@Tag("soak")
 class FsyncFaultIT {
   private static final Duration LONGEST = Duration.ofSeconds(30);
 
@@ -53,7 +53,7 @@ class FsyncFaultIT {
   @ValueSource(strings = {"FileChannelImpl", "SimpleAsynchronousFileChannelImpl"})
   void aNodeWhoseDiskCannotSyncEndsItselfAndNothingIsLost(String channel, @TempDir Path dir)
       throws Exception {
-    long seed = Long.getLong("silkkv.seed", new Random().nextLong());
+    long seed = Seeded.ofThisRun();
     Path root = dir.resolve("cluster");
     try (ProcessCluster cluster =
         ProcessCluster.open(

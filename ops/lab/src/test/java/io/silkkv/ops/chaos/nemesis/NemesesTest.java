@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class NemesesTest {
   @Test
   void theReferenceNamesEveryNemesis() throws IOException {
-    String reference = Files.readString(Path.of("../../.github/CONTRIBUTING.md"));
+    String reference = Files.readString(Path.of("../../.github/chaos.md"));
     assertThat(Nemeses.all())
         .allSatisfy(kind -> assertThat(reference).contains("`" + kind.name() + "`"));
   }

@@ -2,7 +2,10 @@ package io.silkkv.ops.chaos.sabotage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.chaos.backup.BackupCheck;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
 import io.silkkv.ops.chaos.nemesis.Nemeses;
@@ -17,7 +20,6 @@ import io.silkkv.ops.local.Launcher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the first finding of the judges; what they did not see shows when replicas are compared at the
  * end. Each bug has a test of its own, because Maven cannot select one parameter.
  */
-@Tag("long")
+@Tag("soak")
 class SabotageIT {
   private static final ChaosPlan.Load LOAD = new ChaosPlan.Load(300, 16, Duration.ofSeconds(2));
   private static final Duration LONGEST_HOLD = Duration.ofSeconds(4);
@@ -91,13 +93,13 @@ class SabotageIT {
   }
 
   @Test
-  @Tag("root")
+  @Needs(Tool.LOOP_DEVICES)
   void ackBeforeFsync() throws Exception {
     assertFound(Bug.ACK_BEFORE_FSYNC);
   }
 
   private void assertFound(Bug bug) throws Exception {
-    long seed = Long.getLong("silkkv.seed", new Random().nextLong()) + bug.name().hashCode();
+    long seed = Seeded.ofThisRun() + bug.name().hashCode();
     System.out.println(bug + " seed " + seed);
     Launcher launcher = SabotagedLauncher.of(dir, SabotageAgent.class, bug.name());
     try (ProcessCluster cluster =

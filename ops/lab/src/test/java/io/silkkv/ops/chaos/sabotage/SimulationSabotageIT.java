@@ -22,13 +22,14 @@ import org.junit.jupiter.params.provider.ValueSource;
  * one shows it, in a JVM of its own, under the one kind of fault that it needs. Each bug has a test
  * of its own, because Maven cannot select one parameter.
  */
-@Tag("long")
+@Tag("system")
 class SimulationSabotageIT {
   private static final String MINUTES = "3";
 
   @TempDir private Path dir;
 
   @ParameterizedTest
+  @Tag("soak")
   @ValueSource(classes = {ClusterSimulation.class, ClientSimulation.class})
   void oneSeedGivesOneTraceInEveryProcess(Class<?> simulation) throws Exception {
     String seed = Long.toString(Math.floorMod(Long.getLong("silkkv.seed", 0), 1L << 40));
@@ -42,6 +43,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void disksComeBack() throws Exception {
     assertThat(
             search(
@@ -64,12 +66,14 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void clockDrift() throws Exception {
     assertThat(search(ClusterSimulation.class, RegressionAgent.class, "clock-drift", "KILL"))
         .containsPattern("early expiry");
   }
 
   @Test
+  @Tag("soak")
   void leaderInRepair() throws Exception {
     assertThat(search(ClusterSimulation.class, RegressionAgent.class, "leader-in-repair", "DAMAGE"))
         .containsPattern("leader in repair");
@@ -83,6 +87,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void sessionsLostInASplit() throws Exception {
     assertThat(
             search(
@@ -101,6 +106,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void neededLogPurged() throws Exception {
     assertThat(
             search(
@@ -112,6 +118,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void cutWithoutHold() throws Exception {
     assertThat(
             search(
@@ -123,6 +130,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void lifetimesHalved() throws Exception {
     assertThat(
             search(
@@ -139,6 +147,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void tombstonesDropped() throws Exception {
     assertThat(
             search(
@@ -150,6 +159,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void blobFilesDropped() throws Exception {
     assertThat(
             search(
@@ -172,6 +182,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void readsPassLocks() throws Exception {
     assertThat(
             search(TransactionSimulation.class, TransactionAgent.class, "reads-pass-locks", "KILL"))
@@ -179,6 +190,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void abortByTimeout() throws Exception {
     assertThat(
             search(
@@ -187,6 +199,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void votesLostInASplit() throws Exception {
     assertThat(
             search(
@@ -198,6 +211,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void backupWithoutVotes() throws Exception {
     assertThat(
             search(
@@ -209,24 +223,28 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void writesOvertake() throws Exception {
     assertThat(search(ClientSimulation.class, ClientAgent.class, "writes-overtake", "KILL"))
         .containsPattern("out of order|misses write");
   }
 
   @Test
+  @Tag("soak")
   void rangeDeletesOvertaken() throws Exception {
     assertThat(search(ClientSimulation.class, ClientAgent.class, "range-deletes-overtaken", "KILL"))
         .containsPattern("misses write");
   }
 
   @Test
+  @Tag("soak")
   void scanEndsEarly() throws Exception {
     assertThat(search(ClientSimulation.class, ClientAgent.class, "scan-ends-early", "KILL"))
         .containsPattern("a scan misses write");
   }
 
   @Test
+  @Tag("soak")
   void fullDiskIsFatal() throws Exception {
     assertThat(
             search(
@@ -238,6 +256,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void wipedNodeKeepsItsId() throws Exception {
     assertThat(
             search(
@@ -249,6 +268,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void missingTableIgnored() throws Exception {
     assertThat(search(ClusterSimulation.class, StorageAgent.class, "missing-table-ignored", "KILL"))
         .containsPattern("lost write: .~ingested|replicas differ");
@@ -262,6 +282,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void parentFlushesEarly() throws Exception {
     assertThat(search(ReshapeSimulation.class, RegressionAgent.class, "parent-flushes-early", ""))
         .containsPattern("no end of a split .* no log on this node goes on");

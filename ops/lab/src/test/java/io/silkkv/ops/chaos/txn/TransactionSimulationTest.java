@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("thorough")
+@Tag("system")
 class TransactionSimulationTest {
   private static final Duration LENGTH = Duration.ofMinutes(1);
 
@@ -27,7 +27,7 @@ class TransactionSimulationTest {
               LENGTH,
               TransactionSimulation.variant(seed),
               repeated == null ? null : System.out::println);
-      assertThat(outcome.findings()).as("seed %d; see .github/CONTRIBUTING.md", seed).isEmpty();
+      assertThat(outcome.findings()).as("seed %d; see .github/simulation.md", seed).isEmpty();
     }
   }
 }

@@ -71,6 +71,12 @@
     </dependency>
     <dependency>
       <groupId>io.silkkv</groupId>
+      <artifactId>silkkv-router</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.silkkv</groupId>
       <artifactId>silkkv-ops</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

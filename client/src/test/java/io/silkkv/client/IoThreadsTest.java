@@ -14,9 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class IoThreadsTest {
   private final FakeCluster cluster = new FakeCluster(1);
   private final AtomicLong nanos = new AtomicLong();

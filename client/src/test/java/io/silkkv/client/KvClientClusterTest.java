@@ -10,12 +10,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which cluster a client calls, and how it gets there. */
-@Timeout(60)
 class KvClientClusterTest {
   private static final String OTHER = new UUID(8, 8).toString();
 

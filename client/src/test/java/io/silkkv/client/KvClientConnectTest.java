@@ -7,9 +7,7 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class KvClientConnectTest {
   private final FakeCluster cluster = new FakeCluster(1);
   private final FakeNode node = cluster.leaderOf("a");

@@ -26,10 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The client's clock stands still until a test moves it. */
-@Timeout(60)
 class KvClientHedgeTest {
   private static final Duration SLOW = Duration.ofMillis(20);
   private static final Duration DEADLINE = Duration.ofSeconds(5);

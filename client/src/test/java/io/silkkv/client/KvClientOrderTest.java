@@ -21,11 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(60)
 class KvClientOrderTest {
   private final FakeCluster cluster = new FakeCluster(1, "c", "e");
   private final AtomicLong nanos = new AtomicLong();

@@ -17,10 +17,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The client's clock moves only when a test moves it. */
-@Timeout(60)
 class KvClientOverloadTest {
   private static final int CALLS = RetryBudget.LEAST_BURST;
   private static final StreamReply.Builder SHED =

@@ -10,9 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class KvClientPublisherTest {
   private final FakeCluster cluster = new FakeCluster(3, "k150");
   private final KvClient client = cluster.client(() -> 0);

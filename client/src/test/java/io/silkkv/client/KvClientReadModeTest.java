@@ -21,14 +21,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class KvClientReadModeTest {
   private final FakeCluster cluster = new FakeCluster(3);
   private final KvClient client = cluster.client().attemptTimeout(Duration.ofSeconds(20)).build();
@@ -112,7 +109,7 @@ class KvClientReadModeTest {
     KvClient stale = client.reading(ReadMode.stale(Duration.ofMillis(1500)));
     stale.get("a");
     stale.batchGet(List.of("a".getBytes(UTF_8)));
-    stale.async().get("a").get(20, TimeUnit.SECONDS);
+    stale.async().get("a").get();
     try (KvScan scan = stale.scan(ScanOptions.all())) {
       assertThat(scan.hasNext()).isFalse();
     }
@@ -137,9 +134,7 @@ class KvClientReadModeTest {
     tooStale.addAll(List.of("n1", "n2", "n3"));
     CompletableFuture<Optional<KvEntry>> read =
         client.withDeadline(Duration.ofSeconds(30)).reading(ReadMode.ANY_REPLICA).async().get("a");
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> asked.size() >= 6 && Set.copyOf(asked).size() == 3);
+    Awaitility.await().until(() -> asked.size() >= 6 && Set.copyOf(asked).size() == 3);
     tooStale.clear();
     assertThat(read.join()).isPresent();
   }
@@ -165,7 +160,7 @@ class KvClientReadModeTest {
     List<CompletableFuture<Optional<KvEntry>>> stuck = new ArrayList<>();
     while (!asked.contains("n2")) {
       stuck.add(spread.async().get("a"));
-      Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> asked.size() == stuck.size());
+      Awaitility.await().until(() -> asked.size() == stuck.size());
     }
     asked.clear();
     for (int i = 0; i < 20; i++) {

@@ -16,9 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class KvClientRoutingTest {
   private final FakeCluster cluster = new FakeCluster(3, "m");
   private final KvClient client = cluster.client().attemptTimeout(Duration.ofSeconds(2)).build();

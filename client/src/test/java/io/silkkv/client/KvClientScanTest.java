@@ -21,9 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class KvClientScanTest {
   private final FakeCluster cluster = new FakeCluster(3, "g", "p");
   private final KvClient client = cluster.client().build();

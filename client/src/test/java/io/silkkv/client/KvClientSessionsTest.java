@@ -17,10 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What a client that is closed tells the cluster. */
-@Timeout(60)
 class KvClientSessionsTest {
   private final FakeCluster cluster = new FakeCluster(2, "h", "p");
 

@@ -11,10 +11,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The client's clock moves only with the bytes that reach it, by a second for 250,000. */
-@Timeout(60)
 class KvClientSlowLinkTest {
   private static final long NANOS_PER_BYTE = 4_000;
   private static final String LARGE = "x".repeat(1_000_000);
@@ -79,7 +77,6 @@ class KvClientSlowLinkTest {
     long silentSince = now.get();
     Awaitility.await()
         .pollInterval(Duration.ofMillis(50))
-        .atMost(Duration.ofSeconds(30))
         .until(
             () -> {
               // Bytes that the client reads late count as later ones.

@@ -15,12 +15,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client's clock moves only when a test moves it, so a call to a silent node would hang. */
-@Timeout(60)
 class KvClientSlowNodeTest {
   private final AtomicLong now = new AtomicLong();
   private final FakeCluster cluster = new FakeCluster(3);

@@ -21,10 +21,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** One shard of keys "a" to "f", an entry a page; the view is kept by n2, which does not lead. */
-@Timeout(60)
 class KvClientSnapshotScanTest {
   private static final PinnedView VIEW = PinnedView.newBuilder().setNodeId("n2").setId(-7).build();
   private static final PinnedView OTHER_VIEW = VIEW.toBuilder().setId(8).build();

@@ -10,9 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class KvClientTest {
   private final FakeCluster cluster = new FakeCluster(3, "g", "p");
   private final KvClient client = cluster.client().build();

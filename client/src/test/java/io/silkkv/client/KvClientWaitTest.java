@@ -16,10 +16,8 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** How callers wait, and what a client does while nobody calls. */
-@Timeout(60)
 class KvClientWaitTest {
   private final FakeCluster cluster = new FakeCluster(1);
   private final AtomicLong nanos = new AtomicLong();

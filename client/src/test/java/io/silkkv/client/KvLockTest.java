@@ -23,12 +23,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The clock moves only when a test moves it. */
-@Timeout(60)
 class KvLockTest {
   private static final Duration TTL = Duration.ofMillis(300);
   private static final LockOptions LOCK = LockOptions.key("lock").ttl(TTL);

@@ -3,7 +3,6 @@ package io.silkkv.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.router.Limits;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +22,7 @@ class NodeStreamsTest {
             return null;
           });
 
-      client.async().put(new byte[] {1}, new byte[Limits.ALONE_BYTES]).get(20, TimeUnit.SECONDS);
+      client.async().put(new byte[] {1}, new byte[Limits.ALONE_BYTES]).get();
 
       assertThat(cluster.leaderOf("small").opened()).isEqualTo(2);
     }

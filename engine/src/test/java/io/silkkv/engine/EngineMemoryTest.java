@@ -24,10 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What engines do when memtable memory, of one or of all of them, becomes scarce. */
-@Timeout(60)
 class EngineMemoryTest {
   private static final int SLAB = 4096;
 

@@ -15,9 +15,7 @@ import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class EngineStartTest {
   private final Semaphore clockReads = new Semaphore(0);
   private final CountDownLatch seenByOthers = new CountDownLatch(1);

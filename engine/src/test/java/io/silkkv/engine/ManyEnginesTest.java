@@ -16,10 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Many engines on the resources of one node. */
-@Timeout(60)
 class ManyEnginesTest {
   private final EngineFixture node =
       new EngineFixture(new MemFileSystem(), EngineOptions.DEFAULTS, BackgroundJobs.manual(), 1);

@@ -20,12 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** On files in memory; every look at the clock lets a millisecond pass. */
-@Timeout(60)
 class VolumeProbeTest {
   private static final Path DIRECTORY = Path.of("/data");
   private static final int MILLIS = 100;

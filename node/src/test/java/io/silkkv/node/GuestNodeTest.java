@@ -9,7 +9,6 @@ import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -46,7 +45,6 @@ class GuestNodeTest {
     WeakReference<AutoCloseable> closed = startAndClose(dir);
 
     Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
         .until(
             () -> {
               System.gc();

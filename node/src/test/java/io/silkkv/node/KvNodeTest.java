@@ -25,7 +25,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -98,7 +97,6 @@ class KvNodeTest {
       write.addMutationsBuilder().getPutBuilder().setKey(ByteString.copyFromUtf8("late"));
       assertThat(KvGrpc.newBlockingStub(channel).write(write.build()).getApplied()).isTrue();
       Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () ->
                   assertThat(page(config, "/slow"))

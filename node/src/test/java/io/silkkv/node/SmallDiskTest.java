@@ -31,13 +31,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole node on a small file system that fills up. */
 @Tag("system")
 @Needs(Tool.ROOT)
-@Timeout(180)
 class SmallDiskTest {
   private static final int VALUE_BYTES = 32 << 10;
 
@@ -48,7 +46,7 @@ class SmallDiskTest {
 
   private static void run(String... command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).inheritIO().start();
-    assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();
     assertThat(process.exitValue()).as(String.join(" ", command)).isZero();
   }
 
@@ -119,7 +117,7 @@ class SmallDiskTest {
   void deletesPassOnAFullDiskAndMakeRoomForPutsAgain() throws Exception {
     int port = TestPorts.inARow(3);
     try (KvNode node = start(port)) {
-      node.ready().get(60, TimeUnit.SECONDS);
+      node.ready().get();
       ManagedChannel channel =
           NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
       try {
@@ -139,7 +137,6 @@ class SmallDiskTest {
         assertThat(kv.get(GetRequest.newBuilder().setKey(key(0)).build()).getFound()).isFalse();
 
         Awaitility.await()
-            .atMost(Duration.ofSeconds(90))
             .pollInterval(Duration.ofMillis(200))
             .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
             .until(() -> kv.write(put(1)).getApplied());

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class StopLimitTest {
@@ -17,7 +16,7 @@ class StopLimitTest {
 
     StopLimit.watch(stopping, 1, exit::complete);
 
-    assertThat(exit.get(60, TimeUnit.SECONDS)).isZero();
+    assertThat(exit.get()).isZero();
     assertThat(stopping.isAlive()).isTrue();
     never.countDown();
     stopping.join();

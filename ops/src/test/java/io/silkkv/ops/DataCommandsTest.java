@@ -281,7 +281,6 @@ class DataCommandsTest {
     try (KvClient client =
         KvClient.builder().endpoint(endpoint).deadline(Duration.ofMillis(500)).build()) {
       Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () ->
                   assertThatThrownBy(() -> client.get("k"))

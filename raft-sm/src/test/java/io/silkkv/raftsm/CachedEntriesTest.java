@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.raftsm.ratis.transport.CachedEntries;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -25,7 +24,6 @@ class CachedEntriesTest {
       RaftLog log = division.getRaftLog();
       long index = cluster.write(leader, "at all members").getLogIndex();
       Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
           .until(
               () ->
                   division.getCommitInfos().stream().allMatch(at -> at.getCommitIndex() >= index));

@@ -49,13 +49,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real replica n1; the test plays its two leaders, n2 and later n3. */
-@Timeout(120)
 class CheckpointLeaderChangeTest {
   private static final UUID GROUP = new UUID(0x51, 2);
 
@@ -179,7 +177,6 @@ class CheckpointLeaderChangeTest {
 
     // Ratis throws at an offer below the one that it waits for.
     Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
         .ignoreException(IllegalStateException.class)
         .until(() -> offer("n3", 6, 500) == InstallSnapshotResult.ALREADY_INSTALLED);
 
@@ -196,7 +193,7 @@ class CheckpointLeaderChangeTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Awaitility.await().atMost(Duration.ofSeconds(60)).until(condition);
+    Awaitility.await().until(condition);
   }
 
   @Test
@@ -235,17 +232,14 @@ class CheckpointLeaderChangeTest {
     append("n2", 3, 1, at(3, 0)).join();
     disk.acquireUninterruptibly();
     var unused = append("n2", 3, 2, at(3, 1));
-    Awaitility.await().atMost(Duration.ofSeconds(60)).until(disk::hasQueuedThreads);
+    Awaitility.await().until(disk::hasQueuedThreads);
     var queued = append("n3", 4, index, at(3, index - 1));
     RaftLog log = host.server().getDivision(RaftGroupId.valueOf(GROUP)).getRaftLog();
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> TermIndex.valueOf(4, index).equals(log.getLastEntryTermIndex()));
+    Awaitility.await().until(() -> TermIndex.valueOf(4, index).equals(log.getLastEntryTermIndex()));
 
     offer("n3", 6, 500);
     peers.give(4, 1_000);
     Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
         .during(Duration.ofSeconds(1))
         .until(() -> offer("n3", 6, 500) == InstallSnapshotResult.IN_PROGRESS);
     disk.release();
@@ -257,7 +251,6 @@ class CheckpointLeaderChangeTest {
 
   private void awaitInstalled(long firstIndex) {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
         .until(() -> offer("n3", 6, firstIndex) == InstallSnapshotResult.SNAPSHOT_INSTALLED);
   }
 

@@ -18,11 +18,9 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica of which the medium damaged the log, among three real ones. */
-@Timeout(180)
 class DamagedLogTest {
   private static final long SHARD = 2;
 
@@ -127,13 +125,11 @@ class DamagedLogTest {
       // Together they are a majority that does not know what was acknowledged.
       Awaitility.await()
           .during(Duration.ofSeconds(5))
-          .atMost(Duration.ofSeconds(30))
           .until(() -> !anybodyLeads(cluster, List.of(ignorant, forgetful)));
       cluster.stop(forgetful);
       cluster.start(forgetful);
       Awaitility.await()
           .during(Duration.ofSeconds(4))
-          .atMost(Duration.ofSeconds(30))
           .until(() -> !anybodyLeads(cluster, List.of(ignorant, forgetful)));
 
       cluster.start(leader);

@@ -14,17 +14,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Disks of real replicas that are full or broken, at the files of engines and checkpoints. */
-@Timeout(180)
 class DiskFaultTest {
   private static final long SHARD = 2;
   private static final EngineOptions SMALL =
@@ -58,7 +55,6 @@ class DiskFaultTest {
 
   private static void await(Runnable assertion) {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(20))
         .ignoreExceptions()
         .untilAsserted(assertion::run);
@@ -93,7 +89,7 @@ class DiskFaultTest {
         cluster.put(SHARD, "k" + i, value(i, 64 << 10));
       }
       ShardReplica leading = cluster.replica(cluster.awaitLeader(SHARD), SHARD);
-      leading.flush().get(30, TimeUnit.SECONDS);
+      leading.flush().get();
       await(() -> assertThat(leading.state().logStartIndex()).isGreaterThan(50));
 
       // The source has no room for so much as the names of the files.
@@ -141,7 +137,7 @@ class DiskFaultTest {
       }
       cluster.awaitAllApplied(SHARD);
       String hurt = cluster.others(cluster.awaitLeader(SHARD)).get(0);
-      cluster.replica(hurt, SHARD).flush().get(30, TimeUnit.SECONDS);
+      cluster.replica(hurt, SHARD).flush().get();
       cluster.stop(hurt);
       // Bad sectors under the files of today, and not under those that take their place.
       Path engine = of(hurt).resolve("engine");

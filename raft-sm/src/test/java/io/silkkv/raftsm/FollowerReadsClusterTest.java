@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -47,7 +46,7 @@ class FollowerReadsClusterTest {
       for (int i = 0; i < 60; i++) {
         if (i == 30) {
           String next = cluster.others(leader).get(0);
-          cluster.replica(leader, SHARD).transferLeadership(next).get(30, TimeUnit.SECONDS);
+          cluster.replica(leader, SHARD).transferLeadership(next).get();
           leader = next;
         }
         byte[] value = Integer.toString(i).getBytes(UTF_8);
@@ -59,7 +58,7 @@ class FollowerReadsClusterTest {
                   .replica(follower, SHARD)
                   .reads()
                   .confirm(() -> leadersIndex(cluster, leads))
-                  .get(30, TimeUnit.SECONDS);
+                  .get();
           // A refusal is allowed on a slow machine, an old value is not.
           if (outcome == Outcome.CONFIRMED) {
             assertThat(cluster.get(follower, SHARD, "k"))
@@ -93,13 +92,13 @@ class FollowerReadsClusterTest {
 
       cluster.stop(leader);
       cluster.stop(others.get(1));
-      Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !last.fresherThan(maxAge));
+      Awaitility.await().until(() -> !last.fresherThan(maxAge));
       assertThat(
               last.reads()
                   .freshWithin(
                       maxAge,
                       () -> CompletableFuture.failedFuture(new IllegalStateException("cut off")))
-                  .get(30, TimeUnit.SECONDS))
+                  .get())
           .isEqualTo(Outcome.NOT_CONFIRMED);
 
       cluster.start(others.get(1));
@@ -117,11 +116,7 @@ class FollowerReadsClusterTest {
   private static void awaitFresh(
       ShardReplica replica, Duration maxAge, Supplier<CompletableFuture<Long>> leader) {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
-        .until(
-            () ->
-                replica.reads().freshWithin(maxAge, leader).get(30, TimeUnit.SECONDS)
-                    == Outcome.CONFIRMED);
+        .until(() -> replica.reads().freshWithin(maxAge, leader).get() == Outcome.CONFIRMED);
   }
 
   /** The next heartbeat is 500 ms away, so one quick round shows that none was waited for. */
@@ -137,7 +132,6 @@ class FollowerReadsClusterTest {
         ShardReplica follower = cluster.replica(cluster.others(leader).get(0), SHARD);
         long began = System.nanoTime();
         Awaitility.await()
-            .atMost(Duration.ofSeconds(30))
             .pollInterval(Duration.ofMillis(5))
             .until(() -> follower.appliedIndex() >= index);
         Duration took = Duration.ofNanos(System.nanoTime() - began);

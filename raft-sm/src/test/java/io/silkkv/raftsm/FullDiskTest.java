@@ -25,13 +25,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three replicas on one small file system, on which no block is free for a while. */
 @Tag("system")
 @Needs(Tool.ROOT)
-@Timeout(180)
 class FullDiskTest {
   private static final long SHARD = 2;
 
@@ -39,7 +37,7 @@ class FullDiskTest {
 
   private static void run(String... command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).inheritIO().start();
-    assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();
     assertThat(process.exitValue()).as(String.join(" ", command)).isZero();
   }
 
@@ -123,7 +121,6 @@ class FullDiskTest {
         assertThat(filler.full.await(60, TimeUnit.SECONDS)).isTrue();
         CompletableFuture<Void> unused = cluster.replica(leader, SHARD).transferLeadership(victim);
         Awaitility.await()
-            .atMost(Duration.ofSeconds(60))
             .pollInterval(Duration.ofMillis(5))
             .untilAsserted(() -> assertThat(vote).isEmptyFile());
         cluster.stop(victim);

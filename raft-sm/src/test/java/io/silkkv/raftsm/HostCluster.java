@@ -169,7 +169,6 @@ public final class HostCluster implements AutoCloseable {
 
   public String awaitLeader() {
     return Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
         .pollInterval(Duration.ofMillis(20))
         .until(this::leader, name -> name != null);
   }

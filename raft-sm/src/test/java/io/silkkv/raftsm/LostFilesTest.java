@@ -26,11 +26,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every file and directory of a replica: missing, empty, or back from an older copy. */
-@Timeout(300)
 class LostFilesTest {
   private static final long SHARD = 2;
   private static final String GROUP = new UUID(0x51, SHARD).toString();
@@ -122,7 +120,6 @@ class LostFilesTest {
     cluster.awaitAllApplied(SHARD);
     Awaitility.await()
         .pollDelay(Duration.ZERO)
-        .atMost(Duration.ofSeconds(60))
         .ignoreExceptions()
         .until(() -> cluster.content(victim, SHARD).equals(content));
     assertThat(cluster.replica(victim, SHARD).members().voters()).hasSize(3);
@@ -212,9 +209,7 @@ class LostFilesTest {
     write("b", 5, 200_000);
     for (String name : names) {
       cluster.replica(name, SHARD).flush().get();
-      Awaitility.await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> cluster.replica(name, SHARD).state().logStartIndex() > 4);
+      Awaitility.await().until(() -> cluster.replica(name, SHARD).state().logStartIndex() > 4);
     }
     write("c", 6, 200_000);
     keep("recent");

@@ -17,11 +17,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.ratis.util.AwaitForSignal;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real Ratis, with the race of its applying thread forced. */
-@Timeout(120)
 class MissedCommitTest {
   @TempDir Path directory;
 
@@ -40,10 +38,7 @@ class MissedCommitTest {
       signal.waiting.await();
       signal.loseNext.set(true);
 
-      assertThat(
-              leader
-                  .propose(Command.of(new WriteBatch().delete(Slice.utf8("first"))))
-                  .get(30, TimeUnit.SECONDS))
+      assertThat(leader.propose(Command.of(new WriteBatch().delete(Slice.utf8("first")))).get())
           .isEqualTo(new CommandResult.Applied(2));
       assertThat(signal.loseNext).isFalse();
     }

@@ -21,7 +21,6 @@ class MixedElectionTimeoutsTest {
         new HostCluster(directory, name -> name.equals("n1") ? PATIENT : HostCluster.fast())) {
       ReadGate gate = cluster.startAll().gate("n1");
       await()
-          .atMost(Duration.ofSeconds(60))
           .ignoreExceptions()
           .until(
               () ->

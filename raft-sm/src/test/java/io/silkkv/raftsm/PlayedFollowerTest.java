@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -29,14 +28,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Two real replicas, whose logs do not begin at the beginning any more; the test plays the third
  * one, a follower that comes back.
  */
-@Timeout(180)
 class PlayedFollowerTest {
   private static final long SHARD = 2;
   private static final String PLAYED = "n1";
@@ -62,7 +59,7 @@ class PlayedFollowerTest {
     }
     cluster.awaitAllApplied(SHARD);
     for (String name : real) {
-      cluster.replica(name, SHARD).flush().get(30, TimeUnit.SECONDS);
+      cluster.replica(name, SHARD).flush().get();
       await(() -> cluster.replica(name, SHARD).state().logStartIndex() > 50);
     }
     // Keeps the last segment from being purged once the next term closes it.
@@ -70,7 +67,7 @@ class PlayedFollowerTest {
     // The new leader knows nothing of the follower.
     String old = cluster.awaitLeader(SHARD);
     String next = real.get(real.indexOf(old) == 0 ? 1 : 0);
-    cluster.replica(old, SHARD).transferLeadership(next).get(30, TimeUnit.SECONDS);
+    cluster.replica(old, SHARD).transferLeadership(next).get();
     await(() -> next.equals(cluster.awaitLeader(SHARD)));
     ReplicaState leader = cluster.replica(next, SHARD).state();
     logStart = leader.logStartIndex();
@@ -86,10 +83,7 @@ class PlayedFollowerTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
-        .pollInterval(Duration.ofMillis(20))
-        .until(condition);
+    Awaitility.await().pollInterval(Duration.ofMillis(20)).until(condition);
   }
 
   private Follower play(Follower follower) throws IOException {

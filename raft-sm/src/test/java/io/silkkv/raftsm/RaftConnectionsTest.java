@@ -32,13 +32,11 @@ import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real replicas whose connections are replaced. */
-@Timeout(180)
 class RaftConnectionsTest {
   private static final long SHARD = 2;
   @TempDir Path directory;

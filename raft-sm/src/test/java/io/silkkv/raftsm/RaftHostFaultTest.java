@@ -21,17 +21,14 @@ import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three Raft hosts that stop, restart and fail. */
-@Timeout(120)
 class RaftHostFaultTest {
   @TempDir Path directory;
 
   private void awaitApplied(HostCluster cluster, String name, long count) {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
         .untilAsserted(() -> assertThat(cluster.machine(name).applied()).isEqualTo(count));
   }
 
@@ -117,9 +114,7 @@ class RaftHostFaultTest {
             return false;
           });
       assertThat(cluster.write(leader, "b").isSuccess()).isTrue();
-      Awaitility.await()
-          .atMost(Duration.ofSeconds(10))
-          .until(() -> failures.get() == causes.size());
+      Awaitility.await().until(() -> failures.get() == causes.size());
       awaitApplied(cluster, victim, 2);
       assertThat(cluster.machine(victim).snapshotRequests()).isZero();
       // The read gate listens to the new appender: with the other follower gone it must.
@@ -128,13 +123,11 @@ class RaftHostFaultTest {
       awaitApplied(cluster, victim, 3);
       Awaitility.await()
           .during(Duration.ofSeconds(2))
-          .atMost(Duration.ofSeconds(10))
           .until(() -> cluster.gate(leader).leaseHeld());
 
       assertThat(cluster.fatals()).isEmpty();
       cluster.division(leader).close();
       Awaitility.await()
-          .atMost(Duration.ofSeconds(5))
           .untilAsserted(
               () ->
                   assertThat(cluster.fatals())
@@ -195,7 +188,6 @@ class RaftHostFaultTest {
       // Each has stood for election at least once, in vain.
       Map<String, Long> failures = new HashMap<>();
       Awaitility.await()
-          .atMost(Duration.ofSeconds(60))
           .untilAsserted(
               () ->
                   assertThat(left)
@@ -232,7 +224,7 @@ class RaftHostFaultTest {
             throw new IllegalStateException("of the test");
           });
       host.everyTick("counting", runs::incrementAndGet);
-      Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> runs.get() > 2);
+      Awaitility.await().until(() -> runs.get() > 2);
       assertThat(cluster.fatals()).isEmpty();
 
       host.everyTick(
@@ -240,9 +232,9 @@ class RaftHostFaultTest {
           () -> {
             throw new StackOverflowError("of the test");
           });
-      Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !cluster.fatals().isEmpty());
+      Awaitility.await().until(() -> !cluster.fatals().isEmpty());
       int before = runs.get();
-      Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> runs.get() > before);
+      Awaitility.await().until(() -> runs.get() > before);
     }
   }
 }

@@ -84,9 +84,6 @@ class RatisContractTest extends ConsensusContract {
 
   @Override
   void await(BooleanSupplier condition) {
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .pollInterval(Duration.ofMillis(20))
-        .until(condition::getAsBoolean);
+    Awaitility.await().pollInterval(Duration.ofMillis(20)).until(condition::getAsBoolean);
   }
 }

@@ -305,7 +305,6 @@ final class ReplicaCluster implements AutoCloseable {
       return now;
     }
     return Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
         .pollInterval(Duration.ofMillis(20))
         .until(() -> leader(shard), name -> name != null);
   }
@@ -323,7 +322,7 @@ final class ReplicaCluster implements AutoCloseable {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     while (true) {
       try {
-        return replica(awaitLeader(shard), shard).propose(command).get(30, TimeUnit.SECONDS);
+        return replica(awaitLeader(shard), shard).propose(command).get();
       } catch (ExecutionException e) {
         if (System.nanoTime() > deadline || !(e.getCause() instanceof ProposalException)) {
           throw e;
@@ -337,7 +336,7 @@ final class ReplicaCluster implements AutoCloseable {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     while (true) {
       try {
-        return replica(awaitLeader(shard), shard).propose(command).get(60, TimeUnit.SECONDS);
+        return replica(awaitLeader(shard), shard).propose(command).get();
       } catch (ExecutionException e) {
         if (!(e.getCause() instanceof ProposalException refused)
             || (refused.maybeApplied() && command.session() == null)
@@ -354,7 +353,6 @@ final class ReplicaCluster implements AutoCloseable {
   void awaitAllApplied(long shard) {
     long target = replica(awaitLeader(shard), shard).state().committedIndex();
     Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(20))
         .until(
             () ->

@@ -19,15 +19,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas with real engines and real Raft, three nodes in this process. */
-@Timeout(180)
 class ReplicaClusterTest {
   private static final EngineOptions SMALL =
       EngineOptions.DEFAULTS.toBuilder().memtableBytes(1 << 20).build();
@@ -49,14 +46,13 @@ class ReplicaClusterTest {
       String claimant = cluster.others(leader).get(0);
 
       Awaitility.await()
-          .atMost(Duration.ofSeconds(60))
           .untilAsserted(
               () -> {
                 cluster.replica(claimant, 2).group().claimLead(77);
                 assertThat(cluster.claims)
                     .contains(claimant + " asks " + leader + " for 2 after 77");
               });
-      cluster.replica(leader, 2).group().grantClaim(claimant).get(15, TimeUnit.SECONDS);
+      cluster.replica(leader, 2).group().grantClaim(claimant).get();
 
       assertThat(cluster.awaitLeader(2)).isEqualTo(claimant);
     }
@@ -72,12 +68,12 @@ class ReplicaClusterTest {
       }
       String leader = cluster.awaitLeader(2);
       ShardReplica replica = cluster.replica(leader, 2);
-      Awaitility.await().atMost(Duration.ofSeconds(10)).until(replica::canReadNow);
-      replica.readBarrier().get(5, TimeUnit.SECONDS);
+      Awaitility.await().until(replica::canReadNow);
+      replica.readBarrier().get();
       assertThat(cluster.get(leader, 2, "k1")).isEqualTo(value(1, 100));
 
       String next = cluster.others(leader).get(0);
-      replica.transferLeadership(next).get(15, TimeUnit.SECONDS);
+      replica.transferLeadership(next).get();
       assertThat(replica.canReadNow()).isFalse();
       assertThat(cluster.awaitLeader(2)).isEqualTo(next);
       assertThat(cluster.get(next, 2, "k49")).isEqualTo(value(49, 100));
@@ -86,7 +82,7 @@ class ReplicaClusterTest {
       cluster.startAll();
       for (long shard : new long[] {1, 2}) {
         String now = cluster.awaitLeader(shard);
-        cluster.replica(now, shard).readBarrier().get(10, TimeUnit.SECONDS);
+        cluster.replica(now, shard).readBarrier().get();
         for (int i = 0; i < 50; i++) {
           if (1 + i % 2 == shard) {
             assertThat(cluster.get(now, shard, "k" + i)).isEqualTo(value(i, 100));
@@ -109,7 +105,7 @@ class ReplicaClusterTest {
               leader.propose(
                   new Command(
                       null, List.of(), new WriteBatch().put(Slice.utf8("k"), Slice.utf8("v"))));
-      outcome.get(30, TimeUnit.SECONDS);
+      outcome.get();
       EntryTimes times = outcome.times();
       assertThat(
               List.of(
@@ -141,7 +137,7 @@ class ReplicaClusterTest {
               new WriteBatch().put(key, Slice.utf8("2")));
       assertThat(cluster.write(1, sameVersion)).isInstanceOf(CommandResult.Applied.class);
       ShardReplica replica = cluster.replica(cluster.awaitLeader(2), 2);
-      assertThatThrownBy(() -> replica.propose(sameVersion).get(20, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> replica.propose(sameVersion).get())
           .cause()
           .isInstanceOfSatisfying(
               ProposalException.class,
@@ -164,13 +160,10 @@ class ReplicaClusterTest {
       cluster.put(2, "k", value(1, 10));
       String leader = cluster.awaitLeader(2);
       ShardReplica replica = cluster.replica(leader, 2);
-      Awaitility.await().atMost(Duration.ofSeconds(10)).until(replica::canReadNow);
+      Awaitility.await().until(replica::canReadNow);
       cluster.others(leader).forEach(cluster::stop);
-      Awaitility.await()
-          .atMost(Duration.ofSeconds(2))
-          .pollInterval(Duration.ofMillis(5))
-          .until(() -> !replica.canReadNow());
-      assertThatThrownBy(() -> replica.readBarrier().get(20, TimeUnit.SECONDS))
+      Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> !replica.canReadNow());
+      assertThatThrownBy(() -> replica.readBarrier().get())
           .hasCauseInstanceOf(ProposalException.class);
     }
   }
@@ -207,7 +200,6 @@ class ReplicaClusterTest {
 
       for (String name : cluster.names()) {
         Awaitility.await()
-            .atMost(Duration.ofSeconds(60))
             .until(() -> cluster.replica(name, 2).state(), state -> state.logStartIndex() > 10);
       }
       assertThat(cluster.replica(away, 2).state().installedCheckpoints()).isZero();
@@ -229,15 +221,13 @@ class ReplicaClusterTest {
         cluster.put(2, "k" + i, value(i, 64 << 10));
       }
       ShardReplica leading = cluster.replica(cluster.awaitLeader(2), 2);
-      leading.flush().get(30, TimeUnit.SECONDS);
+      leading.flush().get();
       Awaitility.await()
-          .atMost(Duration.ofSeconds(20))
           .untilAsserted(() -> assertThat(leading.state().logStartIndex()).isGreaterThan(50));
 
       cluster.start(away);
       cluster.put(2, "last", value(7, 10));
       Awaitility.await()
-          .atMost(Duration.ofSeconds(60))
           .ignoreExceptions()
           .untilAsserted(
               () -> {
@@ -252,7 +242,6 @@ class ReplicaClusterTest {
       assertThat(directory.resolve(away + "/shards/2/incoming")).doesNotExist();
       Path pins = directory.resolve(leading.state().leaderPeerId() + "/shards/2/checkpoints");
       Awaitility.await()
-          .atMost(Duration.ofSeconds(10))
           .untilAsserted(
               () -> {
                 if (Files.exists(pins)) {
@@ -282,7 +271,6 @@ class ReplicaClusterTest {
       }
       cluster.start(other);
       Awaitility.await()
-          .atMost(Duration.ofSeconds(60))
           .ignoreExceptions()
           .untilAsserted(() -> assertThat(cluster.get(other, 2, "small4")).isEqualTo(value(4, 10)));
       assertThat(cluster.get(other, 2, "big4")).isEqualTo(value(4, 3 << 19));
@@ -305,7 +293,7 @@ class ReplicaClusterTest {
                 Command.of(new WriteBatch().put(Slice.utf8("big" + i), Slice.wrap(big)))));
       }
       for (CompletableFuture<CommandResult> write : writes) {
-        assertThat(write.get(30, TimeUnit.SECONDS)).isInstanceOf(CommandResult.Applied.class);
+        assertThat(write.get()).isInstanceOf(CommandResult.Applied.class);
       }
       assertThatThrownBy(
               () ->
@@ -314,7 +302,7 @@ class ReplicaClusterTest {
                           Command.of(
                               new WriteBatch()
                                   .put(Slice.utf8("huge"), Slice.wrap(new byte[3 << 20]))))
-                      .get(10, TimeUnit.SECONDS))
+                      .get())
           .cause()
           .isInstanceOfSatisfying(
               ProposalException.class,

@@ -15,20 +15,16 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damaged files of one of three real replicas, and how it gets sound ones. */
-@Timeout(180)
 class ReplicaRepairTest {
   private static final long SHARD = 2;
 
@@ -61,7 +57,7 @@ class ReplicaRepairTest {
     }
     cluster.awaitAllApplied(SHARD);
     for (String name : cluster.names()) {
-      cluster.replica(name, SHARD).flush().get(30, TimeUnit.SECONDS);
+      cluster.replica(name, SHARD).flush().get();
     }
     for (int i = 100; i < 120; i++) {
       cluster.put(SHARD, "k" + i, value(i));
@@ -97,7 +93,6 @@ class ReplicaRepairTest {
 
   private static void awaitHealed(ReplicaCluster cluster, String node) {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
         .ignoreExceptions()
         .untilAsserted(
             () -> {
@@ -154,7 +149,7 @@ class ReplicaRepairTest {
       cluster.awaitAllApplied(SHARD);
       String leader = cluster.awaitLeader(SHARD);
       if (!leader.equals(hurt)) {
-        cluster.replica(leader, SHARD).transferLeadership(hurt).get(15, TimeUnit.SECONDS);
+        cluster.replica(leader, SHARD).transferLeadership(hurt).get();
       }
       assertThat(cluster.awaitLeader(SHARD)).isEqualTo(hurt);
 
@@ -184,10 +179,8 @@ class ReplicaRepairTest {
       }
       cluster.awaitAllApplied(SHARD);
       String hurt = cluster.others(cluster.awaitLeader(SHARD)).get(0);
-      cluster.replica(hurt, SHARD).flush().get(30, TimeUnit.SECONDS);
-      Awaitility.await()
-          .atMost(Duration.ofSeconds(20))
-          .until(() -> cluster.replica(hurt, SHARD).state().logStartIndex() > 50);
+      cluster.replica(hurt, SHARD).flush().get();
+      Awaitility.await().until(() -> cluster.replica(hurt, SHARD).state().logStartIndex() > 50);
       cluster.stop(hurt);
       Files.writeString(engine(hurt).resolve("CURRENT"), "nonsense");
 

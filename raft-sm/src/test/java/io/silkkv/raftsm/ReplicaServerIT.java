@@ -26,11 +26,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas of one shard on three replica servers with real engines and logs, in one process. */
-@Timeout(value = 180, unit = TimeUnit.SECONDS)
 @Tag("soak")
 class ReplicaServerIT {
   private static final long SHARD = 2;
@@ -60,7 +58,7 @@ class ReplicaServerIT {
       results.add(leader.propose(put("key" + i, 100)));
     }
     for (int i = 0; i < 500; i++) {
-      assertThat(results.get(i).get(30, TimeUnit.SECONDS)).isEqualTo(new Applied(i + 1));
+      assertThat(results.get(i).get()).isEqualTo(new Applied(i + 1));
     }
     cluster.awaitAllApplied(SHARD);
     assertThat(cluster.content("n1", SHARD)).hasSize(500);
@@ -68,7 +66,7 @@ class ReplicaServerIT {
     assertThat(cluster.content("n3", SHARD)).isEqualTo(cluster.content("n1", SHARD));
     assertThat(leader.state().proposedEntries()).isLessThan(500);
     assertThat(leader.canReadNow()).isTrue();
-    leader.readBarrier().get(30, TimeUnit.SECONDS);
+    leader.readBarrier().get();
 
     ShardReplica follower = replica(follower());
     assertThat(follower.canReadNow()).isFalse();
@@ -81,7 +79,7 @@ class ReplicaServerIT {
     writeAlone(0, 40);
     String name = follower();
     cluster.awaitAllApplied(SHARD);
-    replica(name).flush().get(30, TimeUnit.SECONDS);
+    replica(name).flush().get();
     long flushed = replica(name).state().flushedIndex();
     assertThat(flushed).isEqualTo(replica(name).state().appliedIndex());
     writeAlone(40, 15);
@@ -123,12 +121,12 @@ class ReplicaServerIT {
     String leader = cluster.awaitLeader(SHARD);
     String next = follower();
     cluster.awaitAllApplied(SHARD);
-    replica(leader).transferLeadership(next).get(30, TimeUnit.SECONDS);
+    replica(leader).transferLeadership(next).get();
     assertThat(cluster.awaitLeader(SHARD)).isEqualTo(next);
     assertThat(repeat(commands)).isEqualTo(first);
 
     // One replica comes back from its files, the others from their logs.
-    replica(next).flush().get(30, TimeUnit.SECONDS);
+    replica(next).flush().get();
     cluster.close();
     cluster.startAll();
     assertThat(repeat(commands)).isEqualTo(first);
@@ -161,10 +159,7 @@ class ReplicaServerIT {
       String leader = cluster.awaitLeader(SHARD);
       String next = cluster.names().get(moves % 3);
       if (!next.equals(leader)) {
-        replica(leader)
-            .transferLeadership(next)
-            .exceptionally(notNow -> null)
-            .get(30, TimeUnit.SECONDS);
+        replica(leader).transferLeadership(next).exceptionally(notNow -> null).get();
       }
       moves++;
     }
@@ -184,7 +179,7 @@ class ReplicaServerIT {
     cluster.stop(name);
     writeAlone(5, 20);
     ShardReplica leader = replica(cluster.awaitLeader(SHARD));
-    long flushed = leader.flush().get(30, TimeUnit.SECONDS).index();
+    long flushed = leader.flush().get().index();
     Path ready = directory.resolve(name).resolve("shards").resolve("" + SHARD).resolve("ready");
     assertThat(leader.engine().checkpoint(ready).index()).isEqualTo(flushed);
     writeAlone(25, 5);
@@ -214,7 +209,7 @@ class ReplicaServerIT {
     List<Integer> never = new ArrayList<>();
     for (int i = 0; i < results.size(); i++) {
       try {
-        results.get(i).get(30, TimeUnit.SECONDS);
+        results.get(i).get();
         applied.add(i);
       } catch (ExecutionException e) {
         if (!((ProposalException) e.getCause()).maybeApplied()) {
@@ -278,7 +273,7 @@ class ReplicaServerIT {
   }
 
   private static void assertRefused(CompletableFuture<?> result, Reason reason) {
-    assertThatThrownBy(() -> result.get(30, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> result.get())
         .cause()
         .isInstanceOfSatisfying(
             ProposalException.class,

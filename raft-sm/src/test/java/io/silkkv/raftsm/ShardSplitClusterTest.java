@@ -10,17 +10,13 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Split;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Splits with real engines and real Raft, three nodes in this process. */
-@Timeout(240)
 class ShardSplitClusterTest {
   private static final long OLD = 2;
   private static final long NEW = 3;
@@ -54,12 +50,11 @@ class ShardSplitClusterTest {
       String late = cluster.others(leader).get(0);
       cluster.stop(late);
       ShardReplica old = cluster.replica(leader, OLD);
-      assertThat(old.split(new Split(NEW, MIDDLE, Slice.utf8("z"))).get(60, TimeUnit.SECONDS))
+      assertThat(old.split(new Split(NEW, MIDDLE, Slice.utf8("z"))).get())
           .isInstanceOf(CommandResult.Applied.class);
       assertThat(old.end()).isEqualTo(MIDDLE);
       assertThat(
-              old.propose(Command.of(new WriteBatch().put(Slice.utf8("k70"), Slice.EMPTY)))
-                  .get(60, TimeUnit.SECONDS))
+              old.propose(Command.of(new WriteBatch().put(Slice.utf8("k70"), Slice.EMPTY))).get())
           .isEqualTo(new CommandResult.Moved());
 
       for (String name : cluster.others(late)) {
@@ -99,8 +94,6 @@ class ShardSplitClusterTest {
   }
 
   private static void awaitData(ReplicaCluster cluster, String name) {
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> cluster.server(name).hasData(NEW));
+    Awaitility.await().until(() -> cluster.server(name).hasData(NEW));
   }
 }

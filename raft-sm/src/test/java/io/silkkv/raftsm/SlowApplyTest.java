@@ -12,11 +12,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One member applies later than the others. */
-@Timeout(120)
 class SlowApplyTest {
   private HostCluster cluster;
   private String leader;
@@ -80,9 +78,6 @@ class SlowApplyTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
-        .pollInterval(Duration.ofMillis(10))
-        .until(condition);
+    Awaitility.await().pollInterval(Duration.ofMillis(10)).until(condition);
   }
 }

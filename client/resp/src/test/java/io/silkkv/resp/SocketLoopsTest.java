@@ -11,10 +11,8 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Real sockets. {@code ECHO} needs no cluster, so the gateway's client never connects. */
-@Timeout(60)
 class SocketLoopsTest {
   @Test
   void pipelinesOnSocketThreadsAreAnsweredWholeAndInOrderAfterTheInputEnds() throws IOException {

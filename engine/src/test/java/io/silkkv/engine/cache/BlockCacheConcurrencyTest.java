@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * check each byte that they are given. Freed slots are filled with poison meanwhile, so whoever
  * reads one too late sees it.
  */
-@Timeout(60)
 final class BlockCacheConcurrencyTest {
   private static final int THREADS = 8;
   private static final int STEPS = Rounds.of(20_000);

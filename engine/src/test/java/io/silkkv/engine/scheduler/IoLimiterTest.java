@@ -8,10 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Time stands still unless the test moves it, so only what the test does can end a wait. */
-@Timeout(60)
 class IoLimiterTest {
   private final AtomicLong now = new AtomicLong(1_000);
   private final IoLimiter<PriorityLedger> limiter =

@@ -15,9 +15,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class ScheduledFileSystemTest {
   private static final Path FILE = Path.of("/data/file");
   private static final int BYTES = 300_000;

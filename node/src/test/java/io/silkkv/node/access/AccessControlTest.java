@@ -61,7 +61,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -273,7 +272,6 @@ class AccessControlTest {
   private static String auditLineOf(String user, int node) {
     Path file = nodes.data(node).resolve("audit/admin.log");
     return await()
-        .atMost(Duration.ofMinutes(2))
         .ignoreException(NoSuchFileException.class)
         .until(
             () ->
@@ -564,12 +562,9 @@ class AccessControlTest {
 
     assertThatThrownBy(() -> ask(stream, get)).hasMessageContaining("unknown or revoked");
     await()
-        .atMost(Duration.ofMinutes(2))
         .until(
             () -> stored("audit/refused.log").contains("\"ann\",\"via\":\"token " + token.getId()));
-    await()
-        .atMost(Duration.ofMinutes(2))
-        .until(() -> stored("audit/admin.log").contains("\"revoke_token\":\"" + token.getId()));
+    await().until(() -> stored("audit/admin.log").contains("\"revoke_token\":\"" + token.getId()));
     assertThat(stored("audit/admin.log") + stored("audit/refused.log") + stored("ACCESS"))
         .doesNotContain(token.getToken().substring(20));
   }

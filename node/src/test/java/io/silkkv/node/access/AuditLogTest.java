@@ -12,7 +12,6 @@ import io.silkkv.v1.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
@@ -35,9 +34,7 @@ class AuditLogTest {
         audit.refused(ORIGIN, KvErrors.refused(Reason.UNAUTHENTICATED, "no"));
       }
       audit.admin(ORIGIN, Values.of("last"), Status.OK);
-      await()
-          .atMost(Duration.ofMinutes(2))
-          .until(() -> Files.exists(admin) && Files.readString(admin).contains("last"));
+      await().until(() -> Files.exists(admin) && Files.readString(admin).contains("last"));
       assertThat(audit.dropped()).isEqualTo(7);
     }
     assertThat(Files.readAllLines(admin)).hasSize(2);
@@ -56,7 +53,7 @@ class AuditLogTest {
             CLOCK,
             Platform.system(System::nanoTime))) {
       audit.admin(ORIGIN, Values.ofNull(), Status.OK);
-      await().atMost(Duration.ofMinutes(2)).until(() -> audit.dropped() == 1);
+      await().until(() -> audit.dropped() == 1);
     }
   }
 

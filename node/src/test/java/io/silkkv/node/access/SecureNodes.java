@@ -140,7 +140,6 @@ final class SecureNodes implements AutoCloseable {
   static <R> R patiently(Callable<R> call) {
     Set<Status.Code> passing = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
     return Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
         .pollInSameThread()
         .dontCatchUncaughtExceptions()
         .pollDelay(Duration.ZERO)

@@ -8,7 +8,6 @@ import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.version.Version;
 import java.io.StringWriter;
 import java.lang.ref.WeakReference;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
@@ -97,7 +96,6 @@ class NodeMetricsTest {
   private static void collect() {
     WeakReference<Object> garbage = new WeakReference<>(new Object());
     Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
         .until(
             () -> {
               System.gc();

@@ -20,10 +20,8 @@ import java.time.InstantSource;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 class VolumeTest {
   private static final Instant NOON = Instant.parse("2026-12-01T12:00:00Z");
   private static final VolumeProbe.Result FOUND =

@@ -18,9 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class GracefulShutdownTest {
   private static GracefulShutdown shutdown(FakeReplicas replicas) {
     return shutdown(replicas, new FakePeers());

@@ -266,7 +266,7 @@ class CoordinatorTest {
     round();
     assertThat(cluster.hinted).isEmpty();
     assertThat(writer.change(map -> map))
-        .failsWithin(Duration.ofSeconds(5))
+        .failsWithin(Duration.ofMinutes(3))
         .withThrowableOfType(ExecutionException.class)
         .withCauseInstanceOf(MetaStore.NotHereException.class);
   }

@@ -33,7 +33,6 @@ import io.silkkv.v1.StreamReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -281,12 +280,10 @@ class ForwardingTest {
     FakeShard left = new FakeShard(ShardMap.META_SHARD_ID);
     cluster.node(3).replicas.add(left.on("n3"));
 
-    assertThat(cluster.node(3).services.readMap().get(20, TimeUnit.SECONDS)).hasValue(map);
+    assertThat(cluster.node(3).services.readMap().get()).hasValue(map);
 
     left.leader = "n2";
     cluster.node(2).endpoint.close();
-    await()
-        .ignoreExceptions()
-        .until(() -> cluster.node(3).services.readMap().get(20, TimeUnit.SECONDS).isPresent());
+    await().ignoreExceptions().until(() -> cluster.node(3).services.readMap().get().isPresent());
   }
 }

@@ -327,6 +327,6 @@ class GreedyClientTest {
   }
 
   private static void until(Callable<Boolean> condition) {
-    await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1)).until(condition);
+    await().pollDelay(Duration.ZERO).until(condition);
   }
 }

@@ -29,9 +29,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class GrpcEndpointTest {
   @Test
   void aBacklogOnOneConnectionDoesNotHoldUpTheTasksOfItsLoop() throws Exception {

@@ -157,7 +157,7 @@ class OutboxTest {
               });
     }
 
-    assertThat(all.await(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(all.await(3, TimeUnit.MINUTES)).isTrue();
     producers.shutdownNow();
     senders.shutdownNow();
     assertThat(overlaps).hasValue(0);

@@ -20,10 +20,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What a node does with the sockets that have filled while its event loop stood still. */
-@Timeout(120)
 class PausedLoopTest {
   private final CompletableFuture<Void> resumed = new CompletableFuture<>();
   private TestCluster cluster;

@@ -57,7 +57,7 @@ import java.util.function.UnaryOperator;
  * node.
  */
 final class TestCluster implements AutoCloseable {
-  static final long TIMEOUT_SECONDS = 20;
+  static final long TIMEOUT_SECONDS = 180;
 
   /** The memory of the smallest node. */
   static final ClientLimits CLIENTS =

@@ -14,7 +14,6 @@ import io.silkkv.router.tls.TestAuthority.Issued;
 import io.silkkv.router.tls.TlsMode;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,8 +48,6 @@ class TlsWatchTest {
   }
 
   private void awaitFailing(int value) {
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> meters.get("silkkv.tls.reload.failing").gauge().value() == value);
+    await().until(() -> meters.get("silkkv.tls.reload.failing").gauge().value() == value);
   }
 }

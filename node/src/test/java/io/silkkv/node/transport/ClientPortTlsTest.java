@@ -30,7 +30,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -123,7 +122,7 @@ class ClientPortTlsTest {
     assertRefused(presenting(clients.issueExpired("ada")), "expired");
     assertThat(tls.plaintextConnections()).isOne();
     channels.forEach(ManagedChannel::shutdownNow);
-    await().atMost(Duration.ofMinutes(1)).until(() -> tls.plaintextConnections() == 0);
+    await().until(() -> tls.plaintextConnections() == 0);
   }
 
   @Test
@@ -160,9 +159,7 @@ class ClientPortTlsTest {
     assertThat(call(channel)).isEqualTo(new Peer.Client("before"));
     channel.enterIdle();
     // The channel may still be busy with its last call.
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> call(channel).equals(new Peer.Client("after")));
+    await().until(() -> call(channel).equals(new Peer.Client("after")));
     assertRefused(presenting(clients.issue("late")), "unknown CA");
   }
 }

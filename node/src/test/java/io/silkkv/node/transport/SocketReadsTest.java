@@ -18,10 +18,8 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Holds Netty to the order of reads and timers that {@link SocketReads} relies on. */
-@Timeout(60)
 class SocketReadsTest {
   private final SocketWait wait = new SocketWait();
 

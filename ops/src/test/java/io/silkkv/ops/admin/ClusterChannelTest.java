@@ -45,13 +45,11 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No call of any service reaches a node of another cluster, whatever release that node runs. */
-@Timeout(60)
 class ClusterChannelTest {
   private static final ShardMap OWN = map(1, 10);
   private static final String FLUSH = AdminGrpc.getFlushMethod().getFullMethodName();

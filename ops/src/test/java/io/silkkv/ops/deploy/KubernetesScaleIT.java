@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -142,7 +141,6 @@ class KubernetesScaleIT {
   /** A node is only ready once the shard map lists it. */
   private void awaitReady(int pod) {
     Awaitility.await()
-        .atMost(Duration.ofMinutes(3))
         .failFast(
             () -> {
               for (var each : pods.entrySet()) {

@@ -234,7 +234,7 @@ class ClusterIT {
       assertThat(third.await(60, TimeUnit.SECONDS)).isTrue();
       victim = cluster.leader(DATA_SHARD);
       cluster.node(victim).kill();
-      load.get(90, TimeUnit.SECONDS);
+      load.get();
     } finally {
       thread.shutdownNow();
     }
@@ -267,7 +267,6 @@ class ClusterIT {
     cluster.awaitCaughtUp(follower, DATA_SHARD);
     String address = cluster.local().spec().address(follower);
     Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
         .until(
             () -> {
               cluster.admin().flush(address);

@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * pngquant --nofs -f -o docs/console.png ops/target/console/readme.png
  * </pre>
  */
-@Timeout(600)
 class ConsolePicture {
   private static final int CALLS_PER_SECOND = 3_000;
   private static final int CALLS_PER_PUT = 4;

@@ -26,12 +26,10 @@ import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Shards 2 to 9 begin in group 2, on n1, n2 and n3; n4 begins empty. */
 @Tag("soak")
-@Timeout(300)
 class SharedGroupsIT {
   private static final Executor OWN_THREAD = task -> new Thread(task).start();
   private static final long FIRST_GROUP = 2;

@@ -89,7 +89,7 @@ final class SteadyLoad implements AutoCloseable {
   Map<String, String> stop() throws Exception {
     stopped = true;
     for (Future<?> writer : writers) {
-      writer.get(90, TimeUnit.SECONDS);
+      writer.get();
     }
     return acknowledged;
   }

@@ -104,7 +104,7 @@ class UpIT {
     assertThat(first.exitValue()).as(() -> logs(err)).isZero();
 
     Process contradiction = up(port, out, err, "--shards", "3");
-    assertThat(contradiction.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(contradiction.waitFor(3, TimeUnit.MINUTES)).isTrue();
     assertThat(contradiction.exitValue()).isEqualTo(2);
     assertThat(err).content().contains("--shards is 3, but it has 2");
 

@@ -16,11 +16,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An only replica, which nobody can help, from one volume to three and back. */
-@Timeout(240)
 @Tag("soak")
 class VolumesIT {
   private static final List<String> NODE = List.of("n1");

@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -124,7 +123,7 @@ class BulkLoaderTest {
       puts.get(0).complete(null);
       assertThat(counts(loader.acknowledged())).containsExactly(2, 2, 0);
       puts.get(2).complete(null);
-      assertThat(run.get(10, TimeUnit.SECONDS).loaded()).isEqualTo(3);
+      assertThat(run.get().loaded()).isEqualTo(3);
     } finally {
       thread.shutdownNow();
     }

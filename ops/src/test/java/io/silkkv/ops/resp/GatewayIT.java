@@ -33,7 +33,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -175,7 +174,6 @@ class GatewayIT {
           "mset k zero \377 last\r\nselect 1\r\nset k one ex 6000\r\nselect 2\r\nset k two\r\nflushdb\r\n");
       assertThat(wire.read(6)).containsOnly("+OK");
       await()
-          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () ->
                   assertThat(wire.call("info"))
@@ -330,7 +328,7 @@ class GatewayIT {
     }
     RespServer gateway = node.gateway().start();
     try (gateway) {
-      await().atMost(Duration.ofMinutes(1)).until(() -> gateway.isReady().join());
+      await().until(() -> gateway.isReady().join());
     }
     assertThat(gateway.isReady().join()).isFalse();
   }
@@ -419,7 +417,6 @@ class GatewayIT {
       wire.send("select 0\r\nselect 1\r\nselect 2\r\nselect 2\r\ndbsize\r\nselect 3\r\n");
       assertThat(wire.read(6)).containsOnly("+OK", ":0");
       await()
-          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () ->
                   assertThat(log.list)
@@ -475,7 +472,7 @@ class GatewayIT {
       assertThat(other.call("set", "unread", MEBIBYTE)).isEqualTo("+OK");
       deaf.send(times(1000, i -> List.of("get", "unread")));
       Gauge held = meters.get("silkkv.resp.buffer").gauge();
-      await().atMost(Duration.ofMinutes(1)).until(() -> held.value() >= limit / 4.0);
+      await().until(() -> held.value() >= limit / 4.0);
       for (int i = 1; i <= 50; i++) {
         assertThat(other.call("incr", "beside")).isEqualTo(":" + i);
         assertThat(held.value()).isLessThan(limit);
@@ -498,9 +495,7 @@ class GatewayIT {
           .isInstanceOf(IOException.class);
       assertThat(other.call("ping")).isEqualTo("+PONG");
       assertThat(count("evictions", "reason", "memory")).isEqualTo(1);
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> meters.get("silkkv.resp.buffer").gauge().value() == 0);
+      await().until(() -> meters.get("silkkv.resp.buffer").gauge().value() == 0);
     }
   }
 
@@ -592,9 +587,7 @@ class GatewayIT {
     assertThat(wire.read(5)).containsOnly("+OK");
     assertThat(wire.call("set", "k", "v")).asString().startsWith("-NOPERM");
     assertThat(wire.call("flushall")).asString().startsWith("-NOPERM");
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> wire.call("info").toString().contains("db0:keys=1"));
+    await().until(() -> wire.call("info").toString().contains("db0:keys=1"));
     wire.send("select 1\r\nflushall\r\ndbsize\r\nselect 0\r\ndbsize\r\n");
     assertThat(wire.read(5)).containsExactly("+OK", "+OK", ":0", "+OK", ":0");
   }

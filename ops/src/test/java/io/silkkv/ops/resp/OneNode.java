@@ -58,7 +58,6 @@ record OneNode(KvNode node, String endpoint) implements AutoCloseable {
   static void awaitTransactions(KvClientBuilder builder) {
     try (KvClient client = builder.build()) {
       await()
-          .atMost(Duration.ofMinutes(1))
           .ignoreExceptions()
           .until(() -> client.commit(KvBatch.create().delete("a").delete("z")).applied());
     }

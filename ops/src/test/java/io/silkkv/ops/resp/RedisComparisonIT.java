@@ -13,7 +13,6 @@ import io.silkkv.router.SuppressForbidden;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -58,10 +57,7 @@ class RedisComparisonIT {
     try (OneNode node = OneNode.start(dir);
         RespServer gateway = node.gateway().start()) {
       OneNode.awaitTransactions(node.client());
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .ignoreExceptions()
-          .untilAsserted(() -> new Wire(redisPort).close());
+      await().ignoreExceptions().untilAsserted(() -> new Wire(redisPort).close());
       long now = Instant.now().getEpochSecond();
       Together.forEach(
           IntStream.range(0, 2 * CONNECTIONS).boxed().toList(),

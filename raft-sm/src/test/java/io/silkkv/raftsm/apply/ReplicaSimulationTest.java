@@ -34,7 +34,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -223,7 +222,7 @@ class ReplicaSimulationTest {
     }
 
     byte[] sessions() throws Exception {
-      LogPosition unused = store.flush().get(30, TimeUnit.SECONDS);
+      LogPosition unused = store.flush().get();
       return store.engine().attachment();
     }
   }

@@ -7,7 +7,6 @@ import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.RosterChange;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -57,7 +56,6 @@ class HandoverTest {
 
     diskWorks.complete(true);
     Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
         .until(
             () -> {
               node.settle();

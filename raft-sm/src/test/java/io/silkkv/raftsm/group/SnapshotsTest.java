@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import java.io.IOException;
-import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -60,9 +59,7 @@ class SnapshotsTest {
 
     assertThat(snapshots.overdue()).extracting(ReplicaStore::shardId).containsExactly(4L);
     node.tick();
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> node.stores.find(4).hasFlushed(0));
+    Awaitility.await().until(() -> node.stores.find(4).hasFlushed(0));
   }
 
   @Test

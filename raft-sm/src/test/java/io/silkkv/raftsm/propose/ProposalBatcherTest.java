@@ -372,7 +372,7 @@ class ProposalBatcherTest extends BatcherFixture {
               },
               callers));
     }
-    CompletableFuture.allOf(done.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
+    CompletableFuture.allOf(done.toArray(CompletableFuture[]::new)).get();
 
     List<String> all = entries.stream().flatMap(e -> keys(e).stream()).toList();
     assertThat(all).hasSize(threads * each).doesNotHaveDuplicates();

@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -189,7 +188,7 @@ class KvStateMachineTest {
     apply(3, 1);
     assertThat(takeSnapshot()).isEqualTo(-1);
 
-    stores.find(7).flush().get(30, TimeUnit.SECONDS);
+    stores.find(7).flush().get();
     assertThat(machine.getLatestSnapshot()).isNull();
     assertThat(takeSnapshot()).isEqualTo(1);
     assertThat(machine.getLatestSnapshot().getTermIndex()).isEqualTo(TermIndex.valueOf(3, 1));
@@ -198,7 +197,7 @@ class KvStateMachineTest {
     machine.notifyTermIndexUpdated(4, 2);
     assertThat(machine.getLastAppliedTermIndex()).isEqualTo(TermIndex.valueOf(4, 2));
     assertThat(takeSnapshot()).isEqualTo(1);
-    stores.find(7).flush().get(30, TimeUnit.SECONDS);
+    stores.find(7).flush().get();
     assertThat(takeSnapshot()).isEqualTo(2);
     assertThat(fatals).isEmpty();
   }
@@ -207,7 +206,7 @@ class KvStateMachineTest {
   void theLogIsKeptWhileAnotherNodeFetchesACheckpoint() throws Exception {
     apply(3, 0);
     serving.set(true);
-    stores.find(7).flush().get(30, TimeUnit.SECONDS);
+    stores.find(7).flush().get();
 
     assertThat(takeSnapshot()).isEqualTo(-1);
 
@@ -220,7 +219,7 @@ class KvStateMachineTest {
   void theLogThatNamesTheMembersIsKeptUntilTheirFileIsWhole() throws Exception {
     apply(3, 0);
     apply(3, 1);
-    stores.find(7).flush().get(30, TimeUnit.SECONDS);
+    stores.find(7).flush().get();
     // Ratis has tried to write its file, and the disk was full.
     disk.failWhen(call -> call.path().getFileName().toString().startsWith("raft-meta.conf"));
     machine.notifyConfigurationChanged(
@@ -256,7 +255,7 @@ class KvStateMachineTest {
   @Test
   void aRestartContinuesAtTheFlushedPosition() throws Exception {
     apply(3, 0);
-    stores.find(7).flush().get(30, TimeUnit.SECONDS);
+    stores.find(7).flush().get();
     apply(3, 1);
     machine.close();
 
@@ -287,7 +286,7 @@ class KvStateMachineTest {
     peers.give(3, 48);
     CompletableFuture<TermIndex> installed = install(50);
     assertThat(peers.requests()).containsExactly(new PlayedPeers.Request("n2", 49));
-    assertThatThrownBy(() -> installed.get(30, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> installed.get())
         .hasRootCauseMessage("the copy of shard 7 ends before index 49");
   }
 

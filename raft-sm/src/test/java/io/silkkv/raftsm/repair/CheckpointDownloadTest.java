@@ -18,9 +18,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
 class CheckpointDownloadTest {
   private static final Position POSITION = new Position(4, 20);
   private static final Path INCOMING = Path.of("/data/shards/7/incoming");

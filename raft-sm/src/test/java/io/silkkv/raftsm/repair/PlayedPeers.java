@@ -41,10 +41,7 @@ public final class PlayedPeers implements PeerCopies {
   }
 
   public void awaitRequests(int count) {
-    await()
-        .atMost(Duration.ofSeconds(60))
-        .pollInterval(Duration.ofMillis(5))
-        .until(() -> requests.size() >= count);
+    await().pollInterval(Duration.ofMillis(5)).until(() -> requests.size() >= count);
   }
 
   /** Answers the request that waits, or else the next. */

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -56,7 +55,7 @@ class ReplicaStoreCrashTest {
       if (random.nextInt(10) == 0) {
         CompletableFuture<LogPosition> flush = store.flush();
         if (random.nextBoolean()) {
-          assertThat(flush.get(30, TimeUnit.SECONDS).index()).isEqualTo(step);
+          assertThat(flush.get().index()).isEqualTo(step);
         }
       }
       if (random.nextInt(25) == 0) {

@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -152,7 +151,7 @@ class ReplicaStoreTest {
   @Test
   void aWishFromAnotherThreadIsFulfilledAtOnceWhenNothingIsApplied() throws Exception {
     apply(0, 1);
-    CompletableFuture.runAsync(engineListener::flushWanted).get(10, TimeUnit.SECONDS);
+    CompletableFuture.runAsync(engineListener::flushWanted).get();
     assertThat(store.flushed().index()).isEqualTo(0L);
   }
 
@@ -162,9 +161,7 @@ class ReplicaStoreTest {
     duringWrite =
         () -> {
           // Would hang if it waited for the thread that applies.
-          CompletableFuture.runAsync(engineListener::flushWanted)
-              .orTimeout(10, TimeUnit.SECONDS)
-              .join();
+          CompletableFuture.runAsync(engineListener::flushWanted).join();
           assertThat(engine.rotations).isZero();
         };
 
@@ -310,9 +307,7 @@ class ReplicaStoreTest {
                     new WriteBatch().put(Slice.utf8("b"), Slice.utf8("v")))));
     duringGet =
         () -> {
-          CompletableFuture.runAsync(engineListener::flushWanted)
-              .orTimeout(10, TimeUnit.SECONDS)
-              .join();
+          CompletableFuture.runAsync(engineListener::flushWanted).join();
           throw new EngineIoException("reading a block", new IOException("the disk is gone"));
         };
     assertThatThrownBy(() -> store.apply(entry, Stores.step(3, 0)))

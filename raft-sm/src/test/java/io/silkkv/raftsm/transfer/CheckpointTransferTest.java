@@ -26,18 +26,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Timeout(60)
 class CheckpointTransferTest {
   private static final Path INCOMING = Path.of("/target/shards/7/incoming");
 
@@ -57,7 +54,7 @@ class CheckpointTransferTest {
   }
 
   private LogPosition fetch(FileSystem files) throws Exception {
-    return world.fetch(files, INCOMING, 80).get(30, TimeUnit.SECONDS);
+    return world.fetch(files, INCOMING, 80).get();
   }
 
   private void assertComplete(FileSystem files) throws IOException {
@@ -326,7 +323,7 @@ class CheckpointTransferTest {
 
   @Test
   void shardThatIsNotHereOrNotFarEnoughIsRefused() {
-    assertThatThrownBy(() -> world.fetch(target, INCOMING, 101).get(30, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> world.fetch(target, INCOMING, 101).get())
         .cause()
         .isInstanceOf(TransferException.class)
         .hasMessageContaining("flushed up to index 100 here, before 101");

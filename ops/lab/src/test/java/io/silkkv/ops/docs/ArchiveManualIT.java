@@ -16,11 +16,9 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The manual as the release archive has it, far from the sources. */
-@Timeout(600)
 @Tag("system")
 class ArchiveManualIT {
   private static final String AS_USER = "setpriv --reuid=7411 --regid=7411 --clear-groups ";

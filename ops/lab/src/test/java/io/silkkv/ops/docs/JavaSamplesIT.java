@@ -24,11 +24,9 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the Java samples of the user pages, and runs them against a node with three shards. */
-@Timeout(300)
 @Tag("system")
 class JavaSamplesIT {
   /** What a sample may take for granted. */

@@ -12,7 +12,6 @@ import io.silkkv.ops.bench.report.Series;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -133,7 +132,6 @@ class BenchEngineIT {
   void whoIsToldToEndTakesItsDeviceAway() throws Exception {
     Process process = start("--systems", "rocksdb", "--seconds", "1000", "--device", "ram");
     Awaitility.await()
-        .atMost(Duration.ofMinutes(2))
         .until(() -> Files.readString(dir.resolve("err")).contains("the device writes"));
     assertThat(Files.readString(Path.of("/proc/mounts"))).contains(dir.toString());
     process.destroy();

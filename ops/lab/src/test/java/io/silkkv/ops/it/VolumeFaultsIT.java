@@ -21,13 +21,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One of three nodes has four volumes, which run full, die and hang, one after the other. */
 @Tag("soak")
 @Needs(Tool.LOOP_DEVICES)
-@Timeout(400)
 class VolumeFaultsIT {
   private static final Duration HEALING = Duration.ofMinutes(2);
   private static final int DISK_BYTES = 32 << 20;

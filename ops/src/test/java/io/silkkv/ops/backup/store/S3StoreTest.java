@@ -245,10 +245,7 @@ class S3StoreTest {
 
   /** Until the store has answered once, a timeout of a cold JVM is final. */
   private void reach() {
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .ignoreExceptions()
-        .until(() -> store.list("files").size() == 1);
+    await().ignoreExceptions().until(() -> store.list("files").size() == 1);
     notices.clear();
   }
 

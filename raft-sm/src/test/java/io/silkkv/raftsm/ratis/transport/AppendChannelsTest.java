@@ -16,10 +16,8 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The peer accepts connections and never answers, so streams stay open. */
-@Timeout(60)
 class AppendChannelsTest {
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final Semaphore endedStreams = new Semaphore(0);

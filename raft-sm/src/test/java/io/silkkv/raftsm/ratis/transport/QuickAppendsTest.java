@@ -27,11 +27,9 @@ import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The library's follower n1; the test plays its leader n2. */
-@Timeout(120)
 class QuickAppendsTest {
   private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(0x51, 2));
 

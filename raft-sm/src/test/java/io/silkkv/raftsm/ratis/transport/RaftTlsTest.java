@@ -91,7 +91,6 @@ class RaftTlsTest {
   private void assertRefused(int port, SslContext caller, String reason) {
     assertThat(admits(port, caller)).isFalse();
     await()
-        .atMost(Duration.ofMinutes(1))
         .pollDelay(Duration.ZERO)
         .untilAsserted(() -> assertThat(refusals).anyMatch(told -> told.contains(reason)));
   }

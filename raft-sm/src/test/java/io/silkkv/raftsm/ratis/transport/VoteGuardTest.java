@@ -41,12 +41,10 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The guard in a real gRPC server with a service that would vote for anybody. */
-@Timeout(30)
 class VoteGuardTest {
   private static final Duration PROMISE = Duration.ofSeconds(1);
 
@@ -192,7 +190,7 @@ class VoteGuardTest {
             .setLeaderTerm(leaderTerm)
             .setServerRequest(request(leader))
             .build());
-    assertThat(answered.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(answered.await(3, TimeUnit.MINUTES)).isTrue();
     requests.onCompleted();
   }
 
@@ -417,7 +415,7 @@ class VoteGuardTest {
 
   private static boolean awaited(CountDownLatch latch) {
     try {
-      return latch.await(10, TimeUnit.SECONDS);
+      return latch.await(3, TimeUnit.MINUTES);
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -14,7 +14,6 @@ import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -90,7 +89,7 @@ class ClosedLoopTest {
     target.held.remove().complete(null);
     assertThat(result).isNotDone();
     target.held.remove().complete(null);
-    OpFigures puts = result.get(30, TimeUnit.SECONDS).operations().get(0);
+    OpFigures puts = result.get().operations().get(0);
     assertThat(puts.count()).isEqualTo(5);
     assertThat(puts.errors()).isEqualTo(1);
     assertThat(puts.max()).isBetween(1_999_000L, 2_003_000L);

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -131,7 +130,7 @@ class OpenLoopTest {
     time.spend(500_000_000);
     target.held.remove().complete(null);
     target.held.remove().complete(null);
-    OpFigures puts = result.get(30, TimeUnit.SECONDS).operations().get(0);
+    OpFigures puts = result.get().operations().get(0);
     runner.join();
     // Due at 0, 1 and 2 s, answered at 3.5, 4 and 4 s.
     assertThat(result.get().perSecond())

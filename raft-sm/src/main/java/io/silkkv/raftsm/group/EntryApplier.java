@@ -43,6 +43,9 @@ final class EntryApplier {
     /** A store did not take a step. It can once it reaches an index. */
     void missed(long shardId, long needs);
 
+    /** The disk had no room for the merge that makes a shard. */
+    void lacksRoom(long shardId);
+
     /** Whether nobody waits, so that tables may be rewritten. */
     boolean hasTime();
 
@@ -263,14 +266,18 @@ final class EntryApplier {
   private void merge(RosterChange.Merge merge, Position at) throws IOException {
     ReplicaStore child = stores.get(merge.newShardId());
     if (owner.hasTime() && !child.reaches(at.index())) {
-      stores
-          .newShards()
-          .merge(
-              parent(merge.left(), merge.start(), merge.at()),
-              parent(merge.right(), merge.at(), merge.end()),
-              child,
-              at.term(),
-              at.index());
+      boolean hadRoom =
+          stores
+              .newShards()
+              .merge(
+                  parent(merge.left(), merge.start(), merge.at()),
+                  parent(merge.right(), merge.at(), merge.end()),
+                  child,
+                  at.term(),
+                  at.index());
+      if (!hadRoom) {
+        owner.lacksRoom(merge.newShardId());
+      }
     }
     roster.remove(merge.left());
     roster.remove(merge.right());

@@ -105,8 +105,7 @@ public final class GroupState implements AutoCloseable {
     this.passed = passed;
     this.snapshots = new Snapshots(start, stores, setup);
     this.replays =
-        new Replays(
-            stores, earlyChildren, snapshots, log, this::settledIndex, listener, setup.readers());
+        new Replays(stores, earlyChildren, snapshots, log, this::settledIndex, listener, setup);
     this.readAhead = new ReadAhead(stores, log, setup.readers());
     this.applier = replays.applier(roster, () -> snapshots.newest().roster(), false);
     this.replaying = new Chore(setup.replays());
@@ -233,6 +232,11 @@ public final class GroupState implements AutoCloseable {
       }
     }
     return found;
+  }
+
+  /** Whether a merged shard has no data because the disk had no room for it. Never waits. */
+  public boolean waitsForRoom(ReplicaStore store) {
+    return replays.waitsForRoom(store);
   }
 
   /** Whether stores are catching up from the log. */

@@ -3,7 +3,9 @@ package io.silkkv.raftsm.group;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.router.pace.Backoff;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -16,12 +18,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Offers stores the steps that they missed, by going through the group's log once more with a
  * roster of its own. That heals a shard whose files came from a peer, or whose last group had not
- * released it here yet, and it builds merged shards. Stores that missed nothing ignore it.
+ * released it here yet, and it builds merged shards. Stores that missed nothing ignore it. A merge
+ * for which the disk has no room stays missed, and is tried again after a pause.
  *
  * <p>Thread-safe. One replay runs at a time; its monitor is the outermost lock.
  */
 final class Replays {
   private static final Logger LOG = LoggerFactory.getLogger(Replays.class);
+
+  /** The first outlasts the patience of the repair, which may get the shard from a peer. */
+  private static final Backoff ROOM_PAUSES =
+      new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
 
   private final ShardStores.Claims stores;
   private final Map<Long, ReplicaStore> earlyChildren;
@@ -30,6 +37,7 @@ final class Replays {
   private final LongSupplier appliedIndex;
   private final GroupListener listener;
   private final ReadAhead.Readers readers;
+  private final LongSupplier nanoTime;
 
   /** At most one for each store. */
   private final Map<Long, Gap> gaps = new ConcurrentHashMap<>();
@@ -39,6 +47,12 @@ final class Replays {
    * @param needs what the store must reach before it can take that step
    */
   private record Gap(Roster from, long needs) {}
+
+  /** By the id of a merged shard that has no data yet. Written under the monitor. */
+  private final Map<Long, Shortage> shortages = new ConcurrentHashMap<>();
+
+  /** The disk has had no room for a merge so many times, last at a moment. */
+  private record Shortage(int failures, long nanos) {}
 
   /**
    * @param appliedIndex of the group, between two entries; -1 once it is closed
@@ -50,14 +64,15 @@ final class Replays {
       LogTail log,
       LongSupplier appliedIndex,
       GroupListener listener,
-      ReadAhead.Readers readers) {
+      GroupState.Setup setup) {
     this.stores = stores;
     this.earlyChildren = earlyChildren;
     this.snapshots = snapshots;
     this.log = log;
     this.appliedIndex = appliedIndex;
     this.listener = listener;
-    this.readers = readers;
+    this.readers = setup.readers();
+    this.nanoTime = setup.nanoTime();
   }
 
   /** An applier whose misses are made up for, from a roster that it has passed. */
@@ -70,6 +85,15 @@ final class Replays {
           @Override
           public void missed(long shardId, long needs) {
             add(shardId, new Gap(passed.get(), needs));
+          }
+
+          @Override
+          public void lacksRoom(long shardId) {
+            shortages.merge(
+                shardId,
+                new Shortage(1, nanoTime.getAsLong()),
+                (old, next) -> new Shortage(old.failures() + 1, next.nanos()));
+            missed(shardId, -1);
           }
 
           @Override
@@ -106,7 +130,22 @@ final class Replays {
   private boolean isDue(long shardId, Gap gap) {
     ReplicaStore store = stores.find(shardId);
     return store == null
-        || (store.reaches(gap.needs()) && !store.isPaused() && !stores.waitsForTable(store));
+        || (store.reaches(gap.needs())
+            && !store.isPaused()
+            && !stores.waitsForTable(store)
+            && !pausesForRoom(store));
+  }
+
+  /** Whether a store is empty because the disk had no room for its merge. Never waits. */
+  boolean waitsForRoom(ReplicaStore store) {
+    return shortages.containsKey(store.shardId()) && !store.reaches(0);
+  }
+
+  private boolean pausesForRoom(ReplicaStore store) {
+    Shortage last = shortages.get(store.shardId());
+    return last != null
+        && !store.reaches(0)
+        && nanoTime.getAsLong() - last.nanos() < ROOM_PAUSES.after(last.failures()).toNanos();
   }
 
   /** Replays for the stores that can go on. */
@@ -161,6 +200,7 @@ final class Replays {
               .apply(entry.content(), new Position(entry.term(), index), 0);
       entries++;
     }
+    shortages.keySet().retainAll(gaps.keySet());
     return entries;
   }
 

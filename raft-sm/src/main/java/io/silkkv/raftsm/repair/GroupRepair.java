@@ -198,12 +198,8 @@ public final class GroupRepair {
       } else if (state.installs() > 0 && state.snapshots().hasPassed(store)) {
         board.behind(store.shardId());
       } else if (ticks >= PATIENT_TICKS) {
-        Ingest missing = store.missingTable();
-        String lack =
-            missing == null
-                ? "no log on this node goes on from there"
-                : "the ingested SST file " + missing.id() + " is not on this node";
-        board.damaged(store.shardId(), "the engine ends at index " + index + ", and " + lack);
+        board.damaged(
+            store.shardId(), "the engine ends at index " + index + ", and " + lack(store));
       }
     }
     stalls = next;
@@ -216,6 +212,17 @@ public final class GroupRepair {
               + ": files of the engine are missing";
       board.damaged(state.roster().group(), gap);
     }
+  }
+
+  /** What keeps a sound store from its next step. */
+  private String lack(ReplicaStore store) {
+    Ingest missing = store.missingTable();
+    if (missing != null) {
+      return "the ingested SST file " + missing.id() + " is not on this node";
+    }
+    return state.waitsForRoom(store)
+        ? "its merge waits for room on the disk"
+        : "no log on this node goes on from there";
   }
 
   private boolean isSound(long shardId) {

@@ -5,6 +5,7 @@ import static io.silkkv.raftsm.shard.CheckpointSwap.MADE;
 import io.silkkv.engine.EngineMerge;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.EngineIoException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.PinnedTables;
 import io.silkkv.engine.api.Slice;
@@ -33,6 +34,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class NewShards {
   private static final Logger LOG = LoggerFactory.getLogger(NewShards.class);
+
+  /** With less free space, a failed write counts as refused by a full disk, as for a flush. */
+  private static final long FULL_BELOW_BYTES = 1 << 20;
+
   private final StoreSetup setup;
 
   /** One of two shards that are merged, as it was at an index. */
@@ -123,17 +128,23 @@ public final class NewShards {
     child.directories().createDirectory();
   }
 
-  /** Gives a store the keys and sessions of two, if both are just at their indexes and sound. */
-  public void merge(Parent left, Parent right, ReplicaStore child, long term, long index)
+  /**
+   * Gives a store the keys and sessions of two, if both are just at their indexes and sound.
+   *
+   * @return false when the disk had no room; then no store has changed, and it may be tried again
+   */
+  public boolean merge(Parent left, Parent right, ReplicaStore child, long term, long index)
       throws IOException {
     // It flushes while this thread waits for the left one.
     right.store().flushSoon();
     try (Source first = Source.pin(left);
         Source second = Source.pin(right)) {
       if (first == null || second == null) {
-        return;
+        return true;
       }
-      unite(first, second, child, term, index);
+      if (!unite(first, second, child, term, index)) {
+        return false;
+      }
     } catch (CorruptionException cause) {
       child.damaged(cause);
     } catch (EngineClosedException replaced) {
@@ -146,9 +157,10 @@ public final class NewShards {
       child.corruption().ifPresent(left.store()::damaged);
       child.corruption().ifPresent(right.store()::damaged);
     }
+    return true;
   }
 
-  private void unite(Source left, Source right, ReplicaStore child, long term, long index)
+  private boolean unite(Source left, Source right, ReplicaStore child, long term, long index)
       throws IOException {
     long sequence = Math.max(left.copy.position().sequence(), right.copy.position().sequence());
     LongFunction<HistoryRecord> end =
@@ -159,19 +171,34 @@ public final class NewShards {
     right.store().retire(right.copy, end);
     ShardState state = ShardState.merged(left.copy.state(), right.copy.state());
     Path made = child.directories().scratch(MADE);
-    setup
-        .merger()
-        .merge(
-            List.of(left.partOf(state), right.partOf(state)),
-            made,
-            new LogPosition(term, index, sequence),
-            state.encode());
+    try {
+      setup
+          .merger()
+          .merge(
+              List.of(left.partOf(state), right.partOf(state)),
+              made,
+              new LogPosition(term, index, sequence),
+              state.encode());
+    } catch (EngineIoException failure) {
+      if (!isFromFullDisk(failure)) {
+        throw failure;
+      }
+      LOG.warn("shard {} waits for room on the disk: {}", child.shardId(), failure.getMessage());
+      return false;
+    }
     child.checkpoints().replace(made, index, false);
     if (child.reaches(index)) {
       left.store().corruption().or(right.store()::corruption).ifPresent(child::damaged);
     }
     long passed = Math.min(left.millisSinceStamp(), right.millisSinceStamp());
     child.clock().inherit(state.clock().stamps(), passed);
+    return true;
+  }
+
+  /** The message depends on the locale, and the space may be free again. */
+  private boolean isFromFullDisk(EngineIoException failure) {
+    return String.valueOf(failure.getCause()).contains("No space left on device")
+        || setup.files().freeBytes(setup.shardsDirectory()) < FULL_BELOW_BYTES;
   }
 
   /** A parent of a merge, flushed and with its files pinned. */

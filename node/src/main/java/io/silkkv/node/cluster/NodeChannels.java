@@ -14,7 +14,7 @@ import io.silkkv.router.NodeInfo;
 import io.silkkv.router.names.Addressee;
 import io.silkkv.router.tls.NodeTls;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -43,8 +43,9 @@ public final class NodeChannels implements AutoCloseable {
   private final Connector connector;
   private final LongSupplier nanoTime;
 
+  /** Closed in the order of their opening, which a simulation can repeat. */
   @GuardedBy("channels")
-  private final Map<Use, Addressed> channels = new HashMap<>();
+  private final Map<Use, Addressed> channels = new LinkedHashMap<>();
 
   @GuardedBy("channels")
   private boolean closed;

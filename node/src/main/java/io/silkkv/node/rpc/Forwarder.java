@@ -45,7 +45,11 @@ final class Forwarder implements AutoCloseable {
 
   private final Map<Route, PeerStream> streams = new ConcurrentHashMap<>();
 
-  private record Route(String nodeId, Link link) {}
+  private record Route(String nodeId, Link link) {
+    /** The hash of an enum is an identity hash, whose order a simulation could not repeat. */
+    static final Comparator<Route> ORDER =
+        Comparator.comparing(Route::nodeId).thenComparing(Route::link);
+  }
 
   /**
    * @param channels connections to the other nodes
@@ -165,9 +169,7 @@ final class Forwarder implements AutoCloseable {
     }
     streams.entrySet().stream()
         .filter(entry -> entry.getValue().isSilent())
-        .sorted(
-            Map.Entry.comparingByKey(
-                Comparator.comparing(Route::nodeId).thenComparing(Route::link)))
+        .sorted(Map.Entry.comparingByKey(Route.ORDER))
         .forEach(
             entry -> entry.getValue().abandon(shard -> isBypassed(entry.getKey().nodeId(), shard)));
   }
@@ -260,7 +262,9 @@ final class Forwarder implements AutoCloseable {
 
   @Override
   public void close() {
-    streams.values().forEach(PeerStream::close);
+    streams.entrySet().stream()
+        .sorted(Map.Entry.comparingByKey(Route.ORDER))
+        .forEach(entry -> entry.getValue().close());
     streams.clear();
   }
 }

@@ -26,6 +26,13 @@ final class InFlight {
   /** A light connection has at most one in this many of the calls that may wait. */
   private static final int LIGHT_PART = 1024;
 
+  /**
+   * The order in which callers are told. It leaves no tie to identity hashes, which a simulation
+   * could not repeat: the parts of a call, and calls that arrive together, share a deadline.
+   */
+  private static final Comparator<PendingCall> OLDEST_FIRST =
+      Comparator.comparingLong(PendingCall::admission);
+
   private final int maxCalls;
   private final long maxBytes;
 
@@ -33,6 +40,7 @@ final class InFlight {
   private final AtomicInteger held = new AtomicInteger();
 
   private final AtomicLong bytes = new AtomicLong();
+  private final AtomicLong admissions = new AtomicLong();
   private final Set<PendingCall> waiting = ConcurrentHashMap.newKeySet();
 
   /**
@@ -79,7 +87,7 @@ final class InFlight {
       call.fail(call.account().pool().overloaded());
       return false;
     }
-    call.waitIn(this);
+    call.waitIn(this, admissions.incrementAndGet());
     waiting.add(call);
     return true;
   }
@@ -109,10 +117,9 @@ final class InFlight {
         slow.add(call);
       }
     }
-    // Not in the order of identity hashes, which a simulation could not repeat.
-    slow.sort(Comparator.comparingLong(call -> call.deadlineNanos() - nowNanos));
+    slow.sort(OLDEST_FIRST);
     slow.forEach(call -> call.keepAlive(nowNanos));
-    late.sort(Comparator.comparingLong(call -> call.deadlineNanos() - nowNanos));
+    late.sort(OLDEST_FIRST);
     late.forEach(call -> tell(call, () -> expire(call)));
   }
 
@@ -126,7 +133,7 @@ final class InFlight {
 
   /** Ends all calls; for the node's stop. */
   void failAll(Function<PendingCall, ErrorDetail> error) {
-    for (PendingCall call : waiting) {
+    for (PendingCall call : waiting.stream().sorted(OLDEST_FIRST).toList()) {
       tell(call, () -> call.fail(error.apply(call)));
     }
   }

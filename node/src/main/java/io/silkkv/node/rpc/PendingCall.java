@@ -86,6 +86,9 @@ abstract class PendingCall implements Caller {
   /** Who counts this call while it waits; set before the call is shared with other threads. */
   private volatile @Nullable InFlight waitingIn;
 
+  /** Its number among the calls that have waited there; set with {@link #waitingIn}. */
+  private long admission;
+
   /** How many still have the call: its caller, and the log or a queue. */
   private volatile int holders = 1;
 
@@ -472,8 +475,13 @@ abstract class PendingCall implements Caller {
     return waitingIn != null;
   }
 
-  final void waitIn(InFlight counter) {
+  final void waitIn(InFlight counter, long number) {
+    admission = number;
     waitingIn = counter;
+  }
+
+  final long admission() {
+    return admission;
   }
 
   /**

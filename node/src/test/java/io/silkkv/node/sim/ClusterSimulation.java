@@ -166,8 +166,8 @@ public final class ClusterSimulation {
 
   /**
    * Runs seeds in a row, prints their outcomes, and exits with 1 after the first finding.
-   * Arguments: the first seed, how many, simulated minutes of each, and optionally the kinds of
-   * faults.
+   * Arguments: the first seed, how many (downwards if negative), simulated minutes of each, and
+   * optionally the kinds of faults.
    */
   public static void main(String[] arguments) {
     search(arguments, seed -> Variant.PLAIN);
@@ -179,7 +179,8 @@ public final class ClusterSimulation {
     Duration length = Duration.ofMinutes(Long.parseLong(arguments[2]));
     List<Faults.Kind> named = Stream.of(arguments).skip(3).map(Faults.Kind::valueOf).toList();
     List<Faults.Kind> allowed = named.isEmpty() ? List.of(Faults.Kind.values()) : named;
-    for (long seed = first; seed < first + Long.parseLong(arguments[1]); seed++) {
+    long count = Long.parseLong(arguments[1]);
+    for (long seed = first; seed != first + count; seed += Long.signum(count)) {
       Outcome outcome = run(seed, length, allowed, variants.apply(seed), null);
       System.out.println(outcome);
       if (!outcome.findings().isEmpty()) {

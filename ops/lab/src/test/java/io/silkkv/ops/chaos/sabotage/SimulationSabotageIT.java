@@ -34,12 +34,17 @@ class SimulationSabotageIT {
   void oneSeedGivesOneTraceInEveryProcess(Class<?> simulation) throws Exception {
     String seed = Long.toString(Math.floorMod(Long.getLong("silkkv.seed", 0), 1L << 40));
 
-    String first = simulate(simulation, List.of(), seed, "3", minutes(simulation));
+    String next = Long.toString(Long.parseLong(seed) + 1);
+    List<String> otherHashes = List.of("-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=0");
 
-    assertThat(first).contains("findings=[]");
-    // Also with other identity hashes.
-    List<String> other = List.of("-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=0");
-    assertThat(simulate(simulation, other, seed, "3", minutes(simulation))).isEqualTo(first);
+    // Each seed is the first of one process, and follows the other seed in the other process.
+    try (Run up = start(simulation, List.of(), seed, "2", minutes(simulation));
+        Run down = start(simulation, otherHashes, next, "-2", minutes(simulation))) {
+      List<String> outcomes = up.outcomes();
+
+      assertThat(outcomes).allMatch(outcome -> outcome.endsWith("findings=[]]")).hasSize(2);
+      assertThat(down.outcomes()).containsExactly(outcomes.get(1), outcomes.get(0));
+    }
   }
 
   @Test
@@ -294,14 +299,16 @@ class SimulationSabotageIT {
     SabotagedLauncher.writeAgent(jar, agent);
     // Nothing else happens while an advice waits.
     var options = List.of("-javaagent:" + jar + "=" + argument, "-Dsilkkv.sabotage.polls=1");
-    return simulate(simulation, options, "0", "200", minutes(simulation), strikes);
+    try (Run run = start(simulation, options, "0", "200", minutes(simulation), strikes)) {
+      return run.printed();
+    }
   }
 
   private static String minutes(Class<?> simulation) {
     return simulation == ClusterSimulation.class ? MINUTES : "1";
   }
 
-  private String simulate(Class<?> simulation, List<String> options, String... arguments)
+  private Run start(Class<?> simulation, List<String> options, String... arguments)
       throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -310,17 +317,31 @@ class SimulationSabotageIT {
     command.addAll(options);
     command.add(simulation.getName());
     command.addAll(List.of(arguments));
-    Path output = dir.resolve("outcomes");
+    Path output = Files.createTempFile(dir, "outcomes", "");
     Process process =
         new ProcessBuilder(command)
             .redirectOutput(output.toFile())
-            .redirectError(dir.resolve("errors").toFile())
+            .redirectError(Files.createTempFile(dir, "errors", "").toFile())
             .start();
-    try {
+    return new Run(process, output);
+  }
+
+  /** A simulation in a JVM of its own. */
+  private record Run(Process process, Path output) implements AutoCloseable {
+    /** Waits for its end. */
+    String printed() throws Exception {
       assertThat(process.waitFor(15, TimeUnit.MINUTES)).as("ends").isTrue();
-    } finally {
+      return Files.readString(output);
+    }
+
+    /** The first line of each seed's outcome. */
+    List<String> outcomes() throws Exception {
+      return printed().lines().filter(line -> line.startsWith("Outcome[")).toList();
+    }
+
+    @Override
+    public void close() {
       process.destroyForcibly();
     }
-    return Files.readString(output);
   }
 }

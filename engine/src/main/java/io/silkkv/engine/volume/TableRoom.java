@@ -92,11 +92,15 @@ public final class TableRoom {
    */
   public boolean isCauseOf(Throwable failure) {
     Space now = space.get();
-    if (now.equals(UNLIMITED) || !(failure instanceof EngineIoException)) {
-      return false;
-    }
+    return !now.equals(UNLIMITED)
+        && failure instanceof EngineIoException failed
+        && isFromFullDisk(failed, now.freeBytes());
+  }
+
+  /** Whether a write failed for lack of space, on a volume that now has so many bytes free. */
+  public static boolean isFromFullDisk(EngineIoException failure, long freeBytes) {
     // The message depends on the locale, and the space may be free again.
-    return now.freeBytes() < FLUSH_FLOOR_BYTES
+    return freeBytes < FLUSH_FLOOR_BYTES
         || String.valueOf(failure.getCause()).contains("No space left on device");
   }
 

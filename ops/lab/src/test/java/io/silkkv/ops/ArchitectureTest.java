@@ -16,7 +16,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.silkkv.engine.NativeLibraries;
@@ -30,7 +29,6 @@ import java.util.concurrent.Executors;
 @AnalyzeClasses(
     packages = "io.silkkv",
     importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
-@ArchTag("releasable")
 class ArchitectureTest {
 
   private static final String ENGINE = "io.silkkv.engine..";

@@ -10,6 +10,7 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.PinnedTables;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.volume.TableRoom;
 import io.silkkv.raftsm.apply.ShardClock;
 import io.silkkv.raftsm.apply.ShardState;
 import io.silkkv.raftsm.command.ShardEntry;
@@ -34,10 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class NewShards {
   private static final Logger LOG = LoggerFactory.getLogger(NewShards.class);
-
-  /** With less free space, a failed write counts as refused by a full disk, as for a flush. */
-  private static final long FULL_BELOW_BYTES = 1 << 20;
-
   private final StoreSetup setup;
 
   /** One of two shards that are merged, as it was at an index. */
@@ -180,7 +177,7 @@ public final class NewShards {
               new LogPosition(term, index, sequence),
               state.encode());
     } catch (EngineIoException failure) {
-      if (!isFromFullDisk(failure)) {
+      if (!TableRoom.isFromFullDisk(failure, setup.files().freeBytes(setup.shardsDirectory()))) {
         throw failure;
       }
       LOG.warn("shard {} waits for room on the disk: {}", child.shardId(), failure.getMessage());
@@ -193,12 +190,6 @@ public final class NewShards {
     long passed = Math.min(left.millisSinceStamp(), right.millisSinceStamp());
     child.clock().inherit(state.clock().stamps(), passed);
     return true;
-  }
-
-  /** The message depends on the locale, and the space may be free again. */
-  private boolean isFromFullDisk(EngineIoException failure) {
-    return String.valueOf(failure.getCause()).contains("No space left on device")
-        || setup.files().freeBytes(setup.shardsDirectory()) < FULL_BELOW_BYTES;
   }
 
   /** A parent of a merge, flushed and with its files pinned. */

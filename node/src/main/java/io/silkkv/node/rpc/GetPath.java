@@ -64,7 +64,9 @@ final class GetPath {
 
   void get(PendingCall call) {
     ByteString key = call.call().getGet().getKey();
-    ErrorDetail fault = limits.checkKey("key", key);
+    // The configured limit may be too short for the cluster's own keys, such as that of the map.
+    boolean meta = call.call().getGet().getHeader().getShardId() == ShardMap.META_SHARD_ID;
+    ErrorDetail fault = (meta ? Limits.DEFAULT : limits).checkKey("key", key);
     if (fault != null) {
       call.fail(fault);
       return;

@@ -3,12 +3,15 @@ package io.silkkv.node.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.node.config.ClusterSettings;
+import io.silkkv.node.config.Configs;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.placement.GroupFigures;
 import io.silkkv.router.placement.Plan;
+import io.silkkv.v1.DiskStatus;
 import io.silkkv.v1.GetFiguresResponse;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.PlacementNote;
@@ -28,6 +31,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Four nodes, of which n1 to n3 hold the only shard and n1 leads. Nothing that begins ends. */
 class PlacerTest {
@@ -38,6 +43,9 @@ class PlacerTest {
   private CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
   private long now;
   private long term = 1;
+
+  /** The node whose disk is nearly full; empty for none. */
+  private String tight = "";
 
   private ShardMap map =
       Membership.join(
@@ -77,11 +85,17 @@ class PlacerTest {
           nodeId,
           NodeStatus.newBuilder()
               .setReady(true)
+              .setDisk(disk(nodeId))
               .setSupportedFeatureLevel(Feature.SUPPORTED_LEVEL)
               .build());
     }
     GroupFigures led = new GroupFigures("n1", up.size() == 4, Set.copyOf(up));
     return placer.plan(map, new Placer.Seen(term, statuses, Map.of(1L, led, 2L, led)));
+  }
+
+  private DiskStatus.Builder disk(String nodeId) {
+    long free = nodeId.equals(tight) ? 10 << 20 : 90L << 30;
+    return DiskStatus.newBuilder().setTotalBytes(100L << 30).setFreeBytes(free);
   }
 
   private void run(int seconds) {
@@ -136,6 +150,30 @@ class PlacerTest {
     }
     run(5);
     assertThat(nodeEvents).containsExactly("node_down n3", "node_up n3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"placement.automatic=true, 600", "placement.rest-millis=90s, 90"})
+  void aMovedShardRestsBeforeItIsMovedAgain(String setting, int seconds) {
+    says("n1")
+        .putAllSettings(ClusterSettings.givenIn(Configs.with(setting)).texts())
+        .addReplicasBuilder()
+        .setShardId(2)
+        .setRangeVersion(map.shards().get(0).epoch().rangeVersion())
+        .setBytes(256 << 20);
+    run(5);
+    tight = "n3";
+    // The map stays as it is, so the reason for a move does too.
+    List<Integer> moves = new ArrayList<>();
+    for (int second = 0; second < 1_000 && moves.size() < 2; second++) {
+      Plan plan = plan();
+      placer.accepted(plan);
+      if (!plan.steps().isEmpty()) {
+        moves.add(second);
+      }
+    }
+    assertThat(moves).as("%s", events).hasSize(2);
+    assertThat(moves.get(1) - moves.get(0)).isEqualTo(seconds);
   }
 
   @Test

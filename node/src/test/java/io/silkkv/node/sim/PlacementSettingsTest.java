@@ -1,0 +1,60 @@
+package io.silkkv.node.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** The effects of {@code placement.*} and {@code cluster.replicas}. */
+class PlacementSettingsTest extends SettingsFixture {
+  private static final String ANYWHERE = "cluster.keep-together=none";
+  private static final String SHORT_WINDOW = "placement.window-millis=2s";
+  private static final String LOW_LOAD = "placement.split-load=5";
+
+  @Test
+  void aShardIsSplitOnceItHasHadTheSplitLoadForAWindow() {
+    assertThat(shardsUnderLoad(ANYWHERE, SHORT_WINDOW)).isOne();
+    assertThat(shardsUnderLoad(ANYWHERE, LOW_LOAD)).isOne();
+    assertThat(shardsUnderLoad(ANYWHERE, SHORT_WINDOW, LOW_LOAD)).isGreaterThan(1);
+  }
+
+  /** After 20 seconds of 50 calls each. */
+  private int shardsUnderLoad(String... settings) {
+    startOne(settings);
+    store(100, i -> "value");
+    world.every(
+        () -> Duration.ofMillis(200),
+        () -> sendTogether(10, i -> getOf(key(world.random().nextInt(100)))));
+    world.run(Duration.ofSeconds(20));
+    return cluster.map().shards().size();
+  }
+
+  @Test
+  void splitsStopAtMaxShards() {
+    String small = "placement.split-bytes=16KiB";
+    assertThat(shardsOf256KiB(ANYWHERE, SHORT_WINDOW, small)).isGreaterThan(2);
+    assertThat(shardsOf256KiB(ANYWHERE, SHORT_WINDOW, small, "placement.max-shards=2"))
+        .isEqualTo(2);
+  }
+
+  private int shardsOf256KiB(String... settings) {
+    startOne(settings);
+    store(512, i -> noise(512));
+    flush();
+    world.run(Duration.ofSeconds(30));
+    return cluster.map().shards().size();
+  }
+
+  @Test
+  void aShardGetsTheWantedNumberOfReplicas() {
+    assertThat(replicasOnFourNodes(SHORT_WINDOW)).isEqualTo(3);
+    assertThat(replicasOnFourNodes(SHORT_WINDOW, "cluster.replicas=4")).isEqualTo(4);
+  }
+
+  private int replicasOnFourNodes(String... settings) {
+    create(4, 3, settings);
+    awaitService();
+    world.run(Duration.ofSeconds(20));
+    return cluster.map().shards().get(0).replicas().size();
+  }
+}

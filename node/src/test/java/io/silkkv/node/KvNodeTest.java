@@ -21,6 +21,8 @@ import io.silkkv.v1.ShardMap;
 import io.silkkv.v1.WriteRequest;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes in this JVM, each a cluster of one. */
 class KvNodeTest {
+  private static final int LARGE = 1_500_000;
+
   @TempDir private Path dir;
   private final FaultHandler faults = new FaultHandler(code -> {});
 
@@ -113,6 +117,103 @@ class KvNodeTest {
     try (InputStream in =
         URI.create("http://" + config.self().http() + route).toURL().openStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  @Test
+  void logEntriesAreCompressedUnlessThatIsTurnedOff() throws Exception {
+    String logged = "silkkv_io_bytes_total{class=\"log\",direction=\"write\"}";
+    assertThat(growthWithALargePut(logged, configure("n1"))).isLessThan(LARGE / 2);
+    assertThat(growthWithALargePut(logged, configure("n2", "raft.compress-entries=false")))
+        .isGreaterThan(LARGE);
+  }
+
+  @Test
+  void theSchedulerCountsTheLogUnlessThatIsTurnedOff() throws Exception {
+    String counted = "silkkv_io_counted_bytes_total";
+    String silk = "io.policy=silk:budget=200MB/s";
+    String plain = "raft.compress-entries=false";
+    assertThat(growthWithALargePut(counted, configure("n1", silk, plain))).isGreaterThan(LARGE);
+    assertThat(growthWithALargePut(counted, configure("n2", silk, plain, "io.count-log=false")))
+        .isLessThan(LARGE);
+  }
+
+  private long growthWithALargePut(String series, NodeConfig config) throws Exception {
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget(config.self().address().toString()).usePlaintext().build();
+    try (KvNode node = start(config)) {
+      node.ready().get();
+      Awaitility.await().forever().until(() -> node.map().allows(Feature.COMPRESSED_ENTRIES));
+      long before = metric(config, series);
+      WriteRequest.Builder write = WriteRequest.newBuilder();
+      write
+          .addMutationsBuilder()
+          .getPutBuilder()
+          .setKey(ByteString.copyFromUtf8("large"))
+          .setValue(ByteString.copyFrom(new byte[LARGE]));
+      assertThat(KvGrpc.newBlockingStub(channel).write(write.build()).getApplied()).isTrue();
+      return metric(config, series) - before;
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @Test
+  void theEnginesGetTheConfiguredVolumeAndMemory() throws Exception {
+    NodeConfig plain = configure("n1");
+    NodeConfig given =
+        configure(
+            "n2",
+            "io.policy=auto",
+            "io.device-rate=8MB/s",
+            "io.device-iops=200",
+            "engine.memtable-budget-bytes=12MiB");
+    KvNode first = start(plain);
+    try (first) {
+      assertThat(metric(plain, "silkkv_io_device_rate")).isZero();
+      assertThat(metric(plain, "silkkv_io_device_iops")).isZero();
+      assertThat(metric(plain, "silkkv_memtables_budget_bytes")).isEqualTo(8 << 20);
+    }
+    KvNode second = start(given);
+    try (second) {
+      // The scheduler may correct a figure to between a quarter and 16 times of it.
+      assertThat(metric(given, "silkkv_io_device_rate")).isBetween(2_000_000L, 128_000_000L);
+      assertThat(metric(given, "silkkv_io_device_iops")).isBetween(50L, 3_200L);
+      assertThat(metric(given, "silkkv_memtables_budget_bytes")).isEqualTo(12 << 20);
+    }
+  }
+
+  private static long metric(NodeConfig config, String series) throws IOException {
+    return page(config, "/metrics")
+        .lines()
+        .filter(line -> line.startsWith(series + " "))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(series.length())))
+        .findAny()
+        .orElseThrow();
+  }
+
+  @Test
+  void aVolumeIsMeasuredUnlessTheProbeHasNoTime() throws Exception {
+    start(configure("n1", "io.policy=auto", "io.probe-millis=1")).close();
+    start(configure("n2", "io.policy=auto", "io.probe-millis=0")).close();
+
+    assertThat(dir.resolve("n1/VOLUME")).exists();
+    assertThat(dir.resolve("n2/VOLUME")).doesNotExist();
+  }
+
+  @Test
+  void theHttpPortAnswersUnderTheConfiguredNamesAndNoOthers() throws Exception {
+    try (KvNode node = start(configure("n1", "node.http-hosts=proxy.example"))) {
+      assertThat(statusUnder("proxy.example", node)).startsWith("HTTP/1.1 200");
+      assertThat(statusUnder("other.example", node)).startsWith("HTTP/1.1 4");
+    }
+  }
+
+  private static String statusUnder(String name, KvNode node) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.self().http().port())) {
+      String request = "GET /status HTTP/1.0\r\nHost: " + name + "\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
     }
   }
 

@@ -162,24 +162,28 @@ public final class Options {
     }
   }
 
-  public static ReplicaServerOptions server(NodeConfig config, NodeVolumes volumes, NodeTls tls) {
+  public static RaftSettings raft(NodeConfig config) {
     RaftSettings defaults = RaftSettings.defaults();
+    return new RaftSettings(
+        Duration.ofMillis(config.get(Setting.RAFT_ELECTION_TIMEOUT_MIN_MILLIS)),
+        Duration.ofMillis(config.get(Setting.RAFT_ELECTION_TIMEOUT_MAX_MILLIS)),
+        defaults.leaseRatio(),
+        defaults.readTimeout(),
+        defaults.entryBytes(),
+        defaults.segmentBytes(),
+        config.get(Setting.RAFT_KEEP_LOG_ENTRIES),
+        new KeptLog(
+            Duration.ofMillis(config.get(Setting.RAFT_KEEP_LOG_MILLIS)),
+            config.get(Setting.RAFT_KEEP_LOG_BYTES)));
+  }
+
+  public static ReplicaServerOptions server(NodeConfig config, NodeVolumes volumes, NodeTls tls) {
     return new ReplicaServerOptions(
         volumes.data().identity().peerId(),
         config.get(Setting.NODE_DATA_DIR),
         config.listen().raft().host(),
         config.listen().raft().port(),
-        new RaftSettings(
-            Duration.ofMillis(config.get(Setting.RAFT_ELECTION_TIMEOUT_MIN_MILLIS)),
-            Duration.ofMillis(config.get(Setting.RAFT_ELECTION_TIMEOUT_MAX_MILLIS)),
-            defaults.leaseRatio(),
-            defaults.readTimeout(),
-            defaults.entryBytes(),
-            defaults.segmentBytes(),
-            config.get(Setting.RAFT_KEEP_LOG_ENTRIES),
-            new KeptLog(
-                Duration.ofMillis(config.get(Setting.RAFT_KEEP_LOG_MILLIS)),
-                config.get(Setting.RAFT_KEEP_LOG_BYTES))),
+        raft(config),
         replicas(config, volumes),
         TransferOptions.DEFAULT.withRates(
             config.get(Setting.RAFT_TRANSFER_RATE), config.get(Setting.RAFT_TRANSFER_URGENT_RATE)),

@@ -12,12 +12,18 @@ import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +113,44 @@ class SeedDiscoveryTest {
         configure("a", freeAddress(), "cluster.seeds=" + nobody, "cluster.seed-wait-millis=0"),
         75,
         "cannot join through " + nobody);
+  }
+
+  @Test
+  void givesItsSeedsUpAfterTheSeedWait() throws IOException {
+    NodeConfig config =
+        configure(
+            "a", freeAddress(), "cluster.seeds=" + freeAddress(), "cluster.seed-wait-millis=90s");
+    AtomicLong minutes = new AtomicLong();
+    LongSupplier clock = () -> TimeUnit.MINUTES.toNanos(minutes.getAndIncrement());
+
+    assertThatThrownBy(() -> SeedDiscovery.complete(config, clock))
+        .hasMessageContaining("cannot join through");
+    assertThat(minutes).as("looks at the clock: at the start, and after two tries").hasValue(3);
+  }
+
+  @Test
+  void listensAtTheGivenRaftAndHttpAddresses() throws IOException {
+    int port = TestPorts.inARow(5);
+    NodeConfig config =
+        configure(
+            "a",
+            "127.0.0.1:" + port,
+            "cluster.bootstrap=true",
+            "node.raft-address=127.0.0.1:" + (port + 3),
+            "node.http-address=127.0.0.1:" + (port + 4));
+    KvNode node = start(config);
+    try (node) {
+      assertThat(IntStream.range(0, 5).filter(offset -> isOpen(port + offset)))
+          .containsExactly(0, 3, 4);
+    }
+  }
+
+  private static boolean isOpen(int port) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      return socket.isConnected();
+    } catch (IOException refused) {
+      return false;
+    }
   }
 
   @ParameterizedTest

@@ -3,10 +3,15 @@ package io.silkkv.node.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.silkkv.node.config.Configs;
+import io.silkkv.node.config.Setting;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.raftsm.sim.Host;
+import io.silkkv.raftsm.sim.World;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.router.tls.TestAuthority;
@@ -45,6 +50,28 @@ class TlsWatchTest {
       awaitFailing(0);
       assertThat(meters.get("silkkv.tls.reloads").functionCounter().count()).isPositive();
     }
+  }
+
+  @Test
+  void theFilesAreCheckedOnceInTheReloadPeriod() throws IOException {
+    assertThat(secondsUntilANewCertificateIsUsed()).isLessThan(3);
+    assertThat(secondsUntilANewCertificateIsUsed("tls.reload-millis=30s")).isBetween(25L, 31L);
+  }
+
+  private long secondsUntilANewCertificateIsUsed(String... settings) throws IOException {
+    Issued own = nodes.issue("n1");
+    NodeTls tls = nodes.nodeTls(TlsMode.REQUIRE, own, clients, ClientAuth.REQUIRED);
+    World world = new World(1, line -> {});
+    MeterRegistry shown = new SimpleMeterRegistry();
+    int period = Configs.with(settings).get(Setting.TLS_RELOAD_MILLIS);
+    TlsWatch watch = TlsWatch.start(tls, period, new ControlLoop(new Host(world, "n1", 1)));
+    watch.bindTo(shown);
+    world.run(Duration.ofSeconds(1));
+    nodes.issue("n1").replace(own);
+    long began = world.now();
+    FunctionCounter reloads = shown.get("silkkv.tls.reloads").functionCounter();
+    assertThat(world.runUntil(() -> reloads.count() > 0, Duration.ofMinutes(2))).isTrue();
+    return world.since(began).toSeconds();
   }
 
   private void awaitFailing(int value) {

@@ -4,6 +4,8 @@ import static io.silkkv.node.rpc.Requests.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.node.boot.Options;
+import io.silkkv.node.config.Configs;
 import io.silkkv.node.shard.MemoryEngine;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
@@ -130,6 +132,24 @@ class ScanPagesTest {
         stretches++;
       }
       assertThat(stretches).as("of 1 ms, in a page of 20 ms").isBetween(5, 20);
+    }
+  }
+
+  @Test
+  void aStretchHasTheConfiguredTime() {
+    assertThat(stretchesOfAPage()).isGreaterThan(10);
+    assertThat(stretchesOfAPage("requests.scan-micros=8ms")).isEqualTo(3);
+  }
+
+  /** The page has 20 ms, and each look at the clock takes a tenth of a millisecond. */
+  private int stretchesOfAPage(String... settings) {
+    var slow = new ScanPages(Options.rpc(Configs.with(settings)), () -> clock.addAndGet(100_000));
+    try (PageRead page = slow.begin(engine, expiresAt -> 0, scan("", ""), shard)) {
+      int stretches = 1;
+      while (page.readOn() == null) {
+        stretches++;
+      }
+      return stretches;
     }
   }
 

@@ -2,10 +2,13 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.node.config.Setting;
+import io.silkkv.router.ReplicaRef;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The effects of {@code placement.*} and {@code cluster.replicas}. */
+/** The effects of {@code placement.*}, {@code cluster.replicas} and {@code node.zone}. */
 class PlacementSettingsTest extends SettingsFixture {
   private static final String ANYWHERE = "cluster.keep-together=none";
   private static final String SHORT_WINDOW = "placement.window-millis=2s";
@@ -56,5 +59,25 @@ class PlacementSettingsTest extends SettingsFixture {
     awaitService();
     world.run(Duration.ofSeconds(20));
     return cluster.map().shards().get(0).replicas().size();
+  }
+
+  @Test
+  void aReplicaLeavesTheZoneThatItSharesWithAnother() {
+    assertThat(nodesOfTheShard("", "", "", "")).containsExactlyInAnyOrder("n1", "n2", "n3");
+    assertThat(nodesOfTheShard("a", "a", "b", "c")).hasSize(3).contains("n3", "n4");
+  }
+
+  private List<String> nodesOfTheShard(String... zones) {
+    create(4, 3, SHORT_WINDOW);
+    cluster.nodes.forEach(node -> node.stop(false, Duration.ofHours(1)));
+    for (int i = 0; i < zones.length; i++) {
+      // A node reads the settings when it starts.
+      cluster.layout.settings().put(Setting.NODE_ZONE, zones[i]);
+      cluster.nodes.get(i).heal();
+      cluster.nodes.get(i).supervise();
+    }
+    awaitService();
+    world.run(Duration.ofSeconds(20));
+    return cluster.map().shards().get(0).replicas().stream().map(ReplicaRef::nodeId).toList();
   }
 }

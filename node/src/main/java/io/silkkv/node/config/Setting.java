@@ -317,7 +317,8 @@ public final class Setting<T> {
           size(1, Limits.DEFAULT.batchBytes()),
           "2112KiB",
           "Maximum total size of the keys and values in one write, with those of its conditions."
-              + " Each mutation and condition counts 16 bytes more. The default has room for the largest value and its key.");
+              + " Each mutation and condition counts 16 bytes more. The default has room for the"
+              + " largest value and its key.");
 
   public static final Setting<Integer> CLIENTS_MAX_CONNECTIONS =
       auto(

@@ -108,6 +108,7 @@ class NodeSettingsTest extends SettingsFixture {
   /** Flushes a large file and four small ones, of which none overlaps another. */
   private long differenceInTables(String... settings) {
     startOne(settings);
+    awaitTheFirstFlush();
     List<Path> created = new ArrayList<>();
     leader.failWhen(
         call -> {

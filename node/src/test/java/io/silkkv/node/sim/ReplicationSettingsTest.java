@@ -97,8 +97,9 @@ class ReplicationSettingsTest extends SettingsFixture {
 
   @Test
   void theReturnWaitGathersReturningClientsInOneEntry() {
-    double byDefault = writesPerEntry();
-    assertThat(writesPerEntry("raft.return-wait-micros=1us")).isLessThan(0.8 * byDefault);
+    // Two clients send 32 writes each, in one entry or in two.
+    assertThat(writesPerEntry()).isGreaterThan(36);
+    assertThat(writesPerEntry("raft.return-wait-micros=1us")).isLessThan(36);
   }
 
   private double writesPerEntry(String... settings) {
@@ -108,7 +109,7 @@ class ReplicationSettingsTest extends SettingsFixture {
       writeInRounds();
       world.run(SLOW_SYNC.dividedBy(2));
     }
-    world.run(SLOW_SYNC.multipliedBy(100));
+    world.run(SLOW_SYNC.multipliedBy(150));
     ReplicaState state = group().state();
     return (double) state.proposedCommands() / state.proposedEntries();
   }

@@ -5,8 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.version.FileNames;
+import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.StoredState;
+import io.silkkv.engine.version.TableMetadata;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tables are compressed as their place in the tree asks for. */
 final class EngineCompressionTest {
@@ -43,6 +52,48 @@ final class EngineCompressionTest {
 
     assertThat(raw).isGreaterThan(2000L * VALUE.length());
     assertThat(last).isLessThan(raw * 2 / 3);
+  }
+
+  /** Each place in the tree has a compression of its own, which the other two do not affect. */
+  @ParameterizedTest
+  @CsvSource({"NONE, LZ4, ZSTD", "LZ4, ZSTD, NONE", "ZSTD, NONE, LZ4"})
+  void eachTierIsWrittenWithItsOwnCompression(
+      Compression upper, Compression middle, Compression last) throws IOException {
+    EngineOptions options =
+        EngineFixture.TINY.toBuilder()
+            .compression(new TierCompression(upper, middle, last))
+            .levelBaseBytes(1 << 10)
+            .build();
+    MemFileSystem files = new MemFileSystem();
+    try (EngineFixture engine = new EngineFixture(files, options)) {
+      for (int i = 0; i < 2000; i++) {
+        engine.put("key" + (i * 769 % 2000), VALUE + i);
+        if (engine.engine.wantsRotation()) {
+          engine.rotate("");
+        }
+      }
+      while (engine.engine.stats().levels().get(0).files() == 0) {
+        engine.put("key0", VALUE);
+        engine.rotate("");
+      }
+
+      assertThat(engine.engine.stats().baseLevel()).isLessThan(Levels.LAST - 1);
+      assertCompression(files, 0, upper);
+      assertCompression(files, Levels.LAST - 1, middle);
+      assertCompression(files, Levels.LAST, last);
+    }
+  }
+
+  private static void assertCompression(MemFileSystem files, int level, Compression expected)
+      throws IOException {
+    Levels levels = StoredState.read(files, EngineFixture.DIRECTORY).levels();
+    assertThat(levels.tables(level)).isNotEmpty();
+    for (TableMetadata table : levels.tables(level)) {
+      List<String> lines = new ArrayList<>();
+      Path file = EngineFixture.DIRECTORY.resolve(FileNames.table(table.number()));
+      new EngineInspector(files).dumpTable(file, 0, lines::add);
+      assertThat(lines).as("level %d", level).contains("compression       " + expected);
+    }
   }
 
   @Test

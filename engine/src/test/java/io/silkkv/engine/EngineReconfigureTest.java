@@ -160,11 +160,15 @@ class EngineReconfigureTest {
   }
 
   @Test
-  void jobsAreBoundByTheValuesOfTheirMoment() {
-    change("max-job-bytes", "1KiB", "max-sub-jobs", "1");
+  void levelMultiplier() {
+    writeAndCompactAll();
+    change("level-base-bytes", "1KiB", "level-multiplier", "100");
+    assertThat(fixture.engine.stats().baseLevel()).isEqualTo(5);
 
-    assertThat(fixture.settings.now().maxJobBytes()).isEqualTo(1024);
-    assertThat(fixture.settings.now().maxSubJobs()).isEqualTo(1);
+    change("level-multiplier", "2");
+
+    assertThat(fixture.engine.stats().baseLevel()).isLessThan(4);
+    assertThat(level(5).targetBytes()).isEqualTo(level(6).bytes() / 2);
   }
 
   @Test

@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.api.SilkSettings;
+import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.testkit.MemFileSystem;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class IoPolicyTest {
   @Test
@@ -33,6 +37,20 @@ class IoPolicyTest {
                     SilkOptions.Parts.PRIORITIES_ONLY)));
     for (IoPolicy policy : policies) {
       assertThat(IoPolicy.parse(policy.toString())).isEqualTo(policy);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "fixed:90MB/s, 90000000",
+    "auto-tuned:90MB/s, 45000000",
+    "silk:budget=200MB/s, 190000000"
+  })
+  void policyDecidesTheRateOfInternalWork(String policy, long rate) {
+    var options = new EngineResources.Options(8 << 20, 1 << 20, IoPolicy.parse(policy));
+    try (EngineResources resources =
+        EngineResources.create(new MemFileSystem(), new IoCounters(), options, () -> 0, 1)) {
+      assertThat(resources.io().internalRate()).isEqualTo(rate);
     }
   }
 

@@ -2,9 +2,11 @@ package io.silkkv.engine.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.compaction.Compaction.Reason;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.LiveSequences;
+import io.silkkv.engine.version.TableMetadata;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -142,6 +144,23 @@ class DeepPickerTest {
     assertThat(picker.relief(now(), false)).isPresent();
     Tree one = new Tree().filled(6, 9);
     assertThat(picker.relief(Situation.of(one.levels()), true)).isEmpty();
+  }
+
+  @Test
+  void maxJobBytesDecidesWhetherNeighboursComeAlong() {
+    tree.table(5, "b", "c", 500);
+    tree.table(5, "d", "e", 500);
+    tree.table(5, "f", "g", 500);
+    tree.table(6, "a", "k", 900);
+
+    assertThat(inputsOfAJobOfAtMost(2400)).hasSize(3);
+    assertThat(inputsOfAJobOfAtMost(2399)).hasSize(1);
+  }
+
+  private List<TableMetadata> inputsOfAJobOfAtMost(long bytes) {
+    EngineOptions options =
+        EngineOptions.DEFAULTS.toBuilder().levelBaseBytes(1 << 10).maxJobBytes(bytes).build();
+    return new DeepPicker(options).pick(now(), false).orElseThrow().compaction().inputs();
   }
 
   @Test

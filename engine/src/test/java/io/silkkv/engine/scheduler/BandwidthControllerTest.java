@@ -3,6 +3,7 @@ package io.silkkv.engine.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.scheduler.BandwidthController.Moved;
@@ -11,6 +12,9 @@ import io.silkkv.engine.scheduler.BandwidthController.Sample;
 import io.silkkv.engine.scheduler.BandwidthController.Verdicts;
 import io.silkkv.engine.scheduler.VolumeShare.Verdict;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BandwidthControllerTest {
   private static final long MB = 1_000_000;
@@ -112,6 +116,45 @@ class BandwidthControllerTest {
     long before = run(20, 100 * MB).internal().total();
     assertThat(run(20, 105 * MB).internal().total()).isEqualTo(before);
     assertThat(run(20, 120 * MB).internal().total()).isCloseTo(75 * MB, within(MB));
+  }
+
+  /** Starts anew with the options as an operator writes them. */
+  private void set(String option) {
+    IoPolicy.Silk policy = (IoPolicy.Silk) IoPolicy.parse("silk:" + option);
+    controller = new BandwidthController(policy.settings().on(DeviceBudget.shared(T)), 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {8, 40})
+  void floorIsWhatAPeakLeaves(long megabytes) {
+    set("floor=" + megabytes + "MB/s");
+    assertThat(run(20, 190 * MB).internal().total()).isEqualTo(megabytes * MB);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 50})
+  void epsilonIsLeftFree(long megabytes) {
+    set("epsilon=" + megabytes + "MB/s");
+    assertThat(run(20, 0).internal().total()).isEqualTo(T - megabytes * MB);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1MB/s, 20", "30MB/s, 0"})
+  void thresholdDecidesWhichChangesAreSet(String threshold, long megabytesLess) {
+    set("threshold=" + threshold);
+    long before = run(20, 100 * MB).internal().total();
+    assertThat(before - run(20, 120 * MB).internal().total())
+        .isCloseTo(megabytesLess * MB, within(MB));
+  }
+
+  @Test
+  void aLongerPeriodSeesAPeakLater() {
+    set("period-millis=200");
+    assertThat(run(5, 190 * MB).deepPaused()).isFalse();
+    assertThat(run(15, 190 * MB).deepPaused()).isTrue();
+
+    set("period-millis=20");
+    assertThat(run(5, 190 * MB).deepPaused()).isTrue();
   }
 
   @Test

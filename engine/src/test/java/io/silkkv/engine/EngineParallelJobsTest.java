@@ -1,0 +1,96 @@
+package io.silkkv.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.scheduler.BackgroundJobs;
+import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.testkit.FaultInjectingFileSystem;
+import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
+import io.silkkv.engine.testkit.MemFileSystem;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The options that bound how much of an engine's compaction goes on at the same time. */
+class EngineParallelJobsTest {
+  private static final EngineOptions OPTIONS =
+      EngineFixture.TINY.toBuilder()
+          .memtableBytes(1 << 20)
+          .levelBaseBytes(1 << 20)
+          .maxL0Jobs(8)
+          .maxSubJobs(8)
+          .maxDeepJobs(8)
+          .build();
+
+  private final FaultInjectingFileSystem files = new FaultInjectingFileSystem(new MemFileSystem());
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void maxL0Jobs(int most) {
+    try (EngineFixture fixture = open(OPTIONS.toBuilder().maxL0Jobs(most).build())) {
+      fillLevelZero(fixture);
+      assertThat(mostAtATime(fixture, Lane.L0)).isEqualTo(most);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void maxSubJobs(int most) {
+    try (EngineFixture fixture = open(OPTIONS)) {
+      fixture.settings.change(Map.of("max-sub-jobs", Integer.toString(most)));
+      fillLevelZero(fixture);
+      assertThat(mostAtATime(fixture, Lane.L0)).isEqualTo(most);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void maxDeepJobs(int most) {
+    try (EngineFixture fixture =
+        open(OPTIONS.toBuilder().maxSubJobs(1).maxDeepJobs(most).build())) {
+      fillLevelZero(fixture);
+      fixture.jobs.runAll();
+      // The next tables go to a level above the last one, and are far too much for it.
+      fixture.settings.change(Map.of("level-base-bytes", "16KiB", "level-multiplier", "100"));
+      fillLevelZero(fixture);
+      assertThat(fixture.jobs.runOne(Lane.L0)).isTrue();
+
+      assertThat(mostAtATime(fixture, Lane.DEEP)).isEqualTo(most);
+    }
+  }
+
+  private EngineFixture open(EngineOptions options) {
+    return new EngineFixture(files, options, BackgroundJobs.manual(), 1);
+  }
+
+  /** Two tables of the same keys, each as large as twenty outputs. */
+  private static void fillLevelZero(EngineFixture fixture) {
+    for (int table = 0; table < 2; table++) {
+      for (int key = 0; key < 400; key++) {
+        fixture.put("key" + key, "x".repeat(100));
+      }
+      fixture.rotate("");
+      fixture.jobs.runOne(Lane.FLUSH);
+    }
+  }
+
+  /** Runs a lane as if it had a free thread whenever a job begins a table. */
+  private int mostAtATime(EngineFixture fixture, Lane lane) {
+    AtomicInteger writing = new AtomicInteger();
+    AtomicInteger most = new AtomicInteger();
+    files.failWhen(
+        call -> {
+          if (call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst")) {
+            most.accumulateAndGet(writing.incrementAndGet(), Math::max);
+            fixture.jobs.runOne(lane);
+            writing.decrementAndGet();
+          }
+          return false;
+        });
+    fixture.jobs.runOne(lane);
+    files.heal();
+    assertThat(fixture.told.failures).isEmpty();
+    return most.get();
+  }
+}

@@ -8,6 +8,7 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -37,10 +39,13 @@ import org.junit.jupiter.params.provider.EnumSource;
  * turn. What the next start finds has to be the state at the flushed position, no more and no less,
  * and the flushed position has to be one that was rotated to, not before the last one that was
  * confirmed.
+ *
+ * <p>With the default compaction, the run lasts until many runs of level 0 have been merged and
+ * have gone down.
  */
 class EngineCrashTest {
-  private static final int STEPS = 320;
   private static final int KEYS = 60;
+  private static final TieredLoad LOAD = new TieredLoad(150, EngineModel::key);
 
   /** What a crash takes with it. */
   enum Loss {
@@ -52,6 +57,8 @@ class EngineCrashTest {
 
   private TestVolumes.Layout volumes = TestVolumes.Layout.ONE;
 
+  private EngineOptions options = TieredLoad.OPTIONS;
+
   /** Volumes run full in turn, so crashes also meet tables that move. */
   @Test
   void alsoWithSeveralVolumes() throws IOException {
@@ -59,10 +66,16 @@ class EngineCrashTest {
     everyCrashLeavesTheStateAtTheFlushedPosition(Loss.SOME_OF_WHAT_WAS_NOT_SYNCED);
   }
 
-  private static EngineFixture open(FileSystem files, long seed, TestVolumes.Layout volumes) {
+  /** The tree has several levels, and most values are in blob files. */
+  @Test
+  void alsoWithLeveledCompaction() throws IOException {
+    options = EngineFixture.BLOBS;
+    everyCrashLeavesTheStateAtTheFlushedPosition(Loss.values()[seeded.random().nextInt(2)]);
+  }
+
+  private EngineFixture open(FileSystem files, long seed) {
     long cacheBytes = seed % 2 == 0 ? 16 << 10 : 1 << 20;
-    return new EngineFixture(
-        files, EngineFixture.BLOBS, BackgroundJobs.manual(), seed, cacheBytes, volumes);
+    return new EngineFixture(files, options, BackgroundJobs.manual(), seed, cacheBytes, volumes);
   }
 
   @ParameterizedTest
@@ -70,12 +83,15 @@ class EngineCrashTest {
   void everyCrashLeavesTheStateAtTheFlushedPosition(Loss loss) throws IOException {
     MemFileSystem whole = new MemFileSystem();
     FaultInjectingFileSystem counting = new FaultInjectingFileSystem(whole);
-    Run complete = new Run(counting, seeded.seed(), volumes);
+    Run complete = new Run(counting);
     complete.go();
     assertThat(complete.failure).isNull();
     assertThat(complete.compactions).isPositive();
+    if (options.isTiered()) {
+      assertThat(complete.watch.sawWholeCycle()).as("many runs merge and go down").isTrue();
+    }
     long operations = counting.mutations();
-    assertThat(operations).isGreaterThan(150);
+    assertThat(operations).isGreaterThan(100);
     int stride = Rounds.stride();
     for (long crashAt = 1L + seeded.random().nextInt(stride);
         crashAt <= operations;
@@ -92,7 +108,7 @@ class EngineCrashTest {
     MemFileSystem disk = new MemFileSystem();
     FaultInjectingFileSystem faulty = new FaultInjectingFileSystem(disk);
     faulty.crashAtMutation(operation);
-    Run run = new Run(faulty, seeded.seed(), volumes);
+    Run run = new Run(faulty);
     run.go();
     assertThat(faulty.crashed()).isTrue();
     if (run.failure != null) {
@@ -108,7 +124,7 @@ class EngineCrashTest {
   }
 
   private void verifyRecovery(MemFileSystem left, Run run) throws IOException {
-    try (EngineFixture fixture = open(left, 7, volumes)) {
+    try (EngineFixture fixture = open(left, 7)) {
       long index = fixture.engine.flushed().index();
       assertThat(index).isGreaterThanOrEqualTo(run.confirmed().index());
       assertThat(run.rotatedTo).contains(index);
@@ -148,10 +164,9 @@ class EngineCrashTest {
       return;
     }
     assertThat(left.exists(Run.CHECKPOINT.resolve("CURRENT"))).isTrue();
-    try (EngineFixture resources = open(left, 7, volumes)) {
+    try (EngineFixture resources = open(left, 7)) {
       StorageEngine copy =
-          LsmEngine.open(
-              Run.CHECKPOINT, EngineFixture.BLOBS, resources.resources, new EngineFixture.Told());
+          LsmEngine.open(Run.CHECKPOINT, options, resources.resources, new EngineFixture.Told());
       verifyState(copy, run.model, run.checkpoint.index());
       copy.close();
     }
@@ -171,26 +186,24 @@ class EngineCrashTest {
   }
 
   /** One run; the same seed leads to the same operations until the crash. */
-  private static final class Run {
+  private final class Run {
+    private static final int LEVELED_STEPS = 320;
+    private static final int MOST_FLUSHES = 1000;
     private static final List<Lane> LANES = List.of(Lane.values());
     static final Path CHECKPOINT = Path.of("/data/checkpoint");
 
     final EngineModel model = new EngineModel();
     final Set<Long> rotatedTo = new HashSet<>(Set.of(-1L));
     private final FaultInjectingFileSystem files;
-    private final RandomGenerator random;
-    private final long seed;
-    private final TestVolumes.Layout volumes;
+    private final RandomGenerator random = new SplittableRandom(seeded.seed());
     private final List<CompletableFuture<LogPosition>> rotations = new ArrayList<>();
+    final RunWatch watch = new RunWatch();
     LogPosition checkpoint;
     EngineException failure;
     long compactions;
 
-    Run(FaultInjectingFileSystem files, long seed, TestVolumes.Layout volumes) {
-      this.volumes = volumes;
+    Run(FaultInjectingFileSystem files) {
       this.files = files;
-      this.seed = seed;
-      this.random = new SplittableRandom(seed);
     }
 
     /** The last position that the owner was told to be durable. */
@@ -207,14 +220,18 @@ class EngineCrashTest {
     void go() {
       EngineFixture fixture;
       try {
-        fixture = open(files, seed, volumes);
+        fixture = open(files, seeded.seed());
       } catch (EngineException e) {
         failure = e;
         return;
       }
       try (fixture) {
-        for (int step = 0; step < STEPS && !files.crashed(); step++) {
-          step(fixture, random.nextInt(100));
+        if (options.isTiered()) {
+          cycle(fixture);
+        } else {
+          for (int step = 0; step < LEVELED_STEPS && !files.crashed(); step++) {
+            step(fixture, random.nextInt(100));
+          }
         }
         if (!fixture.told.failures.isEmpty()) {
           failure = fixture.told.failures.get(0);
@@ -224,36 +241,90 @@ class EngineCrashTest {
       }
     }
 
-    private void step(EngineFixture fixture, int choice) {
-      if (choice < 3) {
-        EngineModel.Entry entry = model.appendIngest(random, KEYS);
-        rotatedTo.add(entry.position().index());
-        fixture.apply(entry);
-      } else if (choice < 45) {
-        EngineModel.Entry entry = model.append(EngineModel.randomBatch(random, KEYS));
-        fixture.apply(entry);
-      } else if (choice < 60) {
-        rotatedTo.add(model.last().index());
-        rotations.add(fixture.rotate(attachment(model.last().index())));
-      } else if (choice < 96) {
-        fixture.jobs.runOne(LANES.get(random.nextInt(LANES.size())));
-        compactions = Math.max(compactions, fixture.engine.stats().compactions());
-        // The notice of a failure is a job too.
-        fixture.jobs.runOne(Lane.NOTICE);
-        if (fixture.volumes != null && choice % 9 == 0) {
-          fixture.volumes.fillOnly(choice / 9 % 3);
-          fixture.volumes.move();
+    /** Small flushes until runs are merged, then one so large that all of them go down. */
+    private void cycle(EngineFixture fixture) {
+      fixture.apply(model.append(LOAD.fill(random)));
+      flushUntil(fixture, watch::sawMerge);
+      if (!files.crashed()) {
+        takeCheckpoint(fixture);
+        fixture.apply(model.append(LOAD.fill(random)));
+        flushUntil(fixture, watch::sawWholeCycle);
+      }
+    }
+
+    private void flushUntil(EngineFixture fixture, BooleanSupplier done) {
+      for (int i = 0; i < MOST_FLUSHES && !done.getAsBoolean() && !files.crashed(); i++) {
+        if (random.nextInt(8) == 0) {
+          ingest(fixture, model.appendIngest(new WriteBatch(), LOAD.table(random), 0));
+        } else {
+          fixture.apply(model.append(LOAD.change(random)));
+          rotate(fixture);
         }
-      } else if (choice < 98) {
-        if (checkpoint == null && fixture.engine.flushed().index() >= 0) {
-          checkpoint = fixture.engine.checkpoint(CHECKPOINT);
+        if (random.nextInt(20) == 0) {
+          restart(fixture);
         }
-      } else {
-        fixture.reopen();
-        for (EngineModel.Entry entry : model.after(fixture.engine.flushed().index())) {
-          fixture.apply(entry);
+        for (Lane lane : LANES) {
+          // Some jobs are late, so that memtables, runs and obsolete files wait.
+          if (random.nextInt(4) > 0) {
+            runJob(fixture, lane);
+          }
+        }
+        if (random.nextInt(3) == 0) {
+          moveTables(fixture, random.nextInt(3));
         }
       }
+    }
+
+    private void step(EngineFixture fixture, int choice) {
+      if (choice < 3) {
+        ingest(fixture, model.appendIngest(random, KEYS));
+      } else if (choice < 45) {
+        fixture.apply(model.append(EngineModel.randomBatch(random, KEYS)));
+      } else if (choice < 60) {
+        rotate(fixture);
+      } else if (choice < 96) {
+        runJob(fixture, LANES.get(random.nextInt(LANES.size())));
+      } else if (choice < 98) {
+        takeCheckpoint(fixture);
+      } else {
+        restart(fixture);
+      }
+    }
+
+    private void ingest(EngineFixture fixture, EngineModel.Entry entry) {
+      rotatedTo.add(entry.position().index());
+      fixture.apply(entry);
+    }
+
+    private void rotate(EngineFixture fixture) {
+      rotatedTo.add(model.last().index());
+      rotations.add(fixture.rotate(attachment(model.last().index())));
+    }
+
+    private void runJob(EngineFixture fixture, Lane lane) {
+      fixture.jobs.runOne(lane);
+      watch.look(fixture.engine);
+      compactions = Math.max(compactions, fixture.engine.stats().compactions());
+      // The notice of a failure is a job too.
+      fixture.jobs.runOne(Lane.NOTICE);
+    }
+
+    private void moveTables(EngineFixture fixture, int fullVolume) {
+      if (fixture.volumes != null) {
+        fixture.volumes.fillOnly(fullVolume);
+        fixture.volumes.move();
+      }
+    }
+
+    private void takeCheckpoint(EngineFixture fixture) {
+      if (checkpoint == null && fixture.engine.flushed().index() >= 0) {
+        checkpoint = fixture.engine.checkpoint(CHECKPOINT);
+      }
+    }
+
+    private void restart(EngineFixture fixture) {
+      fixture.reopen();
+      model.after(fixture.engine.flushed().index()).forEach(fixture::apply);
     }
   }
 }

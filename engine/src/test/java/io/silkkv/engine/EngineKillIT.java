@@ -15,12 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A writing process is killed again and again, without warning; each start finds the state at the
- * flushed position, which is never before one that was confirmed.
+ * flushed position, which is never before one that was confirmed. Three of four have the default
+ * compaction, and are killed shortly after they have merged runs and gathered many again.
  *
  * <p>{@code -Dsilkkv.kills=N} kills more often than a usual build does.
  */
 @Tag("soak")
 class EngineKillIT {
+  private static final int MOST_FLUSHES = 5000;
+
   @RegisterExtension final Seeded seeded = new Seeded();
 
   @TempDir private Path directory;
@@ -30,6 +33,7 @@ class EngineKillIT {
     int kills = Integer.getInteger("silkkv.kills", 4);
     long confirmed = -1;
     for (int kill = 0; kill < kills; kill++) {
+      boolean tiered = kill % 4 != 1;
       Process writer =
           new ProcessBuilder(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -39,18 +43,22 @@ class EngineKillIT {
                   System.getProperty("java.class.path"),
                   KilledWriter.class.getName(),
                   directory.resolve("engine").toString(),
-                  Long.toString(seeded.seed()))
+                  Long.toString(seeded.seed()),
+                  tiered ? "tiered" : "leveled")
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
       try (BufferedReader lines =
           new BufferedReader(
               new InputStreamReader(writer.getInputStream(), StandardCharsets.UTF_8))) {
-        long found = number(lines.readLine(), "verified ");
+        long found = number(lines.readLine(), "verified");
         assertThat(found).isGreaterThanOrEqualTo(confirmed);
         confirmed = found;
-        int flushes = seeded.random().nextInt(20);
+        if (tiered) {
+          confirmed = awaitManyRuns(lines);
+        }
+        int flushes = seeded.random().nextInt(tiered ? 4 : 20);
         for (int i = 0; i < flushes; i++) {
-          confirmed = number(lines.readLine(), "flushed ");
+          confirmed = number(lines.readLine(), "flushed|gathered");
         }
       } finally {
         writer.destroyForcibly().waitFor();
@@ -59,8 +67,17 @@ class EngineKillIT {
     assertThat(confirmed).isPositive();
   }
 
-  private static long number(String line, String prefix) {
-    assertThat(line).startsWith(prefix);
-    return Long.parseLong(line.substring(prefix.length()));
+  /** Returns the index of the flush that left them. */
+  private static long awaitManyRuns(BufferedReader lines) throws IOException {
+    String line = lines.readLine();
+    for (int i = 0; i < MOST_FLUSHES && line != null && line.startsWith("flushed "); i++) {
+      line = lines.readLine();
+    }
+    return number(line, "gathered");
+  }
+
+  private static long number(String line, String words) {
+    assertThat(line).matches("(" + words + ") -?\\d+");
+    return Long.parseLong(line.substring(line.indexOf(' ') + 1));
   }
 }

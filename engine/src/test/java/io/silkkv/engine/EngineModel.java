@@ -124,7 +124,10 @@ final class EngineModel {
 
   /** Keys of different lengths, some the prefix of others, bytes above 127 among them. */
   static Slice randomKey(RandomGenerator random, int keys) {
-    int number = random.nextInt(keys);
+    return key(random.nextInt(keys));
+  }
+
+  static Slice key(int number) {
     byte[] key = new byte[number % 5];
     for (int i = 0; i < key.length; i++) {
       key[i] = (byte) ((number * 53) >> i);

@@ -2,12 +2,14 @@ package io.silkkv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -25,11 +27,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random operations on engines of very different shapes, each beside a sorted map. Background work
- * is one of the operations, so every interleaving of it can come up.
+ * is one of the operations, so every interleaving of it can come up. Most have the default
+ * compaction.
  */
 class EngineModelTest {
   private static final List<Lane> LANES = List.of(Lane.values());
   private static final int STEPS = Rounds.of(1500);
+  private static final int MOST_STEPS = 50_000;
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
@@ -39,32 +43,42 @@ class EngineModelTest {
   private final EngineModel model = new EngineModel();
   private final List<PinnedState> views = new ArrayList<>();
   private final List<CursorWalk> cursors = new ArrayList<>();
+  private final RunWatch watch = new RunWatch();
   private RandomGenerator random;
   private EngineFixture fixture;
   private int keys;
+
+  /** Null while the writes are those of the model, which keep no tree of many runs. */
+  private TieredLoad load;
+
   private int checkpoints;
 
-  static Stream<EngineOptions> shapes() {
+  static Stream<EngineOptions> tieredShapes() {
+    EngineOptions usual = TieredLoad.OPTIONS;
+    EngineOptions raw =
+        usual.toBuilder().compression(TierCompression.all(Compression.NONE)).build();
+    return Stream.of(
+        usual,
+        usual.toBuilder().targetFileBytes(64 << 10).dictionaryBytes(256).build(),
+        usual.toBuilder().blockBytes(64).dictionaryBytes(256).blobMinBytes(0).build(),
+        raw.toBuilder().memtableBytes(1 << 10).blockBytes(64).bloomBitsPerKey(0).build(),
+        // More than the base level, so deletes go to a middle level, which later runs take along.
+        raw.toBuilder()
+            .levelBaseBytes(16 << 10)
+            .bloomBitsPerKeyLast(0)
+            .prefixes(PrefixRule.length(4))
+            .build(),
+        // More than four times the base level, so level 0 does not go straight to the last one.
+        raw.toBuilder().targetFileBytes(2 << 10).levelBaseBytes(7 << 10).build(),
+        EngineOptions.DEFAULTS);
+  }
+
+  static Stream<EngineOptions> leveledShapes() {
     EngineOptions tiny = EngineFixture.TINY;
     return Stream.of(
-        tiny,
         EngineFixture.BLOBS,
-        EngineFixture.BLOBS.toBuilder()
-            .compression(TierCompression.DEFAULTS)
-            .targetFileBytes(64 << 10)
-            .dictionaryBytes(256)
-            .build(),
-        tiny.toBuilder().memtableBytes(1 << 10).blockBytes(64).bloomBitsPerKey(0).build(),
         tiny.toBuilder().targetFileBytes(1 << 10).levelBaseBytes(1 << 10).build(),
-        tiny.toBuilder()
-            .compression(TierCompression.DEFAULTS)
-            .blockBytes(64)
-            .targetFileBytes(8 << 10)
-            .dictionaryBytes(256)
-            .build(),
-        tiny.toBuilder().bloomBitsPerKeyLast(0).prefixes(PrefixRule.length(4)).build(),
         tiny.toBuilder().l0CompactionTrigger(1).l0StopWrites(2).manifestRollBytes(1 << 10).build(),
-        tiny.toBuilder().l0CompactionTrigger(0).l0StopWrites(36).build(),
         tiny.toBuilder().l0CompactionTrigger(9).l0StopWrites(12).levelMultiplier(2).build(),
         tiny.toBuilder()
             .levelBaseBytes(1 << 10)
@@ -72,20 +86,48 @@ class EngineModelTest {
             .l0StopWrites(36)
             .l0OverlapPercent(100)
             .maxAppendedRuns(4)
-            .build(),
-        EngineOptions.DEFAULTS);
+            .build());
+  }
+
+  /** Many runs gather, are merged and are read. Then any writes meet that tree. */
+  @ParameterizedTest
+  @MethodSource("tieredShapes")
+  void treeOfManyRunsShowsWhatTheModelShows(EngineOptions options) {
+    open(options);
+    keys = 400;
+    load = new TieredLoad(keys, EngineModel::key);
+    fixture.apply(model.append(load.fill(random)));
+    int steps = 0;
+    for (; steps < MOST_STEPS && (steps < STEPS / 2 || !watch.sawMerge()); steps++) {
+      step();
+    }
+    assertThat(watch.sawMerge()).as("many runs merge").isTrue();
+    verifyAll();
+    load = null;
+    for (; steps < STEPS || (steps < MOST_STEPS && !watch.sawWholeCycle()); steps++) {
+      step();
+    }
+    assertThat(watch.sawWholeCycle()).as("the runs go down").isTrue();
+    finish();
   }
 
   @ParameterizedTest
-  @MethodSource("shapes")
-  void engineShowsWhatTheModelShows(EngineOptions options) {
-    random = seeded.random();
+  @MethodSource("leveledShapes")
+  void leveledTreeShowsWhatTheModelShows(EngineOptions options) {
+    open(options);
     keys = 20 + random.nextInt(400);
-    fixture = new EngineFixture(files, options, BackgroundJobs.manual(), seeded.seed());
     for (int step = 0; step < STEPS; step++) {
-      step(random.nextInt(100));
-      assertThat(fixture.told.failures).isEmpty();
+      step();
     }
+    finish();
+  }
+
+  private void open(EngineOptions options) {
+    random = seeded.random();
+    fixture = new EngineFixture(files, options, BackgroundJobs.manual(), seeded.seed());
+  }
+
+  private void finish() {
     closeReaders();
     fixture.rotate(attachment());
     fixture.jobs.runAll();
@@ -96,12 +138,35 @@ class EngineModelTest {
     assertThat(fixture.slabs.usedBytes()).isZero();
   }
 
-  private void step(int choice) {
+  private void step() {
+    int choice = random.nextInt(100);
+    if (load != null && choice < 40) {
+      addRun(choice);
+    } else {
+      operate(choice);
+    }
+    watch.look(fixture.engine);
+    assertThat(fixture.told.failures).isEmpty();
+  }
+
+  /** Flushes and jobs of level 0 keep up with these writes, so that runs stay small. */
+  private void addRun(int choice) {
+    if (choice < 2) {
+      fixture.apply(model.appendIngest(new WriteBatch(), load.table(random), 0));
+    } else if (choice < 12) {
+      fixture.apply(model.append(load.change(random)));
+    } else if (choice < 17) {
+      fixture.rotate(attachment());
+    } else {
+      fixture.jobs.runOne(choice < 28 ? Lane.FLUSH : Lane.L0);
+    }
+  }
+
+  private void operate(int choice) {
     if (choice < 2) {
       fixture.apply(model.appendIngest(random, keys));
     } else if (choice < 40) {
-      EngineModel.Entry entry = model.append(EngineModel.randomBatch(random, keys));
-      fixture.apply(entry);
+      fixture.apply(model.append(EngineModel.randomBatch(random, keys)));
     } else if (choice < 62) {
       fixture.jobs.runOne(LANES.get(random.nextInt(LANES.size())));
     } else if (choice < 67) {

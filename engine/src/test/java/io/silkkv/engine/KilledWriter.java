@@ -22,10 +22,19 @@ import java.util.TreeMap;
  * A process that writes until it is killed. Its log is outside of the engine: entry i is a function
  * of the seed and i, so every start can tell what the engine must hold at its flushed position. It
  * says so on its output: {@code verified INDEX} after the start, {@code flushed INDEX} after each
- * flush, and {@code wrong ...} when the engine holds something else.
+ * flush, and {@code wrong ...} when the engine holds something else. Once runs of level 0 have been
+ * merged, a flush that leaves many again says {@code gathered INDEX} instead.
+ *
+ * <p>Its arguments are the directory, the seed, and {@code tiered} or {@code leveled}.
  */
 final class KilledWriter {
   private static final int KEYS = 2000;
+  private static final TieredLoad LOAD = new TieredLoad(KEYS, EngineModel::key);
+
+  /** Entries after which the model's writes have a short turn, and all keys are written again. */
+  private static final int ROUND = 1000;
+
+  private static final int MODEL_WRITES = 50;
 
   private KilledWriter() {}
 
@@ -36,12 +45,19 @@ final class KilledWriter {
         EngineResources.create(
             new LocalFileSystem(new IoCounters()), 16L << 20, 1L << 20, System::nanoTime, seed);
     EngineOptions options =
-        EngineFixture.TINY.toBuilder().memtableBytes(32 << 10).levelBaseBytes(64 << 10).build();
+        args[2].equals("tiered")
+            ? TieredLoad.OPTIONS.toBuilder()
+                .memtableBytes(8 << 10)
+                .targetFileBytes(32 << 10)
+                .levelBaseBytes(256 << 10)
+                .build()
+            : EngineFixture.TINY.toBuilder().levelBaseBytes(64 << 10).build();
     StorageEngine engine = LsmEngine.open(directory, options, resources, new Teller());
     long index = engine.flushed().index();
     verify(engine, seed, index);
     say("verified " + index);
     LogPosition last = engine.flushed();
+    RunWatch watch = new RunWatch();
     while (true) {
       Entry entry = entry(seed, last);
       engine.write(entry.batch(), entry.position());
@@ -49,14 +65,23 @@ final class KilledWriter {
       if (engine.wantsRotation() || !engine.acceptsWrites()) {
         String attachment = "state at " + last.index();
         LogPosition flushed = engine.rotate(attachment.getBytes(StandardCharsets.UTF_8)).join();
-        say("flushed " + flushed.index());
+        watch.look(engine);
+        say((watch.sawMerge() && watch.hasManyRuns() ? "gathered " : "flushed ") + flushed.index());
       }
     }
   }
 
   private static Entry entry(long seed, LogPosition last) {
     long index = last.index() + 1;
-    WriteBatch batch = EngineModel.randomBatch(new SplittableRandom(seed ^ (index * 31)), KEYS);
+    SplittableRandom random = new SplittableRandom(seed ^ (index * 31));
+    WriteBatch batch;
+    if (index % ROUND == 0) {
+      batch = LOAD.fill(random);
+    } else if (index % ROUND < ROUND - MODEL_WRITES) {
+      batch = LOAD.change(random);
+    } else {
+      batch = EngineModel.randomBatch(random, KEYS);
+    }
     return new Entry(batch, new LogPosition(1, index, last.sequence() + batch.count()));
   }
 

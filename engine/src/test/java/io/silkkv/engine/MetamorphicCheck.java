@@ -11,11 +11,30 @@ import java.util.stream.LongStream;
 
 /** Runs histories on many different engines; one that fails is made shorter as long as it fails. */
 final class MetamorphicCheck {
-  /** Engines for each history. */
-  static final int OPTION_SETS = 40;
+  /** Engines with the default compaction for each history of many runs. */
+  private static final int TIERED_ENGINES = 18;
+
+  /** Engines with any options for each history of any writes. */
+  private static final int OTHER_ENGINES = 14;
 
   /** Operations of each history. */
   static final int STEPS = 150;
+
+  private static final List<EngineOption> COMPACTION_OPTIONS =
+      List.of(
+          EngineOption.TARGET_FILE_BYTES,
+          EngineOption.L0_COMPACTION_TRIGGER,
+          EngineOption.SPACE_OVERHEAD_PERCENT,
+          EngineOption.L0_STOP_WRITES,
+          EngineOption.L0_OVERLAP_PERCENT,
+          EngineOption.MAX_APPENDED_RUNS,
+          EngineOption.LEVEL_BASE_BYTES,
+          EngineOption.LEVEL_MULTIPLIER,
+          EngineOption.LEVEL_MULTIPLIERS,
+          EngineOption.MAX_JOB_BYTES,
+          EngineOption.TOMBSTONE_PERCENT,
+          EngineOption.FILE_TTL_SECONDS,
+          EngineOption.BLOB_MIN_BYTES);
 
   /** How an engine is set up. */
   record Setup(EngineOptions options, long cacheBytes, TestVolumes.Layout volumes) {
@@ -33,9 +52,12 @@ final class MetamorphicCheck {
 
   private static void runOne(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    List<Step> steps = MetamorphicHistory.random(random, STEPS);
-    for (int set = 0; set < OPTION_SETS; set++) {
-      Setup plain = randomSetup(random);
+    List<Step> onManyRuns = MetamorphicHistory.onManyRuns(random, STEPS * 2 / 3);
+    List<Step> any = MetamorphicHistory.random(random, STEPS);
+    for (int set = 0; set < TIERED_ENGINES + OTHER_ENGINES; set++) {
+      boolean tiered = set < TIERED_ENGINES;
+      List<Step> steps = tiered ? onManyRuns : any;
+      Setup plain = tiered ? tieredSetup(random) : randomSetup(random);
       Setup setup =
           set % 3 == 0
               ? new Setup(plain.options(), plain.cacheBytes(), TestVolumes.Layout.random(random))
@@ -86,6 +108,20 @@ final class MetamorphicCheck {
       }
     }
     return left;
+  }
+
+  /** The default compaction, with all options drawn that do not decide which tables it merges. */
+  private static Setup tieredSetup(SplittableRandom random) {
+    Setup drawn = randomSetup(random);
+    EngineOptions.Builder options = drawn.options().toBuilder();
+    for (EngineOption option : COMPACTION_OPTIONS) {
+      option.set(options, option.get(TieredLoad.OPTIONS));
+    }
+    if (random.nextBoolean()) {
+      // The tree outgrows its base level, so deletes go to a middle level.
+      options = options.levelBaseBytes(8 << 10).targetFileBytes(2 << 10);
+    }
+    return new Setup(options.build(), drawn.cacheBytes());
   }
 
   static Setup randomSetup(SplittableRandom random) {

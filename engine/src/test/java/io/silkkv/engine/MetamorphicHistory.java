@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 final class MetamorphicHistory {
   private static final int KEYS = 60;
   private static final int VIEWS = 4;
+  private static final TieredLoad LOAD = new TieredLoad(2 * KEYS, MetamorphicHistory::key);
   private static final List<Lane> LANES = List.of(Lane.values());
   private static final List<Operation> FAULTS =
       List.of(
@@ -94,6 +95,12 @@ final class MetamorphicHistory {
   /** Options change while the engine is open; by a seed, because each engine has its own. */
   record Reconfigure(long seed) implements Step {}
 
+  /**
+   * Fills a new engine that has the default compaction, and adds runs until many have gathered and
+   * been merged; by a seed, because engines differ in how many that takes.
+   */
+  record GatherRuns(long seed) implements Step {}
+
   private MetamorphicHistory() {}
 
   static Slice key(int number) {
@@ -110,6 +117,37 @@ final class MetamorphicHistory {
       steps.add(step(random));
     }
     return List.copyOf(steps);
+  }
+
+  /** A history that begins with a tree of many runs, and whose writes mostly keep it so. */
+  static List<Step> onManyRuns(RandomGenerator random, int count) {
+    List<Step> steps = new ArrayList<>(List.of(new GatherRuns(random.nextLong())));
+    for (Step step : random(random, count)) {
+      boolean small = step instanceof Write && random.nextInt(8) > 0;
+      steps.add(small ? new Write(LOAD.change(random)) : step);
+    }
+    return List.copyOf(steps);
+  }
+
+  static Step fill(RandomGenerator random) {
+    return new Write(LOAD.fill(random));
+  }
+
+  /** Steps that flush a small run, and one that neither writes nor disturbs the compaction. */
+  static List<Step> oneMoreRun(RandomGenerator random) {
+    Step other;
+    do {
+      other = step(random);
+    } while (other instanceof Write
+        || other instanceof Fault
+        || other instanceof Seconds
+        || other instanceof Reconfigure);
+    return List.of(
+        new Write(LOAD.change(random)),
+        new Rotate(),
+        new RunJob(Lane.FLUSH),
+        other,
+        new RunAllJobs());
   }
 
   private static Step step(RandomGenerator random) {

@@ -31,6 +31,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class MetamorphicRun implements AutoCloseable {
   private record PinnedState(ReadView view, NavigableMap<Slice, VersionedValue> state) {}
 
+  private static final int MOST_RUNS_ADDED = 1000;
+
   private final EngineOptions options;
   private final long cacheBytes;
   private final long seed;
@@ -98,12 +100,29 @@ final class MetamorphicRun implements AutoCloseable {
       }
     } else if (step instanceof MetamorphicHistory.Reconfigure change) {
       reconfigure(change.seed());
+    } else if (step instanceof MetamorphicHistory.GatherRuns gather) {
+      gatherRuns(new SplittableRandom(gather.seed()));
     } else {
       recoverFromFault();
       read(step);
     }
     if (!faultWasSet) {
       assertThat(fixture.told.failures).isEmpty();
+    }
+  }
+
+  private void gatherRuns(SplittableRandom random) {
+    RunWatch watch = new RunWatch();
+    step(MetamorphicHistory.fill(random));
+    for (int i = 0; i < MOST_RUNS_ADDED && !watch.sawMerge(); i++) {
+      for (Step next : MetamorphicHistory.oneMoreRun(random)) {
+        step(next);
+        watch.look(fixture.engine);
+      }
+    }
+    assertThat(watch.sawMerge()).as("many runs merge").isTrue();
+    try (ReadView view = fixture.engine.view()) {
+      EngineModel.assertShows(view, state);
     }
   }
 

@@ -70,7 +70,8 @@ class EngineCrashTest {
   @Test
   void alsoWithLeveledCompaction() throws IOException {
     options = EngineFixture.BLOBS;
-    everyCrashLeavesTheStateAtTheFlushedPosition(Loss.values()[seeded.random().nextInt(2)]);
+    everyCrashLeavesTheStateAtTheFlushedPosition(
+        List.of(Loss.values()).get(seeded.random().nextInt(2)));
   }
 
   private EngineFixture open(FileSystem files, long seed) {

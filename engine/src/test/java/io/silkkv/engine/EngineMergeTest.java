@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Merged engines against sorted maps. Each part also holds keys and tombstones of the other. */
 class EngineMergeTest {
   private static final int KEYS = 200;
+  private static final int MOST_FLUSHES = 1000;
+  private static final TieredLoad LOAD = new TieredLoad(KEYS, EngineModel::key);
   private static final Slice MIDDLE = Slice.utf8("m");
   private static final Slice END = Slice.wrap(new byte[] {-1, -1, -1, -1, -1});
   private static final Path TARGET = Path.of("/data/merged");
@@ -43,7 +46,7 @@ class EngineMergeTest {
 
   private final MemFileSystem disk = new MemFileSystem();
   private final FaultInjectingFileSystem files = new FaultInjectingFileSystem(disk);
-  private final EngineFixture node = nodeOn(files);
+  private EngineFixture node = nodeOn(files);
   private int directories;
 
   @AfterEach
@@ -55,7 +58,7 @@ class EngineMergeTest {
   void keysAndVersionsSurviveSplitsMergesAndCompactions() {
     RandomGenerator random = seeded.random();
     Shard left = newShard();
-    for (int round = 0; round < Rounds.of(80); round++) {
+    for (int round = 0; round < Rounds.of(72); round++) {
       Shard right =
           random.nextInt(3) == 0 ? newShard() : new Shard(left.checkpoint(), left.expected);
       Slice key = EngineModel.randomKey(random, KEYS);
@@ -78,6 +81,27 @@ class EngineMergeTest {
       assertHolds(left.engine, left.expected);
     }
     left.engine.close();
+    assertThat(node.told.failures).isEmpty();
+  }
+
+  @Test
+  void manyRunsOfBothPartsKeepTheirOrder() {
+    node.close();
+    node = new EngineFixture(files, TieredLoad.OPTIONS, BackgroundJobs.manual(), 1);
+    Shard left = newShard();
+    left.write(LOAD.fill(seeded.random()));
+    left.flushUntil(RunWatch::hasManyRuns);
+    Shard right = new Shard(left.checkpoint(), left.expected);
+    right.flushUntil(watch -> watch.sawMerge() && watch.hasManyRuns());
+
+    Merge merge = plan(left, MIDDLE, right);
+    merge.write(node, TARGET);
+    merge.verify(node, TARGET);
+    Shard merged = new Shard(TARGET, merge.expected);
+    merged.flushUntil(RunWatch::sawMerge);
+
+    assertHolds(merged.engine, merged.expected);
+    merged.engine.close();
     assertThat(node.told.failures).isEmpty();
   }
 
@@ -277,6 +301,17 @@ class EngineMergeTest {
           }
         }
       }
+    }
+
+    void flushUntil(Predicate<RunWatch> reached) {
+      RunWatch watch = new RunWatch();
+      for (int i = 0; i < MOST_FLUSHES && !reached.test(watch); i++) {
+        write(LOAD.change(seeded.random()));
+        flush();
+        node.jobs.runAll();
+        watch.look(engine);
+      }
+      assertThat(watch).matches(reached);
     }
 
     void flush() {

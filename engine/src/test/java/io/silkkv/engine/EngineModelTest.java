@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -97,16 +98,11 @@ class EngineModelTest {
     keys = 400;
     load = new TieredLoad(keys, EngineModel::key);
     fixture.apply(model.append(load.fill(random)));
-    int steps = 0;
-    for (; steps < MOST_STEPS && (steps < STEPS / 2 || !watch.sawMerge()); steps++) {
-      step();
-    }
+    stepUntil(watch::sawMerge);
     assertThat(watch.sawMerge()).as("many runs merge").isTrue();
     verifyAll();
     load = null;
-    for (; steps < STEPS || (steps < MOST_STEPS && !watch.sawWholeCycle()); steps++) {
-      step();
-    }
+    stepUntil(watch::sawWholeCycle);
     assertThat(watch.sawWholeCycle()).as("the runs go down").isTrue();
     finish();
   }
@@ -120,6 +116,13 @@ class EngineModelTest {
       step();
     }
     finish();
+  }
+
+  /** Half of the steps, and as many more as it takes. */
+  private void stepUntil(BooleanSupplier reached) {
+    for (int i = 0; i < STEPS / 2 || (i < MOST_STEPS && !reached.getAsBoolean()); i++) {
+      step();
+    }
   }
 
   private void open(EngineOptions options) {

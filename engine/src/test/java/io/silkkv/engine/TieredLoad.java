@@ -28,6 +28,8 @@ final class TieredLoad {
           .blobMinBytes(256)
           .build();
 
+  private static final int HOT_KEYS = 6;
+
   private final List<Slice> keys;
 
   /** A load on the keys of the numbers below a count. */
@@ -45,7 +47,7 @@ final class TieredLoad {
   /** Two or three puts, at times with the deletion of a key or of two neighbours. */
   WriteBatch change(RandomGenerator random) {
     WriteBatch batch = new WriteBatch();
-    int at = random.nextInt(keys.size() - 2);
+    int at = place(random);
     int choice = random.nextInt(12);
     if (choice == 0) {
       batch.deleteRange(keys.get(at), keys.get(at + 2));
@@ -61,9 +63,20 @@ final class TieredLoad {
     NavigableMap<Slice, Slice> table = new TreeMap<>();
     int size = 2 + random.nextInt(2);
     while (table.size() < size) {
-      table.put(keys.get(random.nextInt(keys.size())), value(random));
+      table.put(keys.get(place(random)), value(random));
     }
     return table;
+  }
+
+  /**
+   * The index of a key with two more behind it. One in three is that of a hot key, so that runs
+   * hold versions of the same keys, and their order matters.
+   */
+  private int place(RandomGenerator random) {
+    int places = keys.size() - 2;
+    return random.nextInt(3) == 0
+        ? random.nextInt(HOT_KEYS) * places / HOT_KEYS
+        : random.nextInt(places);
   }
 
   /** One in twenty is large enough for a blob file. */

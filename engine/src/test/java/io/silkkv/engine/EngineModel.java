@@ -26,6 +26,11 @@ final class EngineModel {
 
   private final List<Entry> log = new ArrayList<>();
 
+  /** The state after so many entries, so that {@link #state} need not replay the whole log. */
+  private final NavigableMap<Slice, VersionedValue> newest = new TreeMap<>();
+
+  private int applied;
+
   /** Makes the next log entry. The engine has still to apply it. */
   Entry append(WriteBatch batch) {
     LogPosition last = last();
@@ -99,7 +104,10 @@ final class EngineModel {
   }
 
   NavigableMap<Slice, VersionedValue> state() {
-    return stateAt(log.size() - 1L);
+    while (applied < log.size()) {
+      apply(log.get(applied++), newest);
+    }
+    return new TreeMap<>(newest);
   }
 
   static WriteBatch randomBatch(RandomGenerator random, int keys) {
@@ -156,14 +164,14 @@ final class EngineModel {
             .isEqualTo(expected.get(cursor.key()));
         forward.add(cursor.key().copy());
       }
-      assertThat(forward).containsExactlyElementsOf(expected.keySet());
+      assertThat(forward).isEqualTo(List.copyOf(expected.keySet()));
       List<Slice> backward = new ArrayList<>();
       for (cursor.last(); cursor.valid(); cursor.prev()) {
         assertThat(new VersionedValue(cursor.value().copy(), cursor.version()))
             .isEqualTo(expected.get(cursor.key()));
         backward.add(cursor.key().copy());
       }
-      assertThat(backward).containsExactlyElementsOf(expected.descendingKeySet());
+      assertThat(backward).isEqualTo(List.copyOf(expected.descendingKeySet()));
     }
     expected.forEach((key, value) -> assertThat(view.get(key)).isEqualTo(value));
   }

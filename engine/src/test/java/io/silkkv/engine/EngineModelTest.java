@@ -205,7 +205,8 @@ class EngineModelTest {
 
   private void verifyKey() {
     Slice key = EngineModel.randomKey(random, keys);
-    VersionedValue expected = model.state().get(key);
+    NavigableMap<Slice, VersionedValue> state = model.state();
+    VersionedValue expected = state.get(key);
     Probe probe = fixture.engine.probe(key);
     assertThat(fixture.engine.get(key)).isEqualTo(expected);
     if (!(probe instanceof Probe.Unknown)) {
@@ -217,7 +218,7 @@ class EngineModelTest {
     for (int i = random.nextInt(20); i > 0; i--) {
       Slice each = EngineModel.randomKey(random, keys);
       some.add(each);
-      values.add(model.state().get(each));
+      values.add(state.get(each));
     }
     assertThat(fixture.engine.getAll(some)).isEqualTo(values);
   }

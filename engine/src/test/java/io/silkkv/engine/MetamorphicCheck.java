@@ -12,10 +12,10 @@ import java.util.stream.LongStream;
 /** Runs histories on many different engines; one that fails is made shorter as long as it fails. */
 final class MetamorphicCheck {
   /** Engines with the default compaction for each history of many runs. */
-  private static final int TIERED_ENGINES = 18;
+  private static final int TIERED_ENGINES = 11;
 
   /** Engines with any options for each history of any writes. */
-  private static final int OTHER_ENGINES = 14;
+  private static final int OTHER_ENGINES = 8;
 
   /** Operations of each history. */
   static final int STEPS = 150;

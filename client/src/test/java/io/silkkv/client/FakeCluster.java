@@ -32,6 +32,7 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +49,8 @@ import java.util.function.LongSupplier;
  * monitor.
  */
 final class FakeCluster implements AutoCloseable {
+  static final Duration PATIENT = Duration.ofMinutes(3);
+
   /** A script's way to let the client wait. */
   static final StreamReply.Builder NO_REPLY = StreamReply.newBuilder();
 
@@ -92,8 +95,13 @@ final class FakeCluster implements AutoCloseable {
     map.shards().forEach(s -> leaders.put(s.shardId(), s.replicas().get(0).nodeId()));
   }
 
-  /** Without hedges or further threads, by which the machine's speed would decide who is asked. */
+  /** For the real clock: no machine is slow enough to miss its deadline or an attempt's timeout. */
   KvClientBuilder client() {
+    return withUsualTimeouts().deadline(PATIENT).attemptTimeout(PATIENT);
+  }
+
+  /** Without hedges or further threads, by which the machine's speed would decide who is asked. */
+  KvClientBuilder withUsualTimeouts() {
     return KvClient.builder()
         .hedgePercent(0)
         .ioThreads(1)
@@ -102,7 +110,7 @@ final class FakeCluster implements AutoCloseable {
 
   /** A client whose deadlines follow the given clock. */
   KvClient client(LongSupplier nanoTime) {
-    return client(client(), nanoTime);
+    return client(withUsualTimeouts(), nanoTime);
   }
 
   KvClient client(KvClientBuilder builder, LongSupplier nanoTime) {

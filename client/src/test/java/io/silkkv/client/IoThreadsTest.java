@@ -31,7 +31,7 @@ class IoThreadsTest {
 
   @Test
   void eachThreadHasItsOwnStreamAndSessionAndEachWriteIsAppliedOnce() {
-    try (KvClient client = cluster.client(cluster.client().ioThreads(4), nanos::get)) {
+    try (KvClient client = cluster.client(cluster.withUsualTimeouts().ioThreads(4), nanos::get)) {
       assertThat(sendersOfPuts(client)).isEqualTo(4);
       assertThat(cluster.node("n1").streams()).isEqualTo(4);
       assertThat(cluster.applied()).isEqualTo(1024);

@@ -38,7 +38,8 @@ class KvClientCallbackTest {
     ExecutorService single = Executors.newSingleThreadExecutor();
     try {
       for (Executor executor : List.<Executor>of(single, Runnable::run)) {
-        try (KvClient own = cluster.client(cluster.client().callbackExecutor(executor), () -> 0)) {
+        try (KvClient own =
+            cluster.client(cluster.withUsualTimeouts().callbackExecutor(executor), () -> 0)) {
           assertThat(afterPut(own, () -> own.async().get("a").join()).join()).isPresent();
         }
       }

@@ -59,7 +59,7 @@ class KvClientHedgeTest {
     client =
         cluster.client(
             cluster
-                .client()
+                .withUsualTimeouts()
                 .hedgePercent(percent)
                 .maxInFlightCalls(maxCalls)
                 .attemptTimeout(DEADLINE.multipliedBy(10)),

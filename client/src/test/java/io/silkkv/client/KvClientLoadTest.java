@@ -46,7 +46,7 @@ class KvClientLoadTest {
 
   @Test
   void callsThatWaitForABusyNodeArePackedUpToTheMessageLimit() {
-    try (KvClient client = cluster.client().deadline(Duration.ofSeconds(30)).build()) {
+    try (KvClient client = cluster.client().build()) {
       client.get("warm");
       long messagesBefore = cluster.messages();
       CountDownLatch gate = new CountDownLatch(1);
@@ -66,7 +66,7 @@ class KvClientLoadTest {
 
   @Test
   void largeCallsTravelAloneAndSmallOnesDoNotWaitForAllOfThem() {
-    try (KvClient client = cluster.client().deadline(Duration.ofSeconds(30)).build()) {
+    try (KvClient client = cluster.client().build()) {
       client.get("warm");
       CountDownLatch gate = new CountDownLatch(1);
       cluster.node("n1").gate(gate);
@@ -317,7 +317,7 @@ class KvClientLoadTest {
           }
           return null;
         });
-    try (KvClient client = cluster.client().deadline(Duration.ofSeconds(30)).build()) {
+    try (KvClient client = cluster.client().build()) {
       List<Thread> threads = new ArrayList<>();
       List<Throwable> failures = new java.util.concurrent.CopyOnWriteArrayList<>();
       for (int t = 0; t < 8; t++) {

@@ -23,7 +23,7 @@ class KvClientMicrometerTest {
     MeterRegistry meters = new SimpleMeterRegistry();
     var listener = new KvMetrics(meters, "cluster", "a");
     try (FakeCluster cluster = new FakeCluster(1);
-        KvClient client = cluster.client(cluster.client().listener(listener), () -> 0)) {
+        KvClient client = cluster.client(cluster.withUsualTimeouts().listener(listener), () -> 0)) {
       AtomicInteger calls = new AtomicInteger();
       cluster.script(
           (node, call) ->
@@ -59,7 +59,7 @@ class KvClientMicrometerTest {
             });
     var listener = new KvObservations(registry);
     try (FakeCluster cluster = new FakeCluster(1);
-        KvClient client = cluster.client(cluster.client().listener(listener), () -> 0)) {
+        KvClient client = cluster.client(cluster.withUsualTimeouts().listener(listener), () -> 0)) {
       Observation.createNotStarted("request", registry)
           .observe(() -> client.async().delete("a").join());
     }

@@ -28,7 +28,7 @@ class KvClientOrderTest {
   private final FakeCluster cluster = new FakeCluster(1, "c", "e");
   private final AtomicLong nanos = new AtomicLong();
   private final KvClient client =
-      cluster.client(cluster.client().ioThreads(ioThreads()), nanos::get);
+      cluster.client(cluster.withUsualTimeouts().ioThreads(ioThreads()), nanos::get);
 
   int ioThreads() {
     return 1;

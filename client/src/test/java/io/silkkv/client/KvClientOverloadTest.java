@@ -28,7 +28,7 @@ class KvClientOverloadTest {
   private final AtomicInteger writes = new AtomicInteger();
   private final FakeCluster cluster = new FakeCluster(3);
   private final KvClient client =
-      cluster.client(cluster.client().maxInFlightCalls(CALLS), now::get);
+      cluster.client(cluster.withUsualTimeouts().maxInFlightCalls(CALLS), now::get);
 
   @BeforeEach
   void start() {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 class KvClientReadModeTest {
   private final FakeCluster cluster = new FakeCluster(3);
-  private final KvClient client = cluster.client().attemptTimeout(Duration.ofSeconds(20)).build();
+  private final KvClient client = cluster.client().build();
   private final Set<String> tooStale = ConcurrentHashMap.newKeySet();
   private final Set<String> silent = ConcurrentHashMap.newKeySet();
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class KvClientRoutingTest {
   private final FakeCluster cluster = new FakeCluster(3, "m");
-  private final KvClient client = cluster.client().attemptTimeout(Duration.ofSeconds(2)).build();
+  private final KvClient client = cluster.client().build();
 
   @AfterEach
   void stop() {
@@ -45,7 +45,8 @@ class KvClientRoutingTest {
     cluster.misaddress(leader.id(), other);
     cluster.forwarding(true);
     AtomicLong now = new AtomicLong();
-    KvClientBuilder builder = KvClient.builder().hedgePercent(0).endpoint(other.address());
+    KvClientBuilder builder =
+        KvClient.builder().hedgePercent(0).endpoint(other.address()).deadline(FakeCluster.PATIENT);
     try (KvClient misled = cluster.client(builder, now::get)) {
       while (other.opened() < 2) {
         assertThat(misled.get("a")).isEmpty();
@@ -72,7 +73,11 @@ class KvClientRoutingTest {
     cluster.advertiseElsewhere();
     cluster.forwarding(true);
     cluster.lead("a", "n3");
-    try (KvClient narrow = KvClient.builder().endpoint(cluster.node("n1").address()).build()) {
+    try (KvClient narrow =
+        KvClient.builder()
+            .endpoint(cluster.node("n1").address())
+            .deadline(FakeCluster.PATIENT)
+            .build()) {
       narrow.put("a", "1");
       assertThat(narrow.get("a")).isPresent();
     }
@@ -203,13 +208,15 @@ class KvClientRoutingTest {
 
   @Test
   void aSilentLeaderIsLeftAfterTheAttemptTimeout() {
-    client.put("a", "1");
-    cluster.leaderOf("a").silent(true);
-    cluster.lead("a", "n3");
+    try (KvClient hasty = cluster.client().attemptTimeout(Duration.ofSeconds(1)).build()) {
+      hasty.put("a", "1");
+      cluster.leaderOf("a").silent(true);
+      cluster.lead("a", "n3");
 
-    client.put("a", "2");
+      hasty.put("a", "2");
 
-    assertThat(client.get("a").orElseThrow().valueText()).isEqualTo("2");
+      assertThat(hasty.get("a").orElseThrow().valueText()).isEqualTo("2");
+    }
     assertThat(cluster.applied()).isEqualTo(2);
   }
 
@@ -243,7 +250,8 @@ class KvClientRoutingTest {
   void aClientMadeBeforeItsClusterWaitsForIt() {
     FakeNode node = cluster.node("n1");
     node.stop();
-    try (KvClient early = KvClient.builder().endpoint(node.address()).build()) {
+    try (KvClient early =
+        KvClient.builder().endpoint(node.address()).deadline(FakeCluster.PATIENT).build()) {
       var put = early.async().put("a", "1");
       Awaitility.await().pollDelay(Duration.ofMillis(200)).until(() -> !put.isDone());
       node.restart();

@@ -30,7 +30,8 @@ class KvClientWaitTest {
   @Test
   void aLoopOfAsynchronousPutsWaitsForRoom() {
     try (KvClient client =
-        cluster.client(cluster.client().maxInFlightCalls(4).waitForRoom(true), nanos::get)) {
+        cluster.client(
+            cluster.withUsualTimeouts().maxInFlightCalls(4).waitForRoom(true), nanos::get)) {
       List<CompletableFuture<Long>> puts =
           IntStream.range(0, 1000).mapToObj(i -> client.async().put("k" + i, "v")).toList();
 
@@ -42,7 +43,8 @@ class KvClientWaitTest {
   void aCallThatFindsNoRoomFailsItsFutureAndIsNotApplied() {
     cluster.script((node, call) -> FakeCluster.NO_REPLY);
     try (KvClient client =
-        cluster.client(cluster.client().maxInFlightCalls(1).waitForRoom(true), nanos::get)) {
+        cluster.client(
+            cluster.withUsualTimeouts().maxInFlightCalls(1).waitForRoom(true), nanos::get)) {
       var held = client.async().get("held");
 
       var put = client.async().withDeadline(Duration.ofMillis(20)).put("a", "1");

@@ -155,7 +155,7 @@ class KvLockTest {
   void aWaiterThatGivesUpAtTheLastMomentLeavesNoLockBehind() throws InterruptedException {
     BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
     try (KvClient slow =
-        cluster.client(cluster.client().callbackExecutor(callbacks::add), nanos::get)) {
+        cluster.client(cluster.withUsualTimeouts().callbackExecutor(callbacks::add), nanos::get)) {
       CompletableFuture<KvLock> waiter = slow.async().lock(LOCK);
       Runnable delivery = callbacks.take();
       assertThat(client.get("lock")).isPresent();
@@ -170,7 +170,8 @@ class KvLockTest {
   @Test
   void theApplicationsBacklogDoesNotHoldUpARenewal() {
     try (KvClient full =
-        cluster.client(cluster.client().background(true).maxInFlightCalls(1), nanos::get)) {
+        cluster.client(
+            cluster.withUsualTimeouts().background(true).maxInFlightCalls(1), nanos::get)) {
       KvLock lock = full.lock(LOCK);
       cluster.script((node, call) -> isUrgentRenewal(call) ? null : FakeCluster.NO_REPLY);
       var stuck = full.async().write(KvBatch.create().ifHeld(lock).put("a", "1"));
@@ -183,7 +184,8 @@ class KvLockTest {
 
   @Test
   void aBackgroundClientRepeatsAnUnansweredRenewalInTime() {
-    try (KvClient batch = cluster.client(cluster.client().background(true), nanos::get)) {
+    try (KvClient batch =
+        cluster.client(cluster.withUsualTimeouts().background(true), nanos::get)) {
       KvLock lock = batch.lock("lock");
       var swallowed = new CompletableFuture<StreamCall>();
       cluster.script((node, call) -> swallowed.complete(call) ? FakeCluster.NO_REPLY : null);
@@ -201,7 +203,8 @@ class KvLockTest {
     cluster.script(
         (node, call) ->
             call.getWrite().getHeader().getBackground() ? refusal(Reason.UNSUPPORTED) : null);
-    try (KvClient batch = cluster.client(cluster.client().background(true), nanos::get)) {
+    try (KvClient batch =
+        cluster.client(cluster.withUsualTimeouts().background(true), nanos::get)) {
       assertThat(batch.lock(LOCK).isHeld()).isTrue();
       assertThat(batch.lease(TTL).put("member", "up").isHeld()).isTrue();
     }

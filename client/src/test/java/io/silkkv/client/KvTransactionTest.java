@@ -31,7 +31,9 @@ class KvTransactionTest {
   private final List<String> heard = new CopyOnWriteArrayList<>();
   private final KvClient client =
       cluster.client(
-          cluster.client().listener(name -> (retries, failure) -> heard.add(name + " " + retries)),
+          cluster
+              .withUsualTimeouts()
+              .listener(name -> (retries, failure) -> heard.add(name + " " + retries)),
           nanos::get);
   private final AtomicInteger runs = new AtomicInteger();
 

@@ -19,6 +19,7 @@ import io.silkkv.router.tls.TestAuthority.Issued;
 import io.silkkv.router.tls.TlsMode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The commands user, role, token and auth, and the priorities of others, against one node in this
  * JVM.
  */
+@Tag("system")
 class AccessCommandsTest {
   @TempDir private Path dir;
   private String endpoint = "";

@@ -48,12 +48,14 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real replica n1; the test plays its two leaders, n2 and later n3. */
+@Tag("system")
 class CheckpointLeaderChangeTest {
   private static final UUID GROUP = new UUID(0x51, 2);
 

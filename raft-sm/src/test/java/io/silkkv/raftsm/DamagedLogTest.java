@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica of which the medium damaged the log, among three real ones. */
+@Tag("system")
 class DamagedLogTest {
   private static final long SHARD = 2;
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every file and directory of a replica: missing, empty, or back from an older copy. */
+@Tag("system")
 class LostFilesTest {
   private static final long SHARD = 2;
   private static final String GROUP = new UUID(0x51, SHARD).toString();

@@ -27,6 +27,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two real replicas, whose logs do not begin at the beginning any more; the test plays the third
  * one, a follower that comes back.
  */
+@Tag("system")
 class PlayedFollowerTest {
   private static final long SHARD = 2;
   private static final String PLAYED = "n1";

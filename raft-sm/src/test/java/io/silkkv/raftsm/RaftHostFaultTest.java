@@ -20,10 +20,12 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three Raft hosts that stop, restart and fail. */
+@Tag("system")
 class RaftHostFaultTest {
   @TempDir Path directory;
 

@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas with real engines and real Raft, three nodes in this process. */
+@Tag("system")
 class ReplicaClusterTest {
   private static final EngineOptions SMALL =
       EngineOptions.DEFAULTS.toBuilder().memtableBytes(1 << 20).build();

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Splits with real engines and real Raft, three nodes in this process. */
+@Tag("system")
 class ShardSplitClusterTest {
   private static final long OLD = 2;
   private static final long NEW = 3;

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Founded groups on real Ratis. The tests share three nodes; each has numbers of its own. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
 class SharedGroupsTest {
   private static final List<String> ALL = List.of("n1", "n2", "n3");
   private static final List<String> ALONE = List.of("n3");

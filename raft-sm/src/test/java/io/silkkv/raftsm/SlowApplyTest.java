@@ -11,10 +11,12 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One member applies later than the others. */
+@Tag("system")
 class SlowApplyTest {
   private HostCluster cluster;
   private String leader;

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("system")
 class GreetingServiceIT {
   private static final Duration PATIENT = Duration.ofMinutes(1);
   private static final Duration HOUR = Duration.ofHours(1);

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What is acknowledged survives. One cluster of three processes with four shards for all tests. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("system")
 class ClusterIT {
   private static final int RECORDS = 8_000;
   private static final long RESIDENT_KIB_MAX = 600 << 10;
@@ -114,7 +115,6 @@ class ClusterIT {
   @Test
   @Order(1)
   @EnabledOnOs(OS.LINUX)
-  @Tag("system")
   void aNodeRunsFromTheClassArchiveAndSaysNothingOfIt() throws IOException {
     // A JVM that refuses an archive closes it before the node starts.
     Path maps = Path.of("/proc", String.valueOf(cluster.node("n1").pid()), "maps");

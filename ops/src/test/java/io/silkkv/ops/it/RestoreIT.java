@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** From one cluster through a directory into another. */
+@Tag("system")
 class RestoreIT {
   @TempDir Path dir;
 

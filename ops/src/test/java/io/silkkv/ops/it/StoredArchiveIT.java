@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The destinations that release 0.4.0 wrote as a {@link SampleArchive} stay readable. */
+@Tag("system")
 class StoredArchiveIT {
   @TempDir Path dir;
 

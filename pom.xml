@@ -813,6 +813,8 @@
             <jvm>${test.jvm}</jvm>
             <argLine>-ea ${test.jit} -Dsilkkv.seed=${silkkv.seed} -Dsilkkv.rounds=${test.rounds} ${test.jvm.args} ${test.args}</argLine>
             <forkCount>${it.forks}</forkCount>
+            <!-- The longest classes, UpgradeIT and ManualIT, begin early, so that no fork ends alone. -->
+            <runOrder>reversealphabetical</runOrder>
             <reuseForks>true</reuseForks>
             <excludedGroups>${test.excluded-groups}</excludedGroups>
             <systemPropertyVariables>

@@ -91,13 +91,22 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
           whole.has("id") ? calls.remove(whole.get("id").getAsInt()) : null;
       if (call != null) {
         call.complete(whole);
-      } else if (text.contains("Runtime.exceptionThrown")
-          || (text.contains("\"level\":\"error\"") && !text.contains("\"source\":\"network\""))) {
+      } else if (isComplaint(text)) {
         complaints.add(text);
       }
     }
     from.request(1);
     return null;
+  }
+
+  /**
+   * Tests make calls of the API fail, but never an asset. Chromium drops its requests when the
+   * host's network changes, so no container may start or end beside it.
+   */
+  private static boolean isComplaint(String event) {
+    boolean failedCall = event.contains("\"source\":\"network\"") && !event.contains("/assets/");
+    return event.contains("Runtime.exceptionThrown")
+        || (event.contains("\"level\":\"error\"") && !failedCall);
   }
 
   JsonObject call(String method, Map<String, ?> parameters) {
@@ -194,7 +203,10 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     Files.write(folder.resolve(name + ".png"), Base64.getDecoder().decode(png));
   }
 
-  /** Uncaught errors of scripts, and what the content security policy has blocked. */
+  /**
+   * Uncaught errors of scripts, assets that did not load, and what the content security policy has
+   * blocked.
+   */
   List<String> complaints() {
     return List.copyOf(complaints);
   }

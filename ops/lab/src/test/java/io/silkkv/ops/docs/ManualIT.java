@@ -1,6 +1,5 @@
 package io.silkkv.ops.docs;
 
-
 import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.docs.Page.Block;

@@ -30,7 +30,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("containers.md#Compose", "ComposeIT"),
               entry("containers.md#Compose with TLS", "ComposeIT"),
               entry("containers.md#Nightly backups", "KubernetesIT"),
-              entry("getting-started.md#The release archive", "ManualIT"),
+              entry("getting-started.md#The release archive", "FreshCloneIT"),
               entry("grpc.md#Node.js", "NodeJsIT"),
               entry("grpc.md#Its calls", "NodeJsIT"),
               entry("point-in-time.md#Point-in-time restore", "PointInTimeIT"),

@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.sabotage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.node.sim.ClusterSimulation;
 import io.silkkv.node.sim.ReshapeSimulation;
 import io.silkkv.ops.chaos.client.ClientSimulation;
@@ -32,7 +33,7 @@ class SimulationSabotageIT {
   @Tag("soak")
   @ValueSource(classes = {ClusterSimulation.class, ClientSimulation.class})
   void oneSeedGivesOneTraceInEveryProcess(Class<?> simulation) throws Exception {
-    String seed = Long.toString(Math.floorMod(Long.getLong("silkkv.seed", 0), 1L << 40));
+    String seed = Long.toString(Math.floorMod(Seeded.ofThisRun(), 1L << 40));
 
     String next = Long.toString(Long.parseLong(seed) + 1);
     List<String> otherHashes = List.of("-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=0");

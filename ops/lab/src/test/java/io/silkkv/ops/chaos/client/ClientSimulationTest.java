@@ -20,7 +20,7 @@ class ClientSimulationTest {
   void theRealClientKeepsItsPromisesUnderFaults() {
     Long repeated = Long.getLong("silkkv.simulate");
     long first = repeated == null ? seeded.random().nextLong(1L << 40) : repeated;
-    for (long seed = first; seed < first + (repeated == null ? Rounds.of(2) : 1); seed++) {
+    for (long seed = first; seed < first + (repeated == null ? Rounds.of(8) : 1); seed++) {
       var outcome =
           ClusterSimulation.run(
               seed,

@@ -20,7 +20,7 @@ class TransactionSimulationTest {
   void transactionsAreStrictlySerializableAndBackedUpWholeInOneGroupAndInThree() {
     Long repeated = Long.getLong("silkkv.simulate");
     long first = repeated == null ? seeded.random().nextLong(1L << 40) : repeated;
-    for (long seed = first; seed < first + (repeated == null ? 2L * Rounds.of(1) : 1); seed++) {
+    for (long seed = first; seed < first + (repeated == null ? 2L * Rounds.of(4) : 1); seed++) {
       var outcome =
           ClusterSimulation.run(
               seed,

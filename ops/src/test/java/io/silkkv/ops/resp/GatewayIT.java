@@ -200,11 +200,11 @@ class GatewayIT {
   @Test
   void everyKeyUnderThePrefixBelongsToDatabaseZero() throws Exception {
     List<String> keys = List.of("~silkkv/01/k", "~silkkv/script/x", "\377/01/k");
-    try (RespServer gateway = node.gateway().prefix("old/").allowFlush(true).start();
+    try (RespServer gateway = node.gateway().prefix("zero/").allowFlush(true).start();
         Wire wire = connect(gateway);
         KvClient client = node.client().build()) {
       for (String key : keys) {
-        client.put(("old/" + key).getBytes(StandardCharsets.ISO_8859_1), new byte[] {'v'});
+        client.put(("zero/" + key).getBytes(StandardCharsets.ISO_8859_1), new byte[] {'v'});
       }
       wire.send(
           "select 1\r\ndbsize\r\nflushdb\r\nset k one\r\nscript flush\r\nselect 0\r\ndbsize\r\n");

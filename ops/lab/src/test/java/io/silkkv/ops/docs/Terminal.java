@@ -88,6 +88,9 @@ final class Terminal implements AutoCloseable {
     this.bash = builder.directory(home.toFile()).redirectErrorStream(true).start();
     this.keyboard = bash.outputWriter(UTF_8);
     type("exec >/dev/null 2>&1; set -o pipefail; ip link set lo up || exit");
+    // Its copy of another test's disk would keep that file system from coming back after a power
+    // cut.
+    type("findmnt -rno TARGET | grep /junit- | xargs -r umount --lazy");
   }
 
   /** Returns when the line has ended. A question is answered with yes. */

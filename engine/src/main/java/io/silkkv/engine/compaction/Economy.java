@@ -139,7 +139,9 @@ final class Economy {
       // Whoever chooses leveled compaction chooses space and reads over fewer rewrites.
       boolean free = !options.isTiered() || now - flushedAt >= UNUSED_SECONDS;
       double spare = free ? Double.POSITIVE_INFINITY : credit;
-      return new Terms(load, share.runRatio(options), share.blobRatio(), share.isCrowded(), spare);
+      // A drain rewrites tables too, so little garbage may cost much.
+      double blobs = spare > 0 || share.isCrowded() ? share.blobRatio() : Double.POSITIVE_INFINITY;
+      return new Terms(load, share.runRatio(options), blobs, share.isCrowded(), spare);
     }
   }
 }

@@ -39,6 +39,13 @@ final class Gain {
     return Levels.rawBytes(runs) + heldGarbage(runs);
   }
 
+  /** What the tombstones of runs hide, before compression, if each deletes an entry below. */
+  static double deleted(List<TableMetadata> runs, List<TableMetadata> below) {
+    double deletions = (double) runs.stream().mapToLong(TableMetadata::deletions).sum();
+    long entries = below.stream().mapToLong(TableMetadata::entries).sum();
+    return Levels.rawBytes(below) * Math.min(1, deletions / Math.max(1, entries));
+  }
+
   /** The garbage in the blob files of runs. No file is drained while level 0 refers to it. */
   static long heldGarbage(List<TableMetadata> runs) {
     return runs.stream()
@@ -53,7 +60,9 @@ final class Gain {
    */
   double worthOfMovingDown(Compaction job) {
     List<TableMetadata> below = job.rewritten();
-    double ofData = (double) ofMovingDown(job.inputs()) / Math.max(1, Levels.rawBytes(below));
+    // Tombstones of keys that never were below free nothing, so they count only on credit.
+    double deleted = isAffordable(job) ? deleted(job.inputs(), below) : 0;
+    double ofData = (ofMovingDown(job.inputs()) + deleted) / Math.max(1, Levels.rawBytes(below));
     double ofTables =
         (double) Levels.uncompressedBytes(job.inputs())
             / Math.max(1, Levels.uncompressedBytes(below));

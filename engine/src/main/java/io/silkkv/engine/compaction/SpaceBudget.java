@@ -2,6 +2,7 @@ package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.TableMetadata;
 import io.silkkv.engine.volume.TableRoom;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -71,11 +72,18 @@ public final class SpaceBudget {
    * A job at one heartbeat.
    *
    * @param freed uncompressed bytes
-   * @param diskBytes the same on the disk
+   * @param atOnce what its end frees; a drain goes in small steps, and frees the large values
+   * @param diskBytes {@code freed} as it is on the disk
    * @param wasDueAt its ratio when it became due, if it is
    */
   private record Offer(
-      Share of, double ratio, double freed, long diskBytes, double wasDueAt, DoubleConsumer dueAt) {
+      Share of,
+      double ratio,
+      double freed,
+      double atOnce,
+      long diskBytes,
+      double wasDueAt,
+      DoubleConsumer dueAt) {
     double overdueBytes() {
       return ratio > EAGER_RATIO ? diskBytes * (1 - EAGER_RATIO / ratio) : 0;
     }
@@ -92,20 +100,22 @@ public final class SpaceBudget {
 
   /** Each engine calls this once between two calls of {@link #allot}. */
   void report(Share share, Levels levels, CompactionOptions options) {
-    double runs = (double) Gain.ofMovingDown(levels.tables(0));
-    long below = Levels.rawBytes(LevelZeroJobs.mergedWith(levels, options));
+    List<TableMetadata> runs = levels.tables(0);
+    List<TableMetadata> under = LevelZeroJobs.mergedWith(levels, options);
+    long below = Levels.rawBytes(under);
+    double deleted = Gain.deleted(runs, under);
     allowed += budget(options) * below;
-    long held = Gain.heldGarbage(levels.tables(0));
+    double freed = Gain.ofMovingDown(runs) + deleted;
+    long held = Gain.heldGarbage(runs);
     long onDisk = levels.dataBytes(0) + held;
-    offers.add(
-        new Offer(
-            share, runs / Math.max(1, below), runs, onDisk, share.runs, at -> share.runs = at));
+    double ratio = freed / Math.max(1, below);
+    double atOnce = Levels.uncompressedBytes(runs) + deleted;
+    offers.add(new Offer(share, ratio, freed, atOnce, onDisk, share.runs, at -> share.runs = at));
     BlobCensus blobs = BlobCensus.of(levels);
     long garbage = options.isTiered() ? Math.max(0, blobs.garbageBytes() - held) : 0;
-    double ratio =
-        (double) garbage / Math.max(1, blobs.fileBytes() + levels.tableBytes() - garbage);
+    ratio = (double) garbage / Math.max(1, blobs.fileBytes() + levels.tableBytes() - garbage);
     offers.add(
-        new Offer(share, ratio, ratio * below, garbage, share.blobs, at -> share.blobs = at));
+        new Offer(share, ratio, ratio * below, 0, garbage, share.blobs, at -> share.blobs = at));
   }
 
   /**
@@ -125,7 +135,7 @@ public final class SpaceBudget {
       next.of.crowding = overdue / (overdue + Math.max(1, room.bytes()));
       // The budget is a mean, so a merge should end as far below it as it starts above.
       boolean due =
-          overBudget > next.freed / 2 || overDisk > 0 || 2 * next.diskBytes > room.bytes();
+          overBudget > next.atOnce / 2 || overDisk > 0 || 2 * next.diskBytes > room.bytes();
       if (due && next.ratio > 0) {
         next.dueAt.accept(Math.min(next.wasDueAt, next.ratio));
         overBudget -= next.freed;

@@ -305,6 +305,19 @@ class PolicyLevelZeroTest {
   }
 
   @Test
+  void smallRunsThatDeleteMostOfTheDataGoDownOnceThatIsEarned() {
+    tree.table(6, "a", "z", 100 << 20);
+    for (int i = 0; i < 4; i++) {
+      tree.table(0, "a", "z", 1 << 20, 2, 0);
+    }
+
+    assertThat(Tree.due(withCredit(200 << 20), EngineOptions.DEFAULTS)).isEmpty();
+    assertThat(Tree.due(withCredit(210 << 20), EngineOptions.DEFAULTS))
+        .singleElement()
+        .returns(6, Compaction::outputLevel);
+  }
+
+  @Test
   void shareOfTombstonesThatWasSetHoldsWhateverItCosts() {
     for (char key = 'a'; key < 'k'; key++) {
       tree.table(6, key + "0", key + "9", 10 << 20);

@@ -76,8 +76,9 @@ class PolicyModelTest {
       int shards = List.of(1, 2, 6).get(random.nextInt(3));
       long shardBytes = random.nextLong(4 * MIB, (shards == 1 ? 24 : 8) * MIB);
       long data = shards * shardBytes;
+      long volume = random.nextBoolean() ? 2 * MIB : FAST;
       NodeModel node =
-          node(TIERED, keys, shards, shardBytes, data / random.nextInt(20, 100), 2 * MIB);
+          node(TIERED, keys, shards, shardBytes, data / random.nextInt(20, 100), volume);
       // From a trickle to a third of what the volume writes, with or without pauses.
       double rate = 20_000 * Math.pow(32, random.nextDouble());
       int pause = random.nextBoolean() ? 0 : 30;
@@ -103,10 +104,9 @@ class PolicyModelTest {
       assertThat(result.movedBytes)
           .as(load)
           .isLessThan(12 * result.putBytes + 4 * result.deletedBytes + 2 * data);
-      // A lone shard grows on during its long merge, and a drain keeps values twice for a while.
-      assertThat(result.space.getAverage())
-          .as(load)
-          .isLessThan(keys.name().endsWith("VALUES") ? 1.55 : 1.45);
+      // Writes go on while a job that is due reads and writes a shard, and more in a burst.
+      double meanwhile = 3 * rate * 10 / (10 + rest) / volume;
+      assertThat(result.space.getAverage()).as(load).isLessThan(1.35 + meanwhile);
       node.rest(0);
       node.rest(TIERED.flushAgeSeconds());
       node.rest(3_600);
@@ -145,6 +145,21 @@ class PolicyModelTest {
     assertThat(tiered.space.getAverage()).isBetween(1.22, 1.36);
     assertThat(tiered.runs.getAverage()).isLessThan(7);
     assertThat(leveled.space.getMax()).isLessThan(1.16);
+  }
+
+  /** What these replace takes more space than their entries on level 0. */
+  @ParameterizedTest
+  @EnumSource(names = {"DELETES", "LARGE_VALUES", "MIXED_VALUES"})
+  void deletesAndLargeValuesKeepTheBudgetAndTheBoundOnBytes(Keys keys) {
+    NodeModel node = node(TIERED, keys, 1, 12 * MIB, MIB / 5, FAST);
+    node.run(50, 200_000);
+    var unused = node.takeResult();
+
+    node.run(200, 200_000);
+
+    Result result = node.takeResult();
+    assertThat(result.space.getAverage()).isLessThan(1.35);
+    assertThat(result.moved()).isLessThan(12);
   }
 
   @Test

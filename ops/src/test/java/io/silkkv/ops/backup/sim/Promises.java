@@ -139,12 +139,26 @@ final class Promises {
     // A base gets its first point only when it is complete.
     Duration promised =
         ArchiveSimulation.BASE_EVERY.multipliedBy(keep.last() - 1 - own).minusMinutes(7);
-    require(wrongClocks > 1 || age.compareTo(promised) >= 0, "--keep N is broken", path);
+    require(
+        wrongClocks > 1 || age.compareTo(promised) >= 0 || isCoveredByNewerBase(path),
+        "--keep N is broken",
+        path);
     require(
         Stream.concat(present("points", point.cluster()), present("backups", point.cluster()))
             .anyMatch(other -> other != point && other.progress() >= point.progress()),
         "the newest state is pruned",
         path);
+  }
+
+  /** Two followers cover the same time twice, and the count keeps it once. */
+  @SuppressWarnings("ReferenceEquality")
+  private boolean isCoveredByNewerBase(String path) {
+    Cut point = stored.get(path);
+    String afterItsBase = path.substring(0, path.indexOf('_')) + "~";
+    return store.objects.subMap(afterItsBase, "points/~").keySet().stream()
+        .map(stored::get)
+        .anyMatch(
+            other -> other.cluster() == point.cluster() && !other.moment().isAfter(point.moment()));
   }
 
   /** The times that {@code list} calls restorable or partial. */

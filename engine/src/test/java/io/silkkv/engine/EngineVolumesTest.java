@@ -89,6 +89,12 @@ class EngineVolumesTest {
   void aDeadVolumeIsDamageWithoutAnyReadAndNoFailure() {
     try (EngineFixture fixture = open(TablePlacement.ROUND_ROBIN)) {
       write(fixture, 20);
+      // Compactions may have left tables on the first volume only.
+      for (int i = 0; i < 2; i++) {
+        fixture.apply(model.append(new WriteBatch().put(Slice.utf8("k"), Slice.utf8("u"))));
+        fixture.rotate("");
+        fixture.jobs.runOne(Lane.FLUSH);
+      }
       fixture.volumes.volumes().all().subList(1, 4).forEach(TableVolume::giveUp);
       fixture.apply(model.append(new WriteBatch().put(Slice.utf8("k"), Slice.utf8("v"))));
       fixture.resources.heartbeat().beat();

@@ -280,10 +280,10 @@ class EngineShapeTest {
         for (int i = 0; i < 61; i++) {
           overwrite(fixture, 2000, 100);
         }
-        fixture.pass(9);
-        fixture.resources.heartbeat().beat();
-        fixture.pass(11);
-        fixture.resources.heartbeat().beat();
+        for (int second = 0; second < 30; second++) {
+          fixture.pass(1);
+          fixture.resources.heartbeat().beat();
+        }
         EngineStats stats = fixture.engine.stats();
         assertThat(stats.idleDebtBytes()).isZero();
         assertThat((double) bytes(fixture)).isLessThan(1.11 * levels(fixture).get(6).bytes());

@@ -194,7 +194,9 @@ class KvClientLoadTest {
         (node, call) -> call.getSerializedSize() < value.length ? null : FakeCluster.NO_REPLY);
     Duration attempt = Duration.ofMillis(200);
     Duration ample = Duration.ofMinutes(5);
-    try (KvClient client = cluster.client().attemptTimeout(attempt).deadline(ample).build()) {
+    AtomicLong nanos = new AtomicLong();
+    KvClientBuilder builder = cluster.client().attemptTimeout(attempt).deadline(ample);
+    try (KvClient client = cluster.client(builder, nanos::get)) {
       List<CompletableFuture<Long>> before = new ArrayList<>();
       for (int i = 0; i < 16; i++) {
         before.add(client.async().put(("before" + i).getBytes(UTF_8), value));
@@ -204,6 +206,7 @@ class KvClientLoadTest {
       CompletableFuture<Long> last = hasty.async().put("last".getBytes(UTF_8), value);
       while (!last.isDone()) {
         client.put("small", "v");
+        nanos.addAndGet(attempt.toNanos() / 100);
       }
       assertThatThrownBy(last::join)
           .cause()

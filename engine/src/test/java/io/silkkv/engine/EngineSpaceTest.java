@@ -160,13 +160,14 @@ class EngineSpaceTest {
   void aBusyNodeCollectsLittleGarbageOnlyInShardsThatAreLeftAlone() {
     List<Shard> others = Stream.generate(node::add).limit(7).toList();
     fill(BLOB);
-    for (int i = 0; i < KEYS; i += 5) {
+    // Within the space budget, also of a valley.
+    for (int i = 0; i < KEYS; i += 6) {
       shard.delete(2 * i);
     }
     shard.flush();
 
     trickle(Stream.concat(others.stream(), Stream.of(shard)).toList(), 25);
-    assertThat(shard.stats().blobs().garbageBytes()).isGreaterThan(KEYS / 5 * BLOB);
+    assertThat(shard.stats().blobs().garbageBytes()).isGreaterThan(KEYS / 6 * BLOB);
 
     trickle(others, 35);
     assertThat(shard.stats().blobs().garbageBytes()).isLessThan(KEYS / 10 * BLOB);

@@ -86,7 +86,8 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     this.files = files;
     this.logs = logs;
     files.createDirectories(SHARDS);
-    resources = EngineResources.create(files, 16L << 20, 1L << 20, System::nanoTime, 1);
+    // The engines' clock stands still, so that a slow machine starts no work of an idle engine.
+    resources = EngineResources.create(files, 16L << 20, 1L << 20, () -> 0, 1);
     var engines =
         new LsmOpener(new EngineSettings(EngineOptions.DEFAULTS), resources, SHARDS.resolve("1"));
     stores =

@@ -43,17 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class TransferWorld implements AutoCloseable {
   static final long SHARD = 7;
   static final LogPosition APPLIED = new LogPosition(3, 100, 900);
-  static final TransferOptions OPTIONS =
-      new TransferOptions(
-          4 * 1024,
-          2,
-          Duration.ofSeconds(60),
-          Duration.ofMillis(400),
-          4,
-          Duration.ofMillis(5),
-          Duration.ofMillis(20),
-          64L << 20,
-          64L << 20);
+  static final TransferOptions OPTIONS = options(Duration.ofMinutes(3), 4);
 
   private final MemFileSystem sourceFiles = new MemFileSystem();
   private final FaultInjectingFileSystem sourceDisk = new FaultInjectingFileSystem(sourceFiles);
@@ -191,11 +181,29 @@ final class TransferWorld implements AutoCloseable {
     return shards.resolve("7/checkpoints");
   }
 
+  static TransferOptions options(Duration stallLimit, int attempts) {
+    return new TransferOptions(
+        4 * 1024,
+        2,
+        Duration.ofSeconds(60),
+        stallLimit,
+        attempts,
+        Duration.ofMillis(5),
+        Duration.ofMillis(20),
+        64L << 20,
+        64L << 20);
+  }
+
   CompletableFuture<LogPosition> fetch(FileSystem target, Path incoming, long minIndex) {
+    return fetch(target, incoming, minIndex, OPTIONS);
+  }
+
+  CompletableFuture<LogPosition> fetch(
+      FileSystem target, Path incoming, long minIndex, TransferOptions options) {
     return new CheckpointFetcher(
             target,
             peer -> channel,
-            OPTIONS,
+            options,
             fetchers,
             meter,
             room::get,

@@ -16,7 +16,8 @@ import java.util.List;
  * @param debtBytes bytes that compaction has to write until no level is due for its size; an
  *     estimate without jumps
  * @param idleDebtBytes bytes that move towards the last level once nothing has been flushed for ten
- *     seconds, so that all levels above it take at most a tenth of its space
+ *     seconds, so that all levels above it take at most a tenth of its space; after an hour, if the
+ *     engine's writes have not earned that work
  * @param damagedTables files with a part that cannot be read; they are not compacted
  * @param scrubbedBytes bytes verified in the background since the engine was opened
  * @param stalls how often and for how long new writes were refused since then, for each cause

@@ -99,7 +99,8 @@ final class Economy {
    */
   void flushed(long total, Levels levels, long now) {
     synchronized (lock) {
-      change((double) CREDIT_PER_BYTE * (total - earnedBytes), levels);
+      double earned = (double) CREDIT_PER_BYTE * (total - earnedBytes);
+      credit = Math.min((double) MOST_REWRITES * rewriteCost(levels), credit + earned);
       earnedBytes = total;
       flushedAt = now;
     }
@@ -113,15 +114,10 @@ final class Economy {
   void charge(Compaction job, double done) {
     if (job.level() == 0 || (job.reason() != Reason.SIZE && job.reason() != Reason.BASE)) {
       synchronized (lock) {
-        change(-done * job.cost(), job.shape());
+        double least = (double) -MOST_REWRITES * rewriteCost(job.shape());
+        credit = Math.max(least, credit - done * job.cost());
       }
     }
-  }
-
-  @GuardedBy("lock")
-  private void change(double bytes, Levels levels) {
-    double most = (double) MOST_REWRITES * rewriteCost(levels);
-    credit = Math.max(-most, Math.min(most, credit + bytes));
   }
 
   /**

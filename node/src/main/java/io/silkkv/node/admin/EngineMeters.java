@@ -103,7 +103,7 @@ final class EngineMeters {
   private void addAmplifications() {
     all.gauge(
         "silkkv.engine.idle.debt.bytes",
-        "Bytes that move towards the last level once nothing has been flushed for ten seconds",
+        "Bytes that move towards the last level once nothing has been flushed for a while",
         EngineStats::idleDebtBytes);
     all.gauge(
         "silkkv.engine.write.amplification",

@@ -64,6 +64,7 @@ final class SilkEngine implements MeasuredEngine {
   private final EngineSettings settings;
   private final IoPolicy policy;
   private final LongSupplier nanoClock;
+  private final QuietWork quietWork;
   private final StorageEngine engine;
 
   /** Whether there are flushes in the measured phase. */
@@ -107,6 +108,7 @@ final class SilkEngine implements MeasuredEngine {
     this.flushes = flushes;
     this.policy = policy;
     this.nanoClock = context.nanoClock();
+    this.quietWork = new QuietWork(nanoClock);
     this.counters = new IoCounters();
     this.options = io.silkkv.engine.EngineSettings.with(options(settings), context.options());
     this.resources =
@@ -357,14 +359,18 @@ final class SilkEngine implements MeasuredEngine {
   @Override
   public boolean isSettled() {
     // What is only worked off while nothing is written counts: it takes space until then.
-    return isIdle() && engine.stats().idleDebtBytes() == 0;
+    return isAtRest(engine.stats().idleDebtBytes() > 0);
   }
 
   @Override
   public boolean isIdle() {
+    return isAtRest(false);
+  }
+
+  private boolean isAtRest(boolean untidy) {
     checkFailure();
-    return debtBytes() == 0
-        && engine.stats().levels().get(0).files() < options.l0CompactionTrigger();
+    boolean manyRuns = engine.stats().levels().get(0).files() >= options.l0CompactionTrigger();
+    return quietWork.hasEnded(untidy || manyRuns, counters().writtenBytes()) && debtBytes() == 0;
   }
 
   @Override

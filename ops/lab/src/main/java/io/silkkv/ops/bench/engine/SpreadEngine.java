@@ -21,6 +21,7 @@ import io.silkkv.engine.io.DirectIo;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.volume.Pool;
 import io.silkkv.engine.volume.Space;
@@ -61,9 +62,11 @@ final class SpreadEngine implements EngineListener {
   private final List<TableVolume> volumes;
 
   private final StorageEngine engine;
+  private final QuietWork quietWork;
 
   SpreadEngine(VolumeWorker.Task task, LongSupplier nanoClock) throws IOException {
     this.task = task;
+    this.quietWork = new QuietWork(nanoClock);
     IoPolicy policy = IoPolicy.parse("silk");
     List<SeveralVolumes.Disk> disks = new ArrayList<>();
     for (Path directory : task.directories()) {
@@ -122,12 +125,22 @@ final class SpreadEngine implements EngineListener {
         var unused = engine.rotate(new byte[0]).join();
       }
     }
-    while (engine.stats().debtBytes()
-            + engine.stats().idleDebtBytes()
-            + engine.stats().obsoleteBytes()
-        > 0) {
+    while (!isSettled()) {
       LockSupport.parkNanos(POLL_NANOS);
     }
+  }
+
+  private boolean isSettled() {
+    EngineStats stats = engine.stats();
+    long written =
+        counters.stream()
+            .mapToLong(
+                each ->
+                    each.bytes(IoClass.L0, Direction.WRITE)
+                        + each.bytes(IoClass.DEEP, Direction.WRITE))
+            .sum();
+    return quietWork.hasEnded(stats.idleDebtBytes() > 0, written)
+        && stats.debtBytes() + stats.obsoleteBytes() == 0;
   }
 
   private static byte[] value(long index) {

@@ -22,8 +22,11 @@ final class Economy {
   /** With its flush and some room for jobs that cannot wait, a byte that is put moves twelve. */
   private static final int CREDIT_PER_BYTE = 10;
 
-  /** Credit and debt end at so many rewrites of the tree, so that the past is soon forgotten. */
-  private static final int MOST_REWRITES = 2;
+  /**
+   * Credit and debt end at so many rewrites of the tree, so that the past is soon forgotten. When a
+   * load ends, it pays for a long merge and for tidying up, while the last flushes add to the tree.
+   */
+  private static final int MOST_REWRITES = 3;
 
   /** Time without a flush or many writes after which an engine is quiet. */
   private static final long QUIET_SECONDS = 10;

@@ -16,12 +16,12 @@ class EconomyTest {
   }
 
   @Test
-  void writesEarnAtMostTwoRewritesOfTheTree() {
+  void writesEarnAtMostThreeRewritesOfTheTree() {
     tree.table(0, "a", "z", 100);
 
     economy.flushed(1_000, tree.levels(), 0);
 
-    assertThat(credit()).isEqualTo(400);
+    assertThat(credit()).isEqualTo(600);
   }
 
   @Test
@@ -33,6 +33,6 @@ class EconomyTest {
 
     economy.charge(job, 1);
 
-    assertThat(credit()).isEqualTo(4_000 - 200);
+    assertThat(credit()).isEqualTo(6_000 - 200);
   }
 }

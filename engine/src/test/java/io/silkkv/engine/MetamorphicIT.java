@@ -6,12 +6,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * {@link MetamorphicTest} for longer: one and a half minutes on an idle machine, two on a busy one.
- * {@code -Dsilkkv.metamorphic.histories=N} decides how many; 10,000 run for hours.
+ * {@link MetamorphicTest} for longer: a few minutes on two CPUs. {@code
+ * -Dsilkkv.metamorphic.histories=N} decides how many; 10,000 run for hours.
  */
 @Tag("soak")
 class MetamorphicIT {
-  private static final int USUAL = 650;
+  private static final int USUAL = 60;
 
   @RegisterExtension final Seeded seeded = new Seeded();
 

@@ -50,7 +50,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [seeds, storage, clusters, upgrades, kubernetes, faults, sabotage, benchmarks]
+        part: [seeds, storage, clusters, upgrades, kubernetes, faults, chaos, sabotage, benchmarks]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -64,10 +64,11 @@ final class Liveness {
         && !streams.heardSince(attempt.stream(), now - silence)) {
       return Verdict.SILENT;
     }
-    // A call that waits here for its turn would have to wait at another node too.
+    // A call that waits here for its turn would have to wait at another node too. What came just
+    // after the call may be the last word of a dead node, which a timeout would make seem slow.
     if (waited >= attempt.timeoutNanos()
         && attempt.isSent()
-        && streams.heardSince(attempt.stream(), now - usual)) {
+        && streams.heardSince(attempt.stream(), now - usual + usual / DOUBT_PART)) {
       return Verdict.TIMED_OUT;
     }
     if (expired

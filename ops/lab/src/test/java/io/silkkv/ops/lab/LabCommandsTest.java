@@ -51,7 +51,7 @@ class LabCommandsTest {
         "bench engine --systems rocksdb-fixed|needs a rate",
         "bench engine --systems rocksdb --mode closed --rate 5|--mode closed has no --rate",
         "bench engine --systems rocksdb --device-limit fast|'fast' is not a rate",
-        "bench engine --systems rocksdb --memtable 1KB|--memtable is 1,000, but must be at least 4,194,304",
+        "bench engine --systems rocksdb --memtable 1KB|--memtable is 1,000, but must be at least 1,048,576",
         "bench engine --systems rocksdb --seconds 0|--seconds is 0, but must be 1 to",
         "bench speed --only fil-100|--only 'fil-100' is unknown; did you mean 'fill-100'?",
         "bench speed --rounds 0|--rounds must be 1 to 100",

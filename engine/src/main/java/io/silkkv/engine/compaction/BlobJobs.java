@@ -65,7 +65,15 @@ final class BlobJobs {
 
   /** A job that may be paused and put off; none while an {@link #urgent} one is due. */
   Optional<Compaction> deep() {
-    return urgent().isPresent() ? Optional.empty() : job(wasteful(), mostFiles());
+    // Joining files frees no space, and may rewrite a table for a few values.
+    int crowd = leavesSavings() ? mostFiles() : Integer.MAX_VALUE;
+    return urgent().isPresent() ? Optional.empty() : job(wasteful(), crowd);
+  }
+
+  /** Whether the credit exceeds a long merge, which the space budget may demand at any time. */
+  private boolean leavesSavings() {
+    List<List<TableMetadata>> tables = now.levels().byLevel();
+    return now.terms().credit() > 2.0 * tables.stream().mapToLong(Levels::uncompressedBytes).sum();
   }
 
   /** Whether a drain is due that frees more than a long merge, which would hold all its tables. */
@@ -140,7 +148,7 @@ final class BlobJobs {
     if (options.blobMinBytes() == 0 && batchBytes() <= room.bytes()) {
       return worst(0, room.atMost());
     }
-    boolean tidies = now.is(Situation.Load.QUIET) && now.terms().credit() > 0;
+    boolean tidies = now.is(Situation.Load.QUIET) && leavesSavings();
     boolean thrifty = tidies || census.garbageBytes() > room.bytes();
     double ratio = thrifty ? SpaceBudget.EAGER_RATIO : now.terms().blobRatio();
     Set<Long> due = beyond(Math.min(DUE_PERCENT, 100 / (1 + 1 / ratio)));

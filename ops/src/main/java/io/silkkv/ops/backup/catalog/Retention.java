@@ -20,7 +20,8 @@ import java.util.function.Predicate;
  * Which backups stay: those that either rule keeps.
  *
  * @param last so many of each cluster, so that backups of a new, empty cluster push out no others.
- *     Bases that come before their {@linkplain Backup#spacing time} do not count
+ *     Bases do not count that come before their {@linkplain Backup#spacing time}, or that a
+ *     follower has passed over
  * @param within those that may be younger than this, or have a restore point that may be; see
  *     {@link Ages}
  */
@@ -35,15 +36,18 @@ public record Retention(int last, Duration within) {
     History history = catalog.historyWithout(going);
     Map<String, Duration> ages = Ages.of(history);
     Predicate<Summary> complete = completeness(catalog);
-    Set<String> bases = neededBases(catalog, history, ages);
-    Set<String> early = early(history);
+    Points points = catalog.archive().points();
+    Map<String, Instant> reach = reachOfBases(points);
+    Set<String> bases = basesOfLatest(catalog, history, points);
+    bases.addAll(neededBases(history, ages, reach));
+    Set<String> uncounted = uncounted(history, reach);
     List<String> expired = new ArrayList<>();
     List<String> spared = new ArrayList<>();
     for (Summary backup : history.backups()) {
       if (bases.contains(backup.id())
           || history
                   .replacing(backup)
-                  .filter(newer -> !early.contains(newer.id()))
+                  .filter(newer -> !uncounted.contains(newer.id()))
                   .limit(last)
                   .count()
               < last) {
@@ -71,28 +75,8 @@ public record Retention(int last, Duration within) {
     return expired;
   }
 
-  /** The bases that came too soon after the last backup that counts. They go together with that. */
-  private static Set<String> early(History history) {
-    Set<String> early = new HashSet<>();
-    Map<String, Instant> counted = new HashMap<>();
-    for (Summary backup : history.backups()) {
-      Instant before = counted.get(backup.foundingId());
-      if (before != null
-          && !backup.spacing().isZero()
-          && backup.taken().isBefore(before.plus(backup.spacing()))) {
-        early.add(backup.id());
-        // A date in the future must not keep all later bases from counting.
-        counted.put(backup.foundingId(), Collections.min(List.of(before, backup.taken())));
-      } else {
-        counted.put(backup.foundingId(), backup.taken());
-      }
-    }
-    return early;
-  }
-
-  /** The bases of the promised times, and those that a follower may go on from. */
-  private Set<String> neededBases(Catalog catalog, History history, Map<String, Duration> ages) {
-    Points points = catalog.archive().points();
+  /** For each base that has points, the latest time that they restore. */
+  private static Map<String, Instant> reachOfBases(Points points) {
     Map<String, Instant> reach = new HashMap<>();
     for (Strand strand : points.strands()) {
       strand.forEach(
@@ -100,7 +84,44 @@ public record Retention(int last, Duration within) {
               reach.merge(
                   point.base(), point.reach(), BinaryOperator.maxBy(Comparator.naturalOrder())));
     }
-    Set<String> needed = basesOfLatest(catalog, history, points);
+    return reach;
+  }
+
+  /**
+   * The bases that came too soon after the last backup that counts, and go together with that. Also
+   * those that a follower has passed over: the points of their time hang on an older base.
+   */
+  private static Set<String> uncounted(History history, Map<String, Instant> reach) {
+    Set<String> uncounted = new HashSet<>();
+    Map<String, Instant> counted = new HashMap<>();
+    Map<String, Instant> covered = new HashMap<>();
+    for (Summary backup : history.backups()) {
+      Instant before = counted.get(backup.foundingId());
+      Instant end = reach.get(backup.id());
+      if (end != null) {
+        covered.put(backup.foundingId(), end);
+      }
+      if (end == null
+          && !backup.spacing().isZero()
+          && covered.getOrDefault(backup.foundingId(), Instant.MIN).isAfter(backup.taken())) {
+        uncounted.add(backup.id());
+      } else       if (before != null
+          && !backup.spacing().isZero()
+          && backup.taken().isBefore(before.plus(backup.spacing()))) {
+        uncounted.add(backup.id());
+        // A date in the future must not keep all later bases from counting.
+        counted.put(backup.foundingId(), Collections.min(List.of(before, backup.taken())));
+      } else {
+        counted.put(backup.foundingId(), backup.taken());
+      }
+    }
+    return uncounted;
+  }
+
+  /** The bases of the promised times, and those that a follower may go on from. */
+  private Set<String> neededBases(
+      History history, Map<String, Duration> ages, Map<String, Instant> reach) {
+    Set<String> needed = new HashSet<>();
     for (Summary base : history.backups()) {
       Instant end = reach.get(base.id());
       if (end == null) {

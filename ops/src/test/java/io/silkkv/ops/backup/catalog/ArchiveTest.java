@@ -325,6 +325,26 @@ public class ArchiveTest {
         .isEqualTo(ids.subList(0, 2));
   }
 
+  /** After an outage, a follower goes on from its last point, which has the older base. */
+  @Test
+  void aBaseThatTheFollowerPassedOverDoesNotCount() {
+    spacing = HOUR;
+    Backup old = base;
+    point();
+    rebase(true);
+    base = old;
+    point();
+    point();
+    rebase(true);
+    point();
+
+    assertThat(new Retention(2, Duration.ZERO).expired(catalog, List.of(), notice -> {})).isEmpty();
+    rebase(true);
+    point();
+    assertThat(new Retention(2, Duration.ZERO).expired(catalog, List.of(), notice -> {}))
+        .hasSize(2);
+  }
+
   @Test
   void aBaseThatGetsAPointAfterItWasFoundExpiredStays() {
     Backup old = base;

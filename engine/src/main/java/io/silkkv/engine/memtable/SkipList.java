@@ -82,6 +82,12 @@ final class SkipList {
 
   private int newestLevels;
 
+  /** The writer's: whether {@link #splice} holds above its lowest level. */
+  private boolean spliceIsWhole;
+
+  /** The writer's. */
+  private final RecentPlaces recent = new RecentPlaces();
+
   /** The marks of the head's links; stored with release, loaded with acquire. */
   private final int[] headMarks = new int[MAX_HEIGHT];
 
@@ -101,12 +107,12 @@ final class SkipList {
     if (sequence < 0 || sequence > MAX_SEQUENCE) {
       throw new IllegalArgumentException("sequence " + sequence + " is outside 0.." + MAX_SEQUENCE);
     }
-    int following = place(key, sequence);
+    int levels = randomHeight();
+    int following = place(key, sequence, levels);
     if (following != NONE && compare(following, key, sequence) == 0) {
       throw new IllegalArgumentException(
           "sequence " + sequence + " of key " + key + " is in the memtable already");
     }
-    int levels = randomHeight();
     int node = writeNode(kind, key, sequence, value, levels);
     ByteBuffer slab = arena.slab(node);
     int offset = arena.offset(node);
@@ -126,7 +132,7 @@ final class SkipList {
     if (levels > height) {
       height = levels;
     }
-    newest = node;
+    newest = spliceIsWhole ? node : NONE;
     newestLevels = levels;
   }
 
@@ -135,7 +141,7 @@ final class SkipList {
    * order goes on right behind the newest node, which two comparisons tell; for all others these
    * two are cheap, because both nodes have just been touched.
    */
-  private int place(Slice key, long sequence) {
+  private int place(Slice key, long sequence, int levels) {
     if (newest != NONE && compare(newest, key, sequence) < 0) {
       int following = next(newest, 0);
       if (following == NONE || compare(following, key, sequence) > 0) {
@@ -145,7 +151,21 @@ final class SkipList {
       }
     }
     newest = NONE;
-    return following(surround(key, sequence, splice));
+    int hash = key.hashCode();
+    // A higher node, and any mark, needs the preceding nodes of the upper levels too.
+    int guess = levels == 1 && marksFrom == NEVER ? recent.of(hash) : NONE;
+    int following = guess == NONE ? NONE : next(guess, 0);
+    spliceIsWhole =
+        following == NONE
+            || compare(guess, key, sequence) >= 0
+            || compare(following, key, sequence) < 0;
+    if (spliceIsWhole) {
+      following = following(surround(key, sequence, splice));
+    } else {
+      splice[0] = guess;
+    }
+    recent.remember(hash, splice[0]);
+    return following;
   }
 
   private int randomHeight() {

@@ -121,6 +121,25 @@ class MemTableTest {
     table.release();
   }
 
+  /** "Aa" and "BB" have the same hash, and new keys come between the hot ones. */
+  @Test
+  void versionsOfHotKeysComeOutInOrder() {
+    RandomGenerator random = seeded.random();
+    MemTable table = newTable();
+    NavigableMap<ModelKey, ModelValue> model = new TreeMap<>();
+    for (int sequence = 1; sequence <= 3000; sequence++) {
+      String hot = random.nextInt(10) + (random.nextBoolean() ? "Aa" : "BB");
+      Slice key = Slice.utf8(random.nextInt(10) > 0 ? hot : hot + sequence);
+      table.add(ValueKind.DELETE, key, sequence, Slice.EMPTY);
+      model.put(new ModelKey(key, sequence), new ModelValue(ValueKind.DELETE, Slice.EMPTY));
+      checkGet(table, model, Slice.utf8(hot), random.nextLong(sequence + 2));
+    }
+    try (InternalIterator iterator = table.iterator()) {
+      checkWalks(iterator, model);
+    }
+    table.release();
+  }
+
   @Test
   void anEntryThatWasRefusedLeavesTheOrderAsItWas() {
     MemTable table = newTable();

@@ -7,6 +7,7 @@ import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.flush.FlushQueue;
 import io.silkkv.engine.flush.PendingFlush;
 import io.silkkv.engine.memtable.MemTable;
+import io.silkkv.engine.memtable.MemTableRange;
 import io.silkkv.engine.range.RangeDeletion;
 import io.silkkv.engine.read.PublishedState;
 import io.silkkv.engine.version.TableFile;
@@ -94,6 +95,14 @@ final class EngineWriter {
     if (!ranges.isEmpty()) {
       rangeMemory.wrote();
     }
+  }
+
+  /** Copies the unflushed changes of other engines, and makes them visible. */
+  void absorb(List<MemTableRange> changes, LogPosition position) {
+    MemTableRange.copy(changes, active);
+    state.publish(position, 0);
+    memory.wrote();
+    rangeMemory.wrote();
   }
 
   /** Makes a batch and a newer table visible together, and queues one flush for both. */

@@ -13,6 +13,7 @@ import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.api.UnflushedChanges;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.VersionsLostException;
 import io.silkkv.engine.api.WriteBatch;
@@ -24,6 +25,7 @@ import io.silkkv.engine.compaction.LevelTargets;
 import io.silkkv.engine.flush.FlushQueue;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.memtable.MemTable;
+import io.silkkv.engine.memtable.MemTableRange;
 import io.silkkv.engine.read.PublishedState;
 import io.silkkv.engine.reclaim.Reclaimer;
 import io.silkkv.engine.scheduler.BackgroundJobs;
@@ -146,7 +148,7 @@ public final class LsmEngine implements StorageEngine {
             new CompactionScheduler.Callbacks(
                 state::liveSequences,
                 this::installCompacted,
-                this::isStopped,
+                this::mustNotCompact,
                 this::fail,
                 rangeMemory::isAsked,
                 io,
@@ -317,6 +319,29 @@ public final class LsmEngine implements StorageEngine {
     }
     io.changed();
     flushes.request();
+  }
+
+  @Override
+  public @Nullable UnflushedChanges changesSince(LogPosition flushed, Slice start, Slice end) {
+    // In this order: a flush moves the durable position before it leaves the queue.
+    return !isStopped() && flushQueue.newest() == null && flushed().equals(flushed)
+        ? new MemTableRange(writer.active(), start, end)
+        : null;
+  }
+
+  @Override
+  public void absorb(List<UnflushedChanges> changes, LogPosition position) {
+    checkWritable();
+    checkFollows(0, position);
+    if (state.applied().isAfter(LogPosition.NONE)) {
+      throw new IllegalArgumentException(name + " has been written to: " + state.applied());
+    }
+    try {
+      writer.absorb(changes.stream().map(MemTableRange.class::cast).toList(), position);
+    } catch (RuntimeException | Error e) {
+      fail(e);
+      throw e;
+    }
   }
 
   @Override
@@ -570,6 +595,14 @@ public final class LsmEngine implements StorageEngine {
 
   private boolean isStopped() {
     return closed.get() || failure.get() != null;
+  }
+
+  /**
+   * Level 0 is ordered by sequences. So until what a merged engine {@linkplain #absorb absorbs} is
+   * flushed, no table may mix the unrelated sequences of its parts.
+   */
+  private boolean mustNotCompact() {
+    return isStopped() || !flushed().isAfter(LogPosition.NONE);
   }
 
   private void checkWritable() {

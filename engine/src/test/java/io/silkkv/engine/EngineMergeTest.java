@@ -11,6 +11,7 @@ import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.api.UnflushedChanges;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.FileSystem;
@@ -23,6 +24,7 @@ import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -103,6 +105,85 @@ class EngineMergeTest {
     assertHolds(merged.engine, merged.expected);
     merged.engine.close();
     assertThat(node.told.failures).isEmpty();
+  }
+
+  /** The merged engine gets time to compact before it absorbs, and one part may change nothing. */
+  @Test
+  void anEngineThatWasMergedEarlyAbsorbsWhatItsPartsHaveWrittenSince() {
+    RandomGenerator random = seeded.random();
+    for (int round = 0; round < Rounds.of(120); round++) {
+      List<Shard> parts = List.of(newShard(), newShard());
+      Slice key = EngineModel.randomKey(random, KEYS);
+      List<Slice> bounds = List.of(Slice.EMPTY, key.isEmpty() ? MIDDLE : key, END);
+      List<EngineMerge.Part> durable = new ArrayList<>();
+      for (int i = 0; i < 2; i++) {
+        parts.get(i).churn(random.nextInt(60));
+        durable.add(
+            new EngineMerge.Part(parts.get(i).checkpoint(), bounds.get(i), bounds.get(i + 1)));
+      }
+      Path target = newDirectory();
+      new Merge(durable, new LogPosition(0, -1, newest(parts)), new TreeMap<>())
+          .write(node, target);
+      Shard merged = new Shard(target, new TreeMap<>());
+      node.jobs.runAll();
+
+      List<UnflushedChanges> changes = new ArrayList<>();
+      for (int i = 0; i < 2; i++) {
+        Shard part = parts.get(i);
+        for (int writes = random.nextInt(-3, 4); writes > 0; writes--) {
+          part.write(EngineModel.randomBatch(random, KEYS));
+        }
+        changes.add(
+            part.engine.changesSince(part.engine.flushed(), bounds.get(i), bounds.get(i + 1)));
+        merged.expected.putAll(part.expected.subMap(bounds.get(i), bounds.get(i + 1)));
+      }
+      merged.engine.absorb(changes, new LogPosition(1, 500, newest(parts)));
+      parts.forEach(part -> part.engine.close());
+
+      assertHolds(merged.engine, merged.expected);
+      merged.flush();
+      assertHolds(merged.engine, merged.expected);
+      merged.churn(10);
+      node.jobs.runAll();
+      assertHolds(merged.engine, merged.expected);
+      merged.engine.close();
+    }
+    assertThat(node.told.failures).isEmpty();
+  }
+
+  @Test
+  void runsOfThePartWithLargerSequencesNeverHideWhatTheOtherHasWrittenSince() {
+    node.close();
+    node = new EngineFixture(files, TieredLoad.OPTIONS, BackgroundJobs.manual(), 1);
+    Shard left = newShard();
+    left.write(LOAD.fill(seeded.random()));
+    left.flushUntil(RunWatch::hasManyRuns);
+    Shard right = new Shard(left.checkpoint(), left.expected);
+    right.flushUntil(watch -> watch.sawMerge() && watch.hasManyRuns());
+    Slice at = List.copyOf(left.expected.keySet()).get(left.expected.size() / 2);
+    long sequence = right.engine.applied().sequence();
+    var parts =
+        List.of(
+            new EngineMerge.Part(left.checkpoint(), Slice.EMPTY, at),
+            new EngineMerge.Part(right.checkpoint(), at, END));
+    new Merge(parts, new LogPosition(0, -1, sequence), new TreeMap<>()).write(node, TARGET);
+    Shard merged = new Shard(TARGET, right.expected.tailMap(at, true));
+    node.jobs.runAll();
+
+    left.write(new WriteBatch().deleteRange(Slice.EMPTY, at));
+    merged.engine.absorb(
+        List.of(left.engine.changesSince(left.engine.flushed(), Slice.EMPTY, at)),
+        new LogPosition(1, 5, sequence));
+    merged.flush();
+
+    for (Slice key : right.expected.keySet()) {
+      assertThat(merged.engine.get(key)).isEqualTo(merged.expected.get(key));
+    }
+    List.of(left, right, merged).forEach(shard -> shard.engine.close());
+  }
+
+  private static long newest(List<Shard> shards) {
+    return shards.stream().mapToLong(each -> each.engine.applied().sequence()).max().orElseThrow();
   }
 
   @Test

@@ -208,6 +208,27 @@ public interface StorageEngine extends AutoCloseable {
   }
 
   /**
+   * What a key range holds beyond the durable state. The owner serializes this call with its
+   * writes.
+   *
+   * @return null unless the durable state is at that position, and no flush is queued
+   */
+  default @Nullable UnflushedChanges changesSince(LogPosition flushed, Slice start, Slice end) {
+    return null;
+  }
+
+  /**
+   * The first write to an engine that was merged from the durable states of others, at index -1: it
+   * copies their {@link #changesSince} then. Keys keep their versions. Never waits for a file.
+   *
+   * @param position no change has a larger sequence
+   * @throws IllegalArgumentException when the engine has been written to
+   */
+  default void absorb(List<UnflushedChanges> changes, LogPosition position) {
+    throw new UnsupportedOperationException("this engine takes no changes of others");
+  }
+
+  /**
    * Compacts away the tables that reach beyond {@code [start, end)}, where all keys must be deleted
    * and flushed. A merge then only links files. Its compactions have reserved bandwidth.
    *

@@ -96,7 +96,7 @@ public final class MemTable {
     list.insert(kind, key, sequence, value);
     entryCount.setRelease(entryCount.getPlain() + 1);
     if (kind.isTombstone()) {
-      lastTombstone.setRelease(sequence);
+      lastTombstone.setRelease(Math.max(lastTombstone.getPlain(), sequence));
     } else if (kind == ValueKind.EXPIRING && !hasExpiring) {
       hasExpiring = true;
     }

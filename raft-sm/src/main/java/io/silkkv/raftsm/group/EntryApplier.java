@@ -265,19 +265,13 @@ final class EntryApplier {
 
   private void merge(RosterChange.Merge merge, Position at) throws IOException {
     ReplicaStore child = stores.get(merge.newShardId());
-    if (owner.hasTime() && !child.reaches(at.index())) {
-      boolean hadRoom =
-          stores
-              .newShards()
-              .merge(
-                  parent(merge.left(), merge.start(), merge.at()),
-                  parent(merge.right(), merge.at(), merge.end()),
-                  child,
-                  at.term(),
-                  at.index());
-      if (!hadRoom) {
-        owner.lacksRoom(merge.newShardId());
-      }
+    NewShards.Parent left = parent(merge.left(), merge.start(), merge.at());
+    NewShards.Parent right = parent(merge.right(), merge.at(), merge.end());
+    if (!child.reaches(at.index())
+        && !child.earlyMerge().complete(left.index(), right.index(), at.term(), at.index())
+        && owner.hasTime()
+        && !stores.newShards().merge(left, right, child, at.term(), at.index())) {
+      owner.lacksRoom(merge.newShardId());
     }
     roster.remove(merge.left());
     roster.remove(merge.right());

@@ -3,17 +3,19 @@ package io.silkkv.raftsm.prepare;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.shard.EarlyMerge;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Flushes and trims the parents of a merge. The merge would otherwise rewrite what a split has left
- * in their SST files, while their calls wait.
+ * Flushes and trims the parents of a merge, and opens their {@link EarlyMerge}. The trim spares a
+ * merge from rewriting what a split has left in their SST files.
  *
  * @param claims its own, so that the group's snapshots and repairs do not see the child
  */
@@ -36,8 +38,8 @@ record MergePreparation(
     return CompletableFuture.allOf(
             trim(merge.left(), merge.start(), merge.at()),
             trim(merge.right(), merge.at(), merge.end()))
-        .thenRunAsync(this::createDirectory, executor)
-        .thenCompose(created -> finish());
+        .thenCompose(trimmed -> flushParents())
+        .thenRunAsync(this::openChild, executor);
   }
 
   private CompletableFuture<?> trim(long shardId, Slice start, Slice end) {
@@ -45,19 +47,36 @@ record MergePreparation(
         .thenCompose(flushed -> on(shardId, store -> store.engine().trim(start, end)));
   }
 
-  private void createDirectory() {
+  private void openChild() {
     try {
       if (!state.isClosed() && isAhead()) {
-        claims.newShards().prepareMerge(claims.get(newShardId()));
+        claims
+            .get(newShardId())
+            .earlyMerge()
+            .open(
+                part(merge.left(), merge.start(), merge.at()),
+                part(merge.right(), merge.at(), merge.end()));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Writes have gone on meanwhile, and the merge must flush whatever is in memory. */
+  private EarlyMerge.Part part(long shardId, Slice start, Slice end) {
+    return new EarlyMerge.Part(
+        Objects.requireNonNull(state.stores().find(shardId), "a parent has left"), start, end);
+  }
+
+  /** Writes have gone on meanwhile, and a merge of files must flush whatever is in memory. */
   @Override
   public CompletableFuture<?> finish() {
+    ReplicaStore child = claims.find(newShardId());
+    return child != null && child.earlyMerge().isOpen()
+        ? CompletableFuture.allOf()
+        : flushParents();
+  }
+
+  private CompletableFuture<?> flushParents() {
     return CompletableFuture.allOf(
         on(merge.left(), ReplicaStore::flush), on(merge.right(), ReplicaStore::flush));
   }

@@ -179,6 +179,11 @@ public final class Salvage {
         // It stands in for files that are lost, or that never arrived.
         return;
       }
+      if (has.sequence() > 0 && !has.isAfter(LogPosition.NONE)) {
+        // It has only what its parents had flushed some time before.
+        found.addWarnings("shard " + shardId + " is left out: its merge was only prepared");
+        return;
+      }
       if (copy.getGroup() == 0 && new EarlyMark(disk.files(), directory).exists()) {
         // Its parent has newer writes, here or on another node, but the higher id would win.
         found.addWarnings(

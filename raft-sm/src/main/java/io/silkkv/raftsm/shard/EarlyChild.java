@@ -62,15 +62,9 @@ public final class EarlyChild {
   void open(Path checkpoint, long index, @Nullable CorruptionException parentRepaired)
       throws IOException {
     try (ReplicaStore.Held held = store.hold()) {
-      try {
-        if (!held.isClosed() && (held.engine() == null || !store.canStore(index))) {
-          repairedBeforeCopy = parentRepaired;
-          held.swapIn(checkpoint);
-        }
-      } catch (IOException | RuntimeException failure) {
-        held.forget();
-        var unused = swap.delete();
-        throw failure;
+      if (!held.isClosed() && (held.engine() == null || !store.canStore(index))) {
+        repairedBeforeCopy = parentRepaired;
+        held.swapInOrEmpty(checkpoint);
       }
     }
   }

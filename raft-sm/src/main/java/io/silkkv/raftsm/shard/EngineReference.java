@@ -5,6 +5,7 @@ import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.PinnedTables;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
@@ -166,6 +167,11 @@ final class EngineReference implements StorageEngine {
   @Override
   public LogPosition checkpoint(Path target) {
     return ask(engine -> engine.checkpoint(target));
+  }
+
+  @Override
+  public PinnedTables pinTables() {
+    return ask(StorageEngine::pinTables);
   }
 
   @Override

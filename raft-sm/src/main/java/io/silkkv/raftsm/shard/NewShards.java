@@ -120,17 +120,20 @@ public final class NewShards {
     return child.exists();
   }
 
-  /** Does those fsyncs of a merge that do not depend on its parents. */
-  public void prepareMerge(ReplicaStore child) throws IOException {
-    child.directories().createDirectory();
-  }
-
   /**
-   * Gives a store the keys and sessions of two, if both are just at their indexes and sound.
+   * Gives a store the keys and sessions of two, if both are just at their indexes and sound. Waits
+   * for the disk, which an {@link EarlyMerge} does not.
    *
    * @return false when the disk had no room; then no store has changed, and it may be tried again
    */
   public boolean merge(Parent left, Parent right, ReplicaStore child, long term, long index)
+      throws IOException {
+    synchronized (child.earlyChild().copying) {
+      return mergeFiles(left, right, child, term, index);
+    }
+  }
+
+  private boolean mergeFiles(Parent left, Parent right, ReplicaStore child, long term, long index)
       throws IOException {
     // It flushes while this thread waits for the left one.
     right.store().flushSoon();
@@ -164,8 +167,11 @@ public final class NewShards {
         after ->
             HistoryRecords.merged(
                 after, left.parent.start(), right.parent.end(), child.shardId(), sequence);
-    left.store().retire(left.copy, end);
-    right.store().retire(right.copy, end);
+    for (Source source : List.of(left, right)) {
+      if (source.copy.state().watched()) {
+        source.store().endHistory(source.copy.position().sequence(), end).run();
+      }
+    }
     ShardState state = ShardState.merged(left.copy.state(), right.copy.state());
     Path made = child.directories().scratch(MADE);
     try {

@@ -61,7 +61,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It takes a {@link Step} only if it has taken the one before and not this one. So any thread
  * may offer it any step, again or too early, and a copy that is ahead may take its place at any
- * time. {@link StoreCheckpoints}, {@link StoreRebuilds} and {@link EarlyChild} bring such copies.
+ * time. {@link StoreCheckpoints}, {@link StoreRebuilds}, {@link EarlyChild} and {@link EarlyMerge}
+ * bring such copies.
  *
  * <p>Locks: one mutex covers applying and rotating, so that the table stored with a flush describes
  * exactly the flushed position. Engine locks are taken inside it. Engine callbacks never wait for
@@ -83,12 +84,13 @@ public final class ReplicaStore implements AutoCloseable {
   private final StoreCheckpoints checkpoints;
   private final StoreRebuilds rebuilds;
   private final EarlyChild early;
+  private final EarlyMerge earlyMerge;
 
   /** What cannot be read; null when nothing is known. */
   private final AtomicReference<@Nullable CorruptionException> damage = new AtomicReference<>();
 
-  /** Deleted marks of its children, which its next flush makes durable first. */
-  private final Queue<EarlyMark> deletedMarks = new ConcurrentLinkedQueue<>();
+  /** The syncs in other shards' files that its next flush does first. */
+  private final Queue<Runnable> beforeFlush = new ConcurrentLinkedQueue<>();
 
   private final AtomicLong loggedBytes = new AtomicLong();
 
@@ -155,6 +157,7 @@ public final class ReplicaStore implements AutoCloseable {
     this.checkpoints = new StoreCheckpoints(this, setup, swap);
     this.rebuilds = new StoreRebuilds(this, setup, swap);
     this.early = new EarlyChild(this, swap, new EarlyMark(setup.files(), swap.engine()));
+    this.earlyMerge = new EarlyMerge(this, setup);
     reference.tellDamage(this::damaged);
   }
 
@@ -238,7 +241,8 @@ public final class ReplicaStore implements AutoCloseable {
         take(
             step,
             now -> {
-              now.engine().flushAfter(childStored.thenAccept(deletedMarks::add));
+              now.engine()
+                  .flushAfter(childStored.thenAccept(mark -> beforeNextFlush(mark::syncDeletion)));
               return applyTo(now, split, step);
             });
     return results != null;
@@ -262,6 +266,14 @@ public final class ReplicaStore implements AutoCloseable {
 
   public EarlyChild earlyChild() {
     return early;
+  }
+
+  public EarlyMerge earlyMerge() {
+    return earlyMerge;
+  }
+
+  void beforeNextFlush(Runnable sync) {
+    beforeFlush.add(sync);
   }
 
   /** Whether the steps up to an index are in its files, or a flush can put them there. */
@@ -319,12 +331,15 @@ public final class ReplicaStore implements AutoCloseable {
     }
   }
 
-  /** Ends the history of a shard that is merged, durably: no replay repeats a finished merge. */
-  void retire(StoreCheckpoints.Copy<?> last, LongFunction<HistoryRecord> end) {
-    if (last.state().watched()) {
-      history.record(end.apply(last.position().sequence()));
-      history.sync(last.position().sequence());
-    }
+  /**
+   * Ends the history of a watched shard that is merged.
+   *
+   * @param last the sequence of its last step
+   * @return the sync that must come before the child is durable: no replay repeats a finished merge
+   */
+  Runnable endHistory(long last, LongFunction<HistoryRecord> end) {
+    history.record(end.apply(last));
+    return () -> history.sync(last);
   }
 
   /** The ingest that is its next step, if its table was not on this node; else null. */
@@ -719,6 +734,11 @@ public final class ReplicaStore implements AutoCloseable {
       engine.close();
       throw failure;
     }
+    use(engine, state);
+  }
+
+  @GuardedBy("mutex")
+  private void use(StorageEngine engine, ShardState state) {
     engine.startClock(state.clock().millis());
     sweep = null;
     Open opened = new Open(engine, state, new CommandApplier(engine, state, intentMemory));
@@ -825,6 +845,20 @@ public final class ReplicaStore implements AutoCloseable {
       }
     }
 
+    /** As a flush would store it now. */
+    ShardState copyOfState() {
+      return ShardState.decode(Objects.requireNonNull(open).state().encode(), setup.sessions());
+    }
+
+    /** Takes the state for what the engine has got without a step, and begins to flush both. */
+    void goOnWith(byte[] state) {
+      Open before = Objects.requireNonNull(open);
+      before.applier().close();
+      shown = false;
+      use(before.engine(), ShardState.decode(state, setup.sessions()));
+      var unused = rotate(Objects.requireNonNull(open));
+    }
+
     /** Opens and closes another engine, which reports damage to this store. */
     void tryOpening(Path directory) {
       setup.opener().open(directory, new Callbacks()).close();
@@ -861,6 +895,17 @@ public final class ReplicaStore implements AutoCloseable {
       openOrStartEmpty();
     }
 
+    /** As {@link #swapIn}, for data that others have too: a failure leaves the store empty. */
+    void swapInOrEmpty(Path checkpoint) throws IOException {
+      try {
+        swapIn(checkpoint);
+      } catch (IOException | RuntimeException failure) {
+        forget();
+        var unused = swap.delete();
+        throw failure;
+      }
+    }
+
     /** As {@link #swapIn}, but a failure ends the node: the store may have lost its only files. */
     void swapInOrEnd(Path checkpoint) throws IOException {
       try {
@@ -888,8 +933,8 @@ public final class ReplicaStore implements AutoCloseable {
 
     @Override
     public void flushing(LogPosition position) {
-      for (EarlyMark mark = deletedMarks.poll(); mark != null; mark = deletedMarks.poll()) {
-        mark.syncDeletion();
+      for (Runnable sync = beforeFlush.poll(); sync != null; sync = beforeFlush.poll()) {
+        sync.run();
       }
       history.sync(position.sequence());
     }

@@ -314,31 +314,56 @@ class PreparedChangesTest {
   }
 
   @Test
-  void aMergeAwaitsTwoFlushesAndSevenFsyncsAndRewritesNothing() throws IOException {
+  void aMergeAwaitsNoFsyncAndOpensNoFile() throws IOException {
     history.split(10);
     history.prepareMerge(10);
     history.put(4, 14);
-    long flushes = flushes(2) + flushes(5);
+    blockSyncsIn(SimulatedNode.SHARDS);
+    List<Call> calls = recordOwnCalls();
+
+    history.merge(10);
+    history.put(5, 14);
+
+    assertThat(calls).isEmpty();
+    assertSurvivesAPowerCut();
+    unblocked.complete(null);
+    store(6).flush().join();
+    assertSurvivesAPowerCut();
+    history.verify(history.leader);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"flush", "ingest", "repair"})
+  void aMergeTakesTheFilesOfAParentThatHasGotOthers(String cause) throws Exception {
+    history.split(10);
+    history.prepareMerge(10);
+    switch (cause) {
+      case "flush" -> {
+        history.put(4, 14);
+        store(5).flush().join();
+      }
+      case "ingest" -> history.ingest(2, history.stage(2), false);
+      default -> repair(2);
+    }
+    history.put(6, 16);
     List<Call> calls = recordOwnCalls();
 
     history.merge(10);
 
-    assertThat(flushes(2) + flushes(5) - flushes).isEqualTo(2);
-    assertThat(calls).filteredOn(PreparedChangesTest::isSync).hasSize(7);
-    assertThat(calls)
-        .noneMatch(
-            call ->
-                call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst"));
+    assertThat(calls).anyMatch(call -> call.operation() == Operation.LINK);
+    assertThat(store(6).flushed()).isEqualTo(store(6).applied());
     history.verify(history.leader);
   }
 
   @Test
-  void aMergedShardIsDurableOnceItServes() throws IOException {
+  void aMergeThatCannotBeOpenedEarlyTakesTheFiles() throws IOException {
     history.split(10);
+    files.failWhen(call -> call.path().startsWith(SimulatedNode.SHARDS.resolve("6/engine")));
     history.prepareMerge(10);
+    files.heal();
+    history.put(4, 14);
     history.merge(10);
-    assertThat(disk.crashCloneLosingAll().exists(SimulatedNode.SHARDS.resolve("6/engine/CURRENT")))
-        .isTrue();
+    history.verify(history.leader);
   }
 
   @Test

@@ -3,9 +3,11 @@ package io.silkkv.raftsm.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.EngineMerge;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
+import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.FileSystem;
@@ -200,6 +202,30 @@ class SalvageTest {
     log.add(change(new RosterChange.Divide(2, new Split(5, Slice.utf8("m"), Slice.utf8("z")))));
     write(2, log);
     assertThat(survey().getCopiesList()).extracting(ShardCopy::getSequence).containsExactly(4L, 4L);
+  }
+
+  @Test
+  void aMergeThatWasOnlyPreparedIsLeftOut() throws IOException {
+    write(2, List.of(change(new RosterChange.Found(List.of(2L))), put("a"), put("x")));
+    survey();
+    Files.createDirectories(dir.resolve("shards/5"));
+    try (EngineResources resources =
+        EngineResources.create(
+            new LocalFileSystem(new IoCounters()), 16L << 20, 1L << 20, System::nanoTime, 1)) {
+      Path parent = dir.resolve("shards/recovery/shards/2/engine");
+      EngineMerge.write(
+          resources,
+          EngineOptions.DEFAULTS,
+          List.of(new EngineMerge.Part(parent, Slice.EMPTY, Slice.utf8("z"))),
+          dir.resolve("shards/5/engine"),
+          new LogPosition(0, -1, 2),
+          new byte[0]);
+    }
+
+    Survivor found = survey();
+
+    assertThat(found.getCopiesList()).extracting(ShardCopy::getShardId).containsExactly(2L);
+    assertThat(found.getWarningsList()).anyMatch(line -> line.startsWith("shard 5 is left out"));
   }
 
   private Survivor survey() throws IOException {

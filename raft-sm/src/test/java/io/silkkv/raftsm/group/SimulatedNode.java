@@ -54,7 +54,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   long entryLimit = Long.MAX_VALUE;
   final Members member = new Members(List.of("peer"));
 
-  /** Whether {@link #catchUp} prepares the splits that it is about to apply. */
+  /** Whether {@link #catchUp} prepares the splits and merges that it is about to apply. */
   boolean looksAhead;
 
   /** Whether it tells its progress as a release that does not prepare. */
@@ -156,12 +156,16 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     }
   }
 
-  private void prepareNextSplit(long group) throws IOException {
+  private void prepareNextChange(long group) throws IOException {
     List<LogEntry> log = logs.get(group);
     for (LogEntry entry : log.subList((int) group(group).roster().index() + 1, log.size())) {
       if (entry instanceof LogEntry.Change change
           && change.change() instanceof RosterChange.Divide divide) {
         prepare(group, divide, divide.split().newShardId(), () -> {});
+        return;
+      } else if (entry instanceof LogEntry.Change change
+          && change.change() instanceof RosterChange.Merge merge) {
+        prepare(group, merge, merge.newShardId(), () -> {});
         return;
       }
     }
@@ -184,7 +188,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     double bias = random.nextDouble(0.01, 0.99);
     while (lags(2) || lags(3)) {
       if (looksAhead && random.nextBoolean()) {
-        prepareNextSplit(random.nextLong(2, 4));
+        prepareNextChange(random.nextLong(2, 4));
       }
       applyNext(!lags(3) || (lags(2) && random.nextDouble() < bias) ? 2 : 3);
       if (random.nextInt(4) == 0) {

@@ -90,6 +90,7 @@ final class ClientCore {
     CompletableFuture<Void> loaded = onLoop.thenCompose(started -> dispatcher.loadMap());
     try {
       loop.execute(() -> onLoop.complete(null));
+      FirstUses.play();
       loaded.get(timeoutNanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException ended) {
       throw new KvException.Closed(false);

@@ -42,8 +42,8 @@ public final class KvClient implements AutoCloseable {
   /**
    * Connects to a node and loads the shard map, which the first call would otherwise do within its
    * own deadline. In a new JVM that takes about a second, mostly for loading classes, so call this
-   * when the application starts. It tries each endpoint twice, and returns at once if the client
-   * already has a shard map.
+   * when the application starts. Meanwhile it loads the classes that a change of leaders or shards
+   * needs. It tries each endpoint twice, and returns at once if the client already has a shard map.
    *
    * @throws KvException if no node answers or accepts the credentials. The client stays usable, and
    *     its next call tries again.

@@ -200,7 +200,7 @@ final class RouteCache {
     changed.accept(next);
   }
 
-  private static @Nullable ShardMap merge(ShardMap known, ErrorDetail failure) {
+  static @Nullable ShardMap merge(ShardMap known, ErrorDetail failure) {
     try {
       return known.withCurrent(
           failure.getCurrentShardsList().stream().map(Shard::fromProto).toList());

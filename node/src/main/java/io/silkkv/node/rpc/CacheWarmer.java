@@ -1,7 +1,11 @@
 package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.EngineException;
+import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.ReadMode;
@@ -10,16 +14,23 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Prepares the target of a leader transfer, while the old leader still serves: the target reads the
  * keys that were read here lately. That fills its block cache. These are ordinary follower reads,
- * so they also wait until it has applied the log, and every release answers them. Thread-safe.
+ * so they also wait until it has applied the log, and every release answers them. Shards that are
+ * all in memtables have nothing to warm. Thread-safe.
  */
 record CacheWarmer(
-    RecentReads recent, ShardMapHolder maps, Forwarder forwarder, LongSupplier nanoTime) {
+    RecentReads recent,
+    ShardMapHolder maps,
+    ReplicaDirectory replicas,
+    Forwarder forwarder,
+    LongSupplier nanoTime) {
   /** How long a transfer waits for it. Short, because the reason may be a slow leader. */
   static final Duration LIMIT = Duration.ofMillis(300);
 
@@ -37,9 +48,29 @@ record CacheWarmer(
         .filter(node -> node.peerId().equals(peerId))
         .findAny()
         .ifPresentOrElse(
-            node -> read(recent.of(map, group, MOST_KEYS), node.nodeId(), deadline, done),
+            node -> read(keysOf(map, group), node.nodeId(), deadline, done),
             () -> done.complete(null));
     return done;
+  }
+
+  private List<ByteString> keysOf(ShardMap map, long group) {
+    Set<Long> shards =
+        map.shards().stream()
+            .filter(shard -> shard.groupNumber() == group)
+            .map(Shard::shardId)
+            .filter(this::hasTables)
+            .collect(Collectors.toSet());
+    return recent.of(key -> shards.contains(map.find(key).shardId()), MOST_KEYS);
+  }
+
+  private boolean hasTables(long shardId) {
+    Replica replica = replicas.replica(shardId);
+    try {
+      return replica != null
+          && replica.engine().stats().levels().stream().anyMatch(level -> level.files() > 0);
+    } catch (EngineException unavailable) {
+      return false;
+    }
   }
 
   private void read(

@@ -151,7 +151,7 @@ public final class DataPlane implements AutoCloseable {
     maps.onUpdate(loads::retain);
     maps.onUpdate(map -> retries.wake());
     this.forwarder = new Forwarder(nodeId, locator, leaders, inFlight, channels, nanoTime);
-    this.warmer = new CacheWarmer(new RecentReads(), maps, forwarder, nanoTime);
+    this.warmer = new CacheWarmer(new RecentReads(), maps, replicas, forwarder, nanoTime);
     InnerCalls inner = new InnerCalls(this::dispatch, channels.threads(), nanoTime);
     this.transactions = new Transactions(nodeId, inner, locator::map, replicas, loop);
     this.lockQueue = new LockQueue(channels.threads(), nanoTime, transactions.report());

@@ -1,11 +1,11 @@
 package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.router.ShardMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A sample of the keys that this node has read lately, 2 MiB at most. Thread-safe. */
@@ -34,13 +34,13 @@ final class RecentReads {
     }
   }
 
-  /** Distinct keys of a group, the newest first. */
-  List<ByteString> of(ShardMap map, long group, int limit) {
+  /** Distinct keys, the newest first. */
+  List<ByteString> of(Predicate<ByteString> wanted, int limit) {
     Set<ByteString> keys = new LinkedHashSet<>();
     int newest = last;
     for (int age = 0; age < KEYS && keys.size() < limit; age++) {
       ByteString key = ring.get(Math.floorMod(newest - age, KEYS));
-      if (key != null && map.find(key).groupNumber() == group) {
+      if (key != null && wanted.test(key)) {
         keys.add(key);
       }
     }

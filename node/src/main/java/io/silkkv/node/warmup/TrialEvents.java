@@ -11,21 +11,27 @@ import io.silkkv.v1.TransferLeadershipRequest;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A split, a merge and a leader transfer under the trial's load. The JIT leaves out branches that
- * it has never seen taken, so the first real event would send the request path back to the
- * interpreter. For one thread.
+ * Leader transfers, a split and a merge under the trial's load. They bring redirects and lines of
+ * the audit log along. For one thread.
+ *
+ * <p>The first round begins at once, since a first event loads hundreds of classes, and so gains
+ * most from a short warm-up. The second waits until the JIT records branches. It leaves out those
+ * that it has never seen taken, so a real event would send the request path back to the
+ * interpreter.
  */
 final class TrialEvents {
-  private enum Event {
+  /** The most frequent first. */
+  enum Event {
+    TRANSFER,
     SPLIT,
-    MERGE,
-    TRANSFER
+    MERGE
   }
 
-  private static final List<Event> EVENTS = List.of(Event.values());
+  private static final List<Event> ROUND = List.of(Event.values());
 
   private final List<? extends Channel> nodes;
   private final ByteString splitKey;
@@ -38,13 +44,21 @@ final class TrialEvents {
     this.splitKey = splitKey;
   }
 
-  /** How many events the cluster has accepted. */
-  int accepted() {
-    return accepted;
+  /** The events that the cluster has accepted, in their order. */
+  List<Event> accepted() {
+    return IntStream.range(0, accepted).mapToObj(TrialEvents::event).toList();
   }
 
-  /** Asks for the next event once the map shows the end of the last. Never waits. */
-  void advance(ShardMap map) throws InterruptedException {
+  private static Event event(int number) {
+    return ROUND.get(number % ROUND.size());
+  }
+
+  /**
+   * Asks for the next event once the map shows the end of the last. Never waits.
+   *
+   * @param rounds how many may have begun by now
+   */
+  void advance(ShardMap map, int rounds) throws InterruptedException {
     if (request != null && request.isDone()) {
       try {
         request.get();
@@ -55,10 +69,11 @@ final class TrialEvents {
       }
       request = null;
     }
-    if (request == null && accepted < EVENTS.size() && map.allows(Feature.SHARED_GROUPS)) {
-      Event next = EVENTS.get(accepted);
+    if (request == null && accepted < rounds * ROUND.size()) {
+      Event next = event(accepted);
       boolean isSplit = map.find(splitKey).start().equals(splitKey);
-      if (isSplit == (next == Event.MERGE)) {
+      boolean allowed = next == Event.TRANSFER || map.allows(Feature.SHARED_GROUPS);
+      if (allowed && isSplit == (next == Event.MERGE)) {
         request = ask(next, map);
       }
     }

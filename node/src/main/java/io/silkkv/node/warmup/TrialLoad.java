@@ -39,9 +39,8 @@ final class TrialLoad implements AutoCloseable {
   private static final int BACKGROUND_PART = 65;
 
   /** The JIT records the branches of a method only once it has run a few hundred times. */
-  private static final int MESSAGES_BEFORE_EVENTS = 128;
+  private static final int MESSAGES_BEFORE_PROFILES = 256;
 
-  private static final int MESSAGES_PER_EVENT_STEP = 8;
   private static final ByteString MIDDLE_KEY = ByteString.copyFromUtf8("key3");
   private static final int KEYS = 512;
   private static final int PACKED = 16;
@@ -67,25 +66,31 @@ final class TrialLoad implements AutoCloseable {
   /** Renewed only after an error, so that calls with an old route are rehearsed too. */
   private ShardMap routes;
 
-  /** How many calls succeeded, and how many {@link TrialEvents} were accepted. */
-  record Counts(int calls, int events) {}
+  /**
+   * How far a trial came.
+   *
+   * @param calls that succeeded
+   * @param percent of all its messages
+   */
+  record Progress(int calls, int percent, List<TrialEvents.Event> events) {
+    static final Progress NONE = new Progress(0, 0, List.of());
+  }
 
   private TrialLoad(TrialCluster cluster) {
     this.cluster = cluster;
     this.routes = cluster.map();
   }
 
-  static Counts run(TrialCluster cluster, BooleanSupplier over) throws InterruptedException {
+  static Progress run(TrialCluster cluster, BooleanSupplier over) throws InterruptedException {
     try (TrialLoad load = new TrialLoad(cluster)) {
       cluster.addresses().forEach(load::connect);
       TrialEvents events = new TrialEvents(load.channels, MIDDLE_KEY);
-      for (int message = 0; message < MESSAGES && !over.getAsBoolean(); message++) {
-        if (message >= MESSAGES_BEFORE_EVENTS && message % MESSAGES_PER_EVENT_STEP == 0) {
-          events.advance(cluster.map());
-        }
+      int message = 0;
+      for (; message < MESSAGES && !over.getAsBoolean(); message++) {
+        events.advance(cluster.map(), message < MESSAGES_BEFORE_PROFILES ? 1 : 2);
         load.send(load.message(message));
       }
-      return new Counts(load.answered, events.accepted());
+      return new Progress(load.answered, 100 * message / MESSAGES, events.accepted());
     }
   }
 

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -65,14 +66,12 @@ public final class WarmUp {
     LOG.info("warming up, for up to {} ms", limitMillis);
     long end = began + TimeUnit.MILLISECONDS.toNanos(limitMillis);
     try {
-      TrialLoad.Counts done =
+      TrialLoad.Progress done =
           rehearse(() -> nanoTime.getAsLong() - end >= 0 || awaited.getAsBoolean(), starter);
       long millis = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - began);
       LOG.info(
-          "warmed up with {} calls in {} ms, and {} planned events",
-          done.calls(),
-          millis,
-          done.events());
+          "warmed up for {} ms: {} calls, which is {}% of the trial, and the events {}",
+          millis, done.calls(), done.percent(), done.events().toString().toLowerCase(Locale.ROOT));
     } catch (IOException | RuntimeException e) {
       LOG.warn("the warm-up failed, so the first calls may be slow", e);
     } catch (InterruptedException e) {
@@ -82,15 +81,13 @@ public final class WarmUp {
     collect();
   }
 
-  private TrialLoad.Counts rehearse(BooleanSupplier over, Starter starter)
+  private TrialLoad.Progress rehearse(BooleanSupplier over, Starter starter)
       throws IOException, InterruptedException {
     // An operator would take the trial's nodes for real ones.
     QuietLog quiet = QuietLog.begin(nanoTime);
     try (quiet;
         TrialCluster cluster = new TrialCluster(PrivateDirectories.createNew(scratch))) {
-      return cluster.start(starter, over)
-          ? TrialLoad.run(cluster, over)
-          : new TrialLoad.Counts(0, 0);
+      return cluster.start(starter, over) ? TrialLoad.run(cluster, over) : TrialLoad.Progress.NONE;
     }
   }
 

@@ -23,6 +23,7 @@ import io.silkkv.node.tls.TlsWatch;
 import io.silkkv.node.transport.ClientMeters;
 import io.silkkv.node.transport.Connections;
 import io.silkkv.node.transport.GrpcEndpoint;
+import io.silkkv.node.warmup.CompilerPriority;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.util.Objects;
@@ -202,6 +203,11 @@ public final class KvNode implements AutoCloseable {
   /** Completes when the node has caught up since its start. */
   public CompletableFuture<Void> ready() {
     return core.readiness().ready();
+  }
+
+  /** For a node that has its process to itself. */
+  void putCallsBeforeCompilers() {
+    CompilerPriority.start(core.loop(), machine.idleCpu());
   }
 
   /** The shard map, as far as this node knows it. */

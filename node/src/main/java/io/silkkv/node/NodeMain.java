@@ -78,6 +78,9 @@ public final class NodeMain {
       var unused = node.ready().thenRun(() -> System.out.println(readyLine(node.self())));
       unused =
           node.forgotten().thenRun(() -> System.out.println("forgotten node=" + node.self().id()));
+      if (config.get(Setting.NODE_COMPILERS_YIELD)) {
+        unused = node.ready().thenRun(node::putCallsBeforeCompilers);
+      }
     } catch (ConfigException e) {
       fail(StartException.BAD_INPUT, e.getMessage());
     } catch (StartException e) {

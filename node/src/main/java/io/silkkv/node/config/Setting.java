@@ -240,6 +240,12 @@ public final class Setting<T> {
           flag(),
           "false",
           "Warms up at a restart even if all other nodes are down, which prolongs the outage.");
+  public static final Setting<Boolean> NODE_COMPILERS_YIELD =
+      of(
+          "node.compilers-yield",
+          flag(),
+          "true",
+          "The JIT compilers get only the CPU time that calls leave, unless they starve.");
   public static final Setting<Long> NODE_DISK_RESERVE_BYTES =
       auto(
           "node.disk-reserve-bytes",

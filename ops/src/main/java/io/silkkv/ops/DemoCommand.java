@@ -27,15 +27,16 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Kills a leader in the middle of a burst, and shows that nothing acknowledged is missing. */
+/** Kills a leader under a steady load, and shows that nothing acknowledged is missing. */
 @Command(
     name = "demo",
     description =
-        "Starts a cluster in a temporary directory, writes a burst, kills the leader with"
+        "Starts a cluster in a temporary directory, writes at a steady rate, kills the leader with"
             + " -9 half-way, and then checks that every acknowledged write is there.",
     mixinStandardHelpOptions = true)
 final class DemoCommand implements Callable<Integer> {
@@ -99,12 +100,15 @@ final class DemoCommand implements Callable<Integer> {
     try (AdminClient admin = new AdminClient(cluster.spec().endpoints(), Duration.ofSeconds(2));
         KvClient client =
             KvClient.builder().endpoints(cluster.spec().endpoints()).deadline(CALL_LIMIT).build()) {
+      DemoWrites writes = new DemoWrites(client.async()::put, console.nanoClock());
+      say("measuring what this machine can carry");
+      int rate = writes.findRate();
       String victim = admin.leader(FIRST_DATA_SHARD).orElse("n1");
       say(
-          "writing for %d s with %d puts of %d bytes in flight; the leader is %s",
-          seconds, DemoWrites.IN_FLIGHT, DemoWrites.VALUE_BYTES, victim);
-      DemoWrites writes = new DemoWrites(client.async(), console.nanoClock());
-      CompletableFuture<DemoWrites.Outcome> load = CompletableFuture.supplyAsync(writes::run);
+          "writing for %d s, %,d puts of %d bytes a second; the leader is %s",
+          seconds, rate, DemoWrites.VALUE_BYTES, victim);
+      CompletableFuture<DemoWrites.Outcome> load =
+          CompletableFuture.supplyAsync(() -> writes.run(rate, LockSupport::parkNanos));
       try {
         killAndStart(cluster.node(victim), writes);
       } finally {

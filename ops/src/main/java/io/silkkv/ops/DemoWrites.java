@@ -1,29 +1,40 @@
 package io.silkkv.ops;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.client.AsyncKvClient;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
-/** Numbered puts whose values follow from their keys, and which of them were acknowledged. */
+/**
+ * Numbered puts at a steady rate, whose values follow from their keys, and which of them were
+ * acknowledged. A latency counts from when its put was due, so a pause shows whole.
+ */
 final class DemoWrites {
   static final String PREFIX = "demo/";
-  static final int IN_FLIGHT = 64;
   static final int VALUE_BYTES = 256;
+
+  private static final long SECOND = 1_000_000_000;
+  private static final int MOST_PER_SECOND = 2_000;
+  private static final int MOST_IN_FLIGHT = 8_192;
+
+  /** Lone puts measure the machine for so long. They warm the client up too. */
+  private static final long TRIAL_NANOS = 3 * SECOND;
 
   /** What became of the puts; {@code acknowledged} holds their numbers. */
   record Outcome(int issued, BitSet acknowledged, @Nullable Throwable firstFailure) {}
 
-  private final AsyncKvClient client;
+  private final BiFunction<byte[], byte[], CompletableFuture<?>> put;
   private final LongSupplier nanoClock;
   private final Recorder latencies = new Recorder(3);
-  private final Semaphore room = new Semaphore(IN_FLIGHT);
+  private final Semaphore room = new Semaphore(MOST_IN_FLIGHT);
 
   @GuardedBy("this")
   private final BitSet acknowledged = new BitSet();
@@ -34,27 +45,59 @@ final class DemoWrites {
   /** Set by any thread, read by the one that writes. */
   private volatile boolean stopped;
 
-  DemoWrites(AsyncKvClient client, LongSupplier nanoClock) {
-    this.client = client;
+  /** Confined to {@link #findRate} and then to {@link #run}. */
+  private int issued;
+
+  DemoWrites(BiFunction<byte[], byte[], CompletableFuture<?>> put, LongSupplier nanoClock) {
+    this.put = put;
     this.nanoClock = nanoClock;
   }
 
-  /** Writes until {@link #stop}, then waits for the answers; the client's deadline bounds that. */
-  Outcome run() {
-    int issued = 0;
-    while (!stopped) {
-      room.acquireUninterruptibly();
-      int number = issued++;
-      long began = nanoClock.getAsLong();
-      var unused =
-          client
-              .put((PREFIX + number).getBytes(StandardCharsets.UTF_8), value(number))
-              .whenComplete((version, failure) -> answered(number, began, failure));
+  /**
+   * Puts a second that this machine carries with room to spare: half of what one writer reaches,
+   * rounded down to tens.
+   */
+  int findRate() {
+    long began = nanoClock.getAsLong();
+    long now = began;
+    for (; now - began < TRIAL_NANOS; now = nanoClock.getAsLong()) {
+      issue(now).join();
     }
-    room.acquireUninterruptibly(IN_FLIGHT);
+    latencies.reset();
+    long half = issued * SECOND / (now - began) / 2;
+    return (int) Math.max(10, Math.min(MOST_PER_SECOND, half / 10 * 10));
+  }
+
+  /**
+   * Writes until {@link #stop}, then waits for the answers; the client's deadline bounds that.
+   *
+   * @param pause waits for about so many nanoseconds
+   */
+  Outcome run(int perSecond, LongConsumer pause) {
+    long began = nanoClock.getAsLong();
+    for (long sent = 0; !stopped; ) {
+      long due = began + sent * SECOND / perSecond;
+      long early = due - nanoClock.getAsLong();
+      if (early > 0) {
+        pause.accept(early);
+      } else {
+        var unused = issue(due);
+        sent++;
+      }
+    }
+    room.acquireUninterruptibly(MOST_IN_FLIGHT);
     synchronized (this) {
       return new Outcome(issued, acknowledged, firstFailure);
     }
+  }
+
+  /** The result never fails. */
+  private CompletableFuture<?> issue(long due) {
+    room.acquireUninterruptibly();
+    int number = issued++;
+    return put.apply((PREFIX + number).getBytes(StandardCharsets.UTF_8), value(number))
+        .whenComplete((version, failure) -> answered(number, due, failure))
+        .exceptionally(noted -> null);
   }
 
   void stop() {

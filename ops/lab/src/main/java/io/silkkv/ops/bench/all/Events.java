@@ -54,9 +54,11 @@ record Events(List<Sample> samples) {
             "Event",
             "SilkKV: first time, ms",
             "Median (range)",
+            "Slowest call",
             "Failed",
             "etcd: first time, ms",
             "Median (range)",
+            "Slowest call",
             "Failed");
     for (Event event : events()) {
       List<Object> cells = new ArrayList<>(List.of(title(event)));
@@ -67,11 +69,13 @@ record Events(List<Sample> samples) {
                 own.firstTimes().median(Sample::worstP99Millis).value(),
                 own.firstTimes().invalid()));
         cells.add(Cell.range(own.median(Sample::worstP99Millis), own.invalid()));
+        cells.add(Cell.of(own.median(Sample::slowestMillis).max(), own.invalid()));
         cells.add(own.all().isEmpty() ? Cell.NONE : Cell.count((double) own.failed()));
       }
       sheet.row(cells.toArray());
     }
-    return sheet.note("Figures are worst windows. One without a range is a single sample.");
+    return sheet.note(
+        "Figures are worst windows, but for the slowest call of all samples. One without a range is a single sample.");
   }
 
   Sheet faultTable() {

@@ -37,11 +37,7 @@ is_current() {
 # Prints why the jars cannot be built now, if so. A JVM loads classes from them for as long as it runs.
 build_obstacle() {
   local running
-  if [[ -r /proc/self/cmdline ]]; then
-    running="$(cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\0' ' ' || true)"
-  else
-    running="$(ps -Awwo args=)"
-  fi
+  running="$(command_lines)"
   if [[ "$running" == *"-Dsilkkv.lib=$lib "* ]]; then
     echo "processes of this build are running; stop them first"
   elif [[ "$running" == *"-Dmaven.multiModuleProjectDirectory=$root "* ]]; then
@@ -65,11 +61,11 @@ build_if_needed() {
   if is_built && is_current; then
     return
   fi
+  stop_archive_in_background
   obstacle="$(build_obstacle)"
   if [[ -z "$obstacle" ]] && try_lock "$lock" $$; then
     (build) || { rm -f "$lock"; exit 70; }
     rm -f "$lock"
-    echo "silkkv: built. 'silkkv archive' makes later starts quicker; it takes about a minute, so run it while no cluster does." >&2
   elif is_locked "$lock"; then
     build_if_needed
   elif is_built; then

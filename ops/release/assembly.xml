@@ -15,7 +15,8 @@
     <fileSet>
       <directory>bin</directory>
       <excludes>
-        <exclude>*.bash</exclude>
+        <exclude>checkout.bash</exclude>
+        <exclude>lab.bash</exclude>
       </excludes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>

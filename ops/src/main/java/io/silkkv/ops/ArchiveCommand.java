@@ -9,11 +9,14 @@ import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +30,8 @@ import picocli.CommandLine.Parameters;
 /**
  * Makes the archive of classes from which nodes start sooner: a node of three does a little of
  * everything and writes what it loaded when it stops. Another node does so for large heaps. A third
- * archive, for short commands, holds what a {@code kv get} loads. Part of making a distribution;
- * the launcher names the files, and uses them.
+ * archive, for short commands, holds what a {@code kv get} loads. The launcher names the files,
+ * says when they are made, and uses them.
  */
 @Command(
     name = "archive",
@@ -40,13 +43,6 @@ final class ArchiveCommand implements Callable<Integer> {
   private static final int PLACES = 30;
   private static final int NODES = 3;
   private static final int PORTS = 10 * NODES;
-
-  /**
-   * Since Java 25 the archive holds the profiles of optimized methods, and a node skips the slow
-   * code that collects them. With these, the code of a log entry is optimized within the run.
-   */
-  private static final String EAGER_JIT =
-      " -XX:Tier4InvocationThreshold=600 -XX:Tier4CompileThreshold=2000";
 
   /** Generous, because machines that build are busy. */
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -82,6 +78,7 @@ final class ArchiveCommand implements Callable<Integer> {
       throw new OpsException(ExitCode.BAD_INPUT, "cannot write to " + home + "; run as its owner");
     }
     Path root = Files.createTempDirectory("silkkv-archive-");
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> abandon(root), "abandon-trial"));
     try {
       List<NodeArchive> archives = new ArrayList<>();
       archives.add(new NodeArchive(root.resolve("classes.archive"), file, ""));
@@ -108,11 +105,28 @@ final class ArchiveCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
+  /** For a signal, as from the launcher when a real node starts. */
+  private void abandon(Path root) {
+    List<ProcessHandle> trial = ProcessHandle.current().descendants().toList();
+    trial.forEach(ProcessHandle::destroyForcibly);
+    trial.forEach(process -> process.onExit().join());
+    try {
+      if (Files.exists(root)) {
+        LocalCluster.deleteTree(root);
+      }
+    } catch (IOException | UncheckedIOException e) {
+      console.report("cannot remove " + root + ": " + e.getMessage());
+    }
+  }
+
   /** JVMs that start meanwhile find the old file or the new one, also when two of these run. */
   private static void publish(Path draft, Path target, Path root) throws IOException {
     Path whole = target.resolveSibling(root.getFileName() + ".new");
     try {
       Files.copy(draft, whole);
+      try (FileChannel copy = FileChannel.open(whole, StandardOpenOption.READ)) {
+        copy.force(true);
+      }
       Files.move(whole, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(whole);
@@ -162,7 +176,7 @@ final class ArchiveCommand implements Callable<Integer> {
       // The archive is for a node that skips its warm-up too, and must not learn from a trial.
       cluster.start(List.of("node.warm-up-millis=0"), LIMIT);
       step(2, "writing, reading and moving shards");
-      Rehearsal.play(cluster, LIMIT, hasProfiles());
+      Rehearsal.play(cluster, LIMIT);
       kv(
           "-XX:DumpLoadedClassList=" + clientClasses,
           "get",
@@ -184,7 +198,7 @@ final class ArchiveCommand implements Callable<Integer> {
 
   /** The JVM writes the archive when it ends, which is part of the stop and of its limit. */
   private Map<String, String> environment(NodeArchive archive) {
-    String writing = " -XX:" + making + "=" + archive.draft() + (hasProfiles() ? EAGER_JIT : "");
+    String writing = " -XX:" + making + "=" + archive.draft();
     return Map.of(
         "SILKKV_JAVA_OPTS",
         archive.options() + writing,
@@ -193,11 +207,7 @@ final class ArchiveCommand implements Callable<Integer> {
   }
 
   private void step(int number, String what) {
-    console.err().println("  [" + number + "/4] " + what);
-  }
-
-  private static boolean hasProfiles() {
-    return Runtime.version().feature() >= 25;
+    console.err().println("  class archive [" + number + "/4] " + what);
   }
 
   /** Where to look for ports: two of these that start together begin in different places. */

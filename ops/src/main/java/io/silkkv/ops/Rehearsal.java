@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Rehearsal {
   private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
-  private static final int ROUNDS = 50;
+  private static final int ROUNDS = 16;
   private static final int IN_FLIGHT = 100;
 
   /** Rounds from one change of the leader to the next. */
@@ -35,10 +35,6 @@ final class Rehearsal {
 
   private static final String VALUE = "v".repeat(200);
   private static final String LARGE_VALUE = "v".repeat(16 << 10);
-  private static final int LARGE_EVERY = 4;
-
-  /** Puts and gets one after the other, once as the leader and once as a follower. */
-  private static final int LONE_CALLS = 700;
 
   private static final ByteString CUT = ByteString.copyFromUtf8("3");
 
@@ -47,12 +43,7 @@ final class Rehearsal {
 
   private Rehearsal() {}
 
-  /**
-   * Enough of each kind for the node to learn what it does most.
-   *
-   * @param profiles whether the archive also holds what the JIT learns
-   */
-  static void play(LocalCluster cluster, Duration limit, boolean profiles) {
+  static void play(LocalCluster cluster, Duration limit) {
     List<String> endpoints = cluster.spec().endpoints();
     try (KvClient client = KvClient.builder().endpoints(endpoints).deadline(limit).build();
         AdminClient admin = new AdminClient(endpoints, limit)) {
@@ -64,13 +55,6 @@ final class Rehearsal {
         }
         puts.join();
         together(i -> client.async().get(prefix + i)).join();
-      }
-      for (int role = 0; profiles && role < 2; role++) {
-        handOver(cluster, admin);
-        for (int i = 0; i < LONE_CALLS; i++) {
-          client.put("lone/" + i, i % LARGE_EVERY == 0 ? LARGE_VALUE : VALUE);
-          var unused = client.get("lone/" + i);
-        }
       }
       client.put("large", LARGE_VALUE);
       admin.flush(endpoints.get(0));

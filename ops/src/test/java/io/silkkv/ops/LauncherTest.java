@@ -1,6 +1,7 @@
 package io.silkkv.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.silkkv.ops.local.ClusterDirectory;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,8 +45,14 @@ class LauncherTest {
     Files.createDirectories(dir.resolve("dist/lab"));
     script = bin.resolve("silkkv");
     Files.copy(LAUNCHER, script);
-    Files.copy(LAUNCHER.resolveSibling("lab.bash"), script.resolveSibling("lab.bash"));
+    copyParts(script, "archives.bash", "lab.bash");
     assertThat(script.toFile().setExecutable(true)).isTrue();
+  }
+
+  private static void copyParts(Path launcher, String... names) throws IOException {
+    for (String name : names) {
+      Files.copy(LAUNCHER.resolveSibling(name), launcher.resolveSibling(name));
+    }
   }
 
   private Path fakeJdk(String name, String version) throws IOException {
@@ -320,6 +330,7 @@ class LauncherTest {
         .contains(
             "-XX:+UseCompactObjectHeaders",
             "-XX:-AOTAdapterCaching",
+            "-XX:-AOTReplayTraining",
             "-XX:-OmitStackTraceInFastThrow",
             "--enable-final-field-mutation=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
@@ -346,6 +357,64 @@ class LauncherTest {
     Files.createFile(archive25);
     assertThat(run(script, java25, "node").out().lines())
         .contains("-XX:AOTCache=" + archive25, "-Xlog:cds*=off,aot*=off:stderr");
+  }
+
+  @Test
+  void anArchiveIsMadeAgainForAnUpdatedJdkAndOnlyThen() throws Exception {
+    Path home = fakeJdk("jdk25", "25");
+    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", home.toString());
+    Files.createFile(archives("25").get(0));
+    assertThat(run(script, jdk, "archive", "--if-missing").out()).isEmpty();
+    assertThat(run(script, jdk, "node").out()).contains("-XX:+VerifySharedSpaces");
+
+    Files.setLastModifiedTime(home.resolve("bin/java"), FileTime.fromMillis(1_000));
+
+    assertThat(run(script, jdk, "node").out()).doesNotContain(".archive");
+    assertThat(run(script, jdk, "archive", "--if-missing").out()).contains("AOTCacheOutput");
+  }
+
+  @Test
+  void aServiceTriesOnceToMakeAnArchive() throws Exception {
+    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString());
+    assertThat(run(script, jdk, "archive", "--once").out()).contains("AOTCacheOutput");
+    assertThat(run(script, jdk, "archive", "--once")).isEqualTo(new Result(0, "", ""));
+    assertThat(run(script, jdk, "archive").out()).contains("AOTCacheOutput");
+  }
+
+  @Test
+  void theTrialForAnArchiveGetsNoSettingOfTheRealNode() throws Exception {
+    Path home = fakeJdk("jdk25", "25");
+    Files.writeString(home.resolve("bin/java"), "#!/bin/sh\nenv\n");
+    assertThat(runWith(script, "node", "SILKKV_NODE_DATA_DIR", "/real").out()).contains("/real");
+    assertThat(runWith(script, "archive", "SILKKV_NODE_DATA_DIR", "/real").out())
+        .contains("PATH=")
+        .doesNotContain("/real");
+  }
+
+  /** The fake JVM makes an archive for as long as it is left alone. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void atATerminalTheArchiveIsMadeAfterUpAndGivesWayToTheNextNode() throws Exception {
+    Path home = fakeJdk("jdk25", "25");
+    Path making = dir.resolve("making");
+    Files.writeString(
+        home.resolve("bin/java"),
+        "#!/bin/sh\ncase \"$*\" in *AOTCacheOutput*) echo $$ >~/pid; mv ~/pid ~/making; exec sleep 600; esac\n");
+    assertThat(runWith(script, "up").err()).isEmpty();
+
+    Result typed =
+        run(
+            write("typed", "script -qc \"bash '" + script + "' up\" /dev/null </dev/null"),
+            Map.of("SILKKV_JAVA_HOME", home.toString()));
+    assertThat(typed.out()).contains("class archive");
+    await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(making));
+    ProcessHandle maker =
+        ProcessHandle.of(Long.parseLong(Files.readString(making).strip())).orElseThrow();
+
+    assertThat(runWith(script, "status").exitCode()).isZero();
+    assertThat(maker.isAlive()).isTrue();
+    assertThat(runWith(script, "node").exitCode()).isZero();
+    assertThat(maker.onExit()).succeedsWithin(Duration.ofMinutes(2));
   }
 
   @Test
@@ -625,8 +694,7 @@ class LauncherTest {
     void checkOut() throws IOException {
       launcher = Files.createDirectories(dir.resolve("my tree/ops/bin")).resolve("silkkv");
       Files.copy(script, launcher);
-      Files.copy(
-          LAUNCHER.resolveSibling("checkout.bash"), launcher.resolveSibling("checkout.bash"));
+      copyParts(launcher, "archives.bash", "checkout.bash");
       write("my tree/pom.xml", "<project/>");
       source = write("my tree/node/src/main/A.java", "one");
       jar = write("my tree/ops/target/dist/lib/silkkv-ops-1.jar", "one");
@@ -675,8 +743,7 @@ class LauncherTest {
           .satisfiesExactly(
               line -> assertThat(line).isEqualTo("[2/8] SilkKV engine"),
               line -> assertThat(line).isEqualTo("downloading libraries"),
-              line -> assertThat(line).isEqualTo("[7/8] SilkKV ops"),
-              line -> assertThat(line).contains("silkkv archive"));
+              line -> assertThat(line).isEqualTo("[7/8] SilkKV ops"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.silkkv.ops.local;
 
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +31,17 @@ public record Launcher(Path script, Path javaHome) {
           "this command starts other processes through bin/silkkv, so start it that way too");
     }
     return new Launcher(Path.of(script), Path.of(System.getProperty("java.home", "")));
+  }
+
+  /**
+   * Makes the class archive for nodes unless there is one, which takes about a minute. A release
+   * before 0.5.0 keeps what it has.
+   *
+   * @return false when that failed; the process has said why on standard error
+   */
+  public boolean ensureArchive() throws IOException, InterruptedException {
+    return !Files.exists(script.resolveSibling("archives.bash"))
+        || command(List.of("archive", "--if-missing")).inheritIO().start().waitFor() == 0;
   }
 
   /**

@@ -119,7 +119,7 @@ class ClusterIT {
     // A JVM that refuses an archive closes it before the node starts.
     Path maps = Path.of("/proc", String.valueOf(cluster.node("n1").pid()), "maps");
     assertThat(Files.readString(maps))
-        .containsPattern("classes-" + Runtime.version().feature() + "-\\w+\\.archive");
+        .containsPattern("classes-" + Runtime.version().feature() + "-[\\w.]+\\.archive");
     assertThat(Files.readAllLines(cluster.node("n1").logFile().resolveSibling("node.out")))
         .singleElement()
         .asString()

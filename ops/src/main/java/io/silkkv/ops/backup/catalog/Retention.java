@@ -105,7 +105,7 @@ public record Retention(int last, Duration within) {
           && !backup.spacing().isZero()
           && covered.getOrDefault(backup.foundingId(), Instant.MIN).isAfter(backup.taken())) {
         uncounted.add(backup.id());
-      } else       if (before != null
+      } else if (before != null
           && !backup.spacing().isZero()
           && backup.taken().isBefore(before.plus(backup.spacing()))) {
         uncounted.add(backup.id());

@@ -4,9 +4,11 @@ import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.cloud.ApplicationUser;
 import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
 import io.silkkv.ops.network.TcpProxy;
@@ -33,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class SilkSystem implements ClusterSystem {
   private static final Duration LEADER_LIMIT = Duration.ofSeconds(15);
 
+  private final Bench bench;
+  private final Launcher launcher;
   private final LocalCluster cluster;
   private final List<String> nodeIds;
   private final NodeIo io;
@@ -75,6 +79,8 @@ public final class SilkSystem implements ClusterSystem {
     this.name = name;
     this.nanoClock = site.bench().console().nanoClock();
     this.settings = List.copyOf(settings);
+    this.bench = site.bench();
+    this.launcher = variants.launcher(name);
     ClusterWish wish =
         new ClusterWish(
             MEMBERS, ClusterSystem.freePorts(), splitAt.size() + 1, splitAt, UUID::randomUUID);
@@ -82,7 +88,7 @@ public final class SilkSystem implements ClusterSystem {
         LocalCluster.open(
             site.directory().resolve(name),
             withRoles || SilkVariants.isSecure(name) ? wish.withTls() : wish,
-            variants.launcher(name),
+            launcher,
             nanoClock);
     this.user = withRoles ? Optional.of(new ApplicationUser(cluster)) : Optional.empty();
     user.ifPresent(ApplicationUser::issueCertificates);
@@ -116,6 +122,9 @@ public final class SilkSystem implements ClusterSystem {
 
   @Override
   public void start() throws IOException, InterruptedException {
+    if (!launcher.ensureArchive()) {
+      bench.note("  the nodes of %s have no class archive, and start slower", name);
+    }
     cluster.shareDisk(settings);
     cluster.start(settings, START_LIMIT);
     user.ifPresent(ApplicationUser::add);

@@ -421,10 +421,6 @@ class PreparedChangesTest {
     return history.leader.stores.find(shardId);
   }
 
-  private long flushes(long shardId) {
-    return store(shardId).engine().stats().flushes();
-  }
-
   private void assertSurvivesAPowerCut() throws IOException {
     try (SimulatedNode node = new SimulatedNode(disk.crashClone(seeded.random()), history.logs)) {
       node.catchUp(seeded.random());

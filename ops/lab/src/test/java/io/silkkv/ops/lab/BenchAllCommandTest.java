@@ -130,7 +130,7 @@ class BenchAllCommandTest {
             "etcd 3.4.23",
             "redis-server 7.0.15",
             "RocksDB 10.10.1.",
-            "| kill -9 of the leader | 1,730 | 1,730 | 0 | 6,410 | 6,410 | 347 |",
+            "| kill -9 of the leader | 1,730 | 1,730 | 1,770 | 0 | 6,410 | 6,410 | 6,420 | 347 |",
             "| RocksDB | put | 0.027 | 0.080 | 0.19 | 0.081 | 0 | 0 |",
             "| put | etcd | † | † | † | † | – | 0 |",
             "† No valid run: fewer than 3 rounds.",
@@ -162,7 +162,7 @@ class BenchAllCommandTest {
     change("results/eventful/report.json", "\"transfer\"", "\"kill\",\"earlier\":1");
     assertThat(written("docs/benchmarks.md"))
         .contains(
-            "| kill -9 of the leader | 1,730 | 1,200 (679–1,730) | 0 | 6,410 | 3,210 (7.1–6,410) | 347 |");
+            "| kill -9 of the leader | 1,730 | 1,200 (679–1,730) | 1,770 | 0 | 6,410 | 3,210 (7.1–6,410) | 6,420 | 347 |");
   }
 
   @Test

@@ -101,7 +101,7 @@ final class DemoCommand implements Callable<Integer> {
         KvClient client =
             KvClient.builder().endpoints(cluster.spec().endpoints()).deadline(CALL_LIMIT).build()) {
       DemoWrites writes = new DemoWrites(client.async()::put, console.nanoClock());
-      say("measuring what this machine can carry");
+      say("warming up, and measuring what this machine can carry");
       int rate = writes.findRate();
       String victim = admin.leader(FIRST_DATA_SHARD).orElse("n1");
       say(

@@ -25,8 +25,13 @@ final class DemoWrites {
   private static final int MOST_PER_SECOND = 2_000;
   private static final int MOST_IN_FLIGHT = 8_192;
 
-  /** Lone puts measure the machine for so long. They warm the client up too. */
-  private static final long TRIAL_NANOS = 3 * SECOND;
+  /** Nodes that have just started run interpreted code, and a low rate would leave it so. */
+  private static final long WARM_UP_NANOS = 10 * SECOND;
+
+  private static final int WARM_UP_IN_FLIGHT = 8;
+
+  /** Lone puts measure the machine for so long. */
+  private static final long TRIAL_NANOS = 2 * SECOND;
 
   /** What became of the puts; {@code acknowledged} holds their numbers. */
   record Outcome(int issued, BitSet acknowledged, @Nullable Throwable firstFailure) {}
@@ -58,14 +63,24 @@ final class DemoWrites {
    * rounded down to tens.
    */
   int findRate() {
+    long unused = putsPerSecond(WARM_UP_IN_FLIGHT, WARM_UP_NANOS);
+    long half = putsPerSecond(1, TRIAL_NANOS) / 2;
+    latencies.reset();
+    return (int) Math.max(10, Math.min(MOST_PER_SECOND, half / 10 * 10));
+  }
+
+  private long putsPerSecond(int inFlight, long nanos) {
+    int before = issued;
     long began = nanoClock.getAsLong();
     long now = began;
-    for (; now - began < TRIAL_NANOS; now = nanoClock.getAsLong()) {
-      issue(now).join();
+    for (; now - began < nanos; now = nanoClock.getAsLong()) {
+      CompletableFuture<?>[] puts = new CompletableFuture<?>[inFlight];
+      for (int i = 0; i < inFlight; i++) {
+        puts[i] = issue(now);
+      }
+      CompletableFuture.allOf(puts).join();
     }
-    latencies.reset();
-    long half = issued * SECOND / (now - began) / 2;
-    return (int) Math.max(10, Math.min(MOST_PER_SECOND, half / 10 * 10));
+    return (issued - before) * SECOND / (now - began);
   }
 
   /**

@@ -53,7 +53,8 @@ class EngineTieredTest {
       long live = shard.diskBytes();
       List<TableMetadata> last = shard.levels().tables(Levels.LAST);
 
-      overwrite(node, shard, 35);
+      // Few enough that no seed makes the long merge due.
+      overwrite(node, shard, 31);
       // Nothing is rewritten. The last flush of the fill may move down, if no run overlaps it.
       assertThat(shard.levels().tables(Levels.LAST)).containsAll(last);
       assertThat(shard.levels().tables(0)).hasSizeLessThan(8);

@@ -42,6 +42,14 @@ public final class HeldFault implements Closeable {
         mountPoint.toString());
   }
 
+  /** Freezes a process. Its connections stay open. */
+  public static HeldFault pause(long pid) throws IOException {
+    return new HeldFault(
+        "pause process",
+        "kill -STOP \"$0\" && { echo held; read -r; kill -CONT \"$0\"; }",
+        Long.toString(pid));
+  }
+
   /** Lets a process run for 100 ms of every 500, as under CPU steal. */
   public static HeldFault starve(long pid) throws IOException {
     return new HeldFault(

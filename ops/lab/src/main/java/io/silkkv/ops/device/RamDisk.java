@@ -287,6 +287,11 @@ public final class RamDisk {
     }
   }
 
+  /** Where its own files lie. */
+  public Path root() {
+    return root;
+  }
+
   /** Where the file system is mounted. */
   public Path directory() {
     return directory;

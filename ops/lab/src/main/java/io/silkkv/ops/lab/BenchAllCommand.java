@@ -6,13 +6,15 @@ import io.silkkv.ops.bench.all.AllBench;
 import io.silkkv.ops.bench.all.Pages;
 import io.silkkv.ops.bench.all.Results;
 import io.silkkv.ops.bench.all.Section;
-import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Flags;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +29,7 @@ import picocli.CommandLine.ParseResult;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
-final class BenchAllCommand extends BenchmarkCommand {
+final class BenchAllCommand implements Callable<Integer> {
   /** Names that earlier releases accept, with the sections that answer their questions. */
   private static final Map<String, String> DEPRECATED =
       Map.of(
@@ -77,28 +79,33 @@ final class BenchAllCommand extends BenchmarkCommand {
       description = "Whose pages are written (default: the current directory).")
   private Path checkout = Path.of("");
 
+  private final Console console;
+
   BenchAllCommand(Console console) {
-    super(console);
+    this.console = console;
   }
 
   @Override
-  Benchmark benchmark(ParseResult typed) {
+  public Integer call() throws IOException, InterruptedException {
     if (writeOnly && !only.isEmpty()) {
       throw Flags.bad("--only does not go with --write-only, which measures nothing");
     }
     Map<String, Section> known = new LinkedHashMap<>();
     Stream.of(Section.values()).forEach(section -> known.put(section.label(), section));
     Collection<String> names = only.isEmpty() && !writeOnly ? known.keySet() : only;
-    return new AllBench(
-        names.stream()
-            .map(name -> DEPRECATED.getOrDefault(name, name))
-            .distinct()
-            .map(name -> Choice.of("--only", name, known))
-            .toList(),
-        trial,
-        new Results(trial ? results.resolve("trial") : results),
-        new Pages(checkout),
-        this::check);
+    AllBench all =
+        new AllBench(
+            names.stream()
+                .map(name -> DEPRECATED.getOrDefault(name, name))
+                .distinct()
+                .map(name -> Choice.of("--only", name, known))
+                .toList(),
+            trial,
+            new Results(trial ? results.resolve("trial") : results),
+            new Pages(checkout),
+            this::check);
+    Bench bench = new Bench(console, "silkkv bench all", Bench.Outputs.NONE);
+    return bench.finish(all.run(bench));
   }
 
   /**

@@ -2,13 +2,21 @@ package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.Units;
-import io.silkkv.ops.bench.availability.AvailabilityBench;
-import io.silkkv.ops.bench.cluster.ClusterLoad;
-import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.availability.AvailabilityResult;
+import io.silkkv.ops.bench.availability.AvailabilitySteps;
+import io.silkkv.ops.bench.cluster.ClusterEnvironment;
+import io.silkkv.ops.bench.cluster.LoadStep;
+import io.silkkv.ops.bench.cluster.Prefill;
 import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.generator.ClusterLoad;
+import io.silkkv.ops.bench.scenario.Benchmark;
+import io.silkkv.ops.bench.scenario.Scenario;
+import io.silkkv.ops.bench.system.SilkVariants;
 import io.silkkv.ops.local.ClusterWish;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -102,10 +110,6 @@ final class BenchAvailabilityCommand extends BenchmarkCommand {
       description = "A node setting; may be repeated. The limits are about the defaults.")
   private List<String> settings = new ArrayList<>();
 
-  @Mixin final Json json = new Json();
-
-  @Mixin final Html html = new Html();
-
   @Mixin final Dir dir = new Dir();
 
   BenchAvailabilityCommand(Console console) {
@@ -113,7 +117,7 @@ final class BenchAvailabilityCommand extends BenchmarkCommand {
   }
 
   @Override
-  Benchmark benchmark(ParseResult typed) {
+  Benchmark<?, ?> benchmark(ParseResult typed) {
     Flags.within("--transfers", transfers, 0, MOST_TIMES);
     Flags.within("--kills", kills, 0, MOST_TIMES);
     Flags.within("--restarts", restarts, 0, MOST_TIMES);
@@ -127,12 +131,21 @@ final class BenchAvailabilityCommand extends BenchmarkCommand {
     // A return measures a checkpoint, so the log must not wait for the follower.
     List<String> all = new ArrayList<>(returns > 0 ? List.of("raft.keep-log-millis=0") : List.of());
     all.addAll(settings);
-    return new AvailabilityBench(
-        new AvailabilityBench.Counts(transfers, kills, restarts, returns),
-        inFlight,
-        ClusterLoad.plain(keys, valueBytes),
-        all,
-        warmUpSeconds,
-        calmSeconds);
+    AvailabilitySteps script = new AvailabilitySteps(inFlight, calmSeconds);
+    List<LoadStep> steps =
+        Stream.of(
+                Collections.nCopies(transfers, script.transfer()),
+                Collections.nCopies(kills, script.kill()),
+                Collections.nCopies(restarts, script.restart()),
+                Collections.nCopies(returns, script.returnByCheckpoint()))
+            .flatMap(List::stream)
+            .flatMap(List::stream)
+            .toList();
+    var environment =
+        ClusterEnvironment.plain(all, ClusterLoad.plain(keys, valueBytes), List.of(), Prefill.NONE);
+    return Benchmark.of(
+        Scenario.of(List.of(SilkVariants.DEFAULTS), environment, steps)
+            .repeated(List.of(script.puts("warm-up", warmUpSeconds)), 1),
+        AvailabilityResult::of);
   }
 }

@@ -3,9 +3,14 @@ package io.silkkv.ops.lab;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.Units;
-import io.silkkv.ops.bench.bulk.BulkBench;
-import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.bulk.BulkSteps;
+import io.silkkv.ops.bench.cluster.ClusterEnvironment;
+import io.silkkv.ops.bench.cluster.Prefill;
 import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.generator.ClusterLoad;
+import io.silkkv.ops.bench.scenario.Benchmark;
+import io.silkkv.ops.bench.scenario.Scenario;
+import io.silkkv.ops.bench.system.SilkVariants;
 import io.silkkv.ops.local.ClusterWish;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,8 +75,6 @@ final class BenchBulkCommand extends BenchmarkCommand {
       description = "A node setting; may be repeated.")
   private List<String> settings = new ArrayList<>();
 
-  @Mixin final Json json = new Json();
-  @Mixin final Html html = new Html();
   @Mixin final Dir dir = new Dir();
 
   BenchBulkCommand(Console console) {
@@ -79,20 +82,23 @@ final class BenchBulkCommand extends BenchmarkCommand {
   }
 
   @Override
-  Benchmark benchmark(ParseResult typed) {
+  Benchmark<?, ?> benchmark(ParseResult typed) {
     Flags.within("--rate", rate, 2, 100_000);
     Flags.atLeast("--calm-seconds", calmSeconds, 1);
     Flags.within("--nice", nice, 0, 19);
     ClusterWish.checkSettings(settings);
-    return new BulkBench(
-        Flags.atLeast("--size", ByteSize.parse("--size", size), 1),
-        Flags.atLeast("--puts-size", ByteSize.parse("--puts-size", putsSize), 1),
-        rate,
-        calmSeconds,
-        nice,
+    List<String> options =
         bulkRate == null
             ? List.of()
-            : List.of("--rate=" + ByteSize.parseRate("--bulk-rate", bulkRate)),
-        settings);
+            : List.of("--rate=" + ByteSize.parseRate("--bulk-rate", bulkRate));
+    var steps =
+        new BulkSteps(rate, calmSeconds, nice, options)
+            .all(
+                Flags.atLeast("--size", ByteSize.parse("--size", size), 1),
+                Flags.atLeast("--puts-size", ByteSize.parse("--puts-size", putsSize), 1));
+    var environment =
+        ClusterEnvironment.plain(settings, ClusterLoad.plain(10_000, 256), List.of(), Prefill.PUT);
+    return Benchmark.of(
+        Scenario.of(List.of(SilkVariants.DEFAULTS), environment, steps), BulkSteps::result);
   }
 }

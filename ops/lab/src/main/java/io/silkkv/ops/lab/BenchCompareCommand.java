@@ -2,9 +2,9 @@ package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.report.Comparison;
 import io.silkkv.ops.bench.report.ReportJson;
-import io.silkkv.ops.bench.report.ResultTable;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -34,11 +34,7 @@ final class BenchCompareCommand implements Callable<Integer> {
   public Integer call() {
     console
         .out()
-        .print(
-            Comparison.text(
-                ReportJson.read(old),
-                ReportJson.read(now),
-                ResultTable.terminalWidth(console.environment())));
+        .print(Comparison.text(ReportJson.read(old), ReportJson.read(now), Bench.width(console)));
     return ExitCode.OK;
   }
 }

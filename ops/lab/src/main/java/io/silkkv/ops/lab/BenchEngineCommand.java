@@ -3,9 +3,9 @@ package io.silkkv.ops.lab;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.bench.engine.EngineBenchOptions;
-import io.silkkv.ops.bench.engine.VolumeBench;
-import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.engine.VolumePlan;
 import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.scenario.Benchmark;
 import io.silkkv.ops.device.ControlGroup;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,15 @@ import picocli.CommandLine.ParseResult;
     mixinStandardHelpOptions = true)
 final class BenchEngineCommand extends BenchmarkCommand {
   private static final List<String> WITH_VOLUMES =
-      List.of("--volumes", "--device-limit", "--prefill", "--seconds", "--seed");
+      List.of(
+          "--volumes",
+          "--device-limit",
+          "--prefill",
+          "--seconds",
+          "--seed",
+          "--json",
+          "--html",
+          "--markdown");
 
   @Mixin private final EngineBenchOptions options = new EngineBenchOptions();
 
@@ -40,10 +48,6 @@ final class BenchEngineCommand extends BenchmarkCommand {
           "Instead, compare the ways to place tables on N limited devices in memory, by their gets;"
               + " needs root. Takes --device-limit (4MB/s), --prefill (200MB), --seconds (120) and --seed.")
   private @Nullable Integer volumes;
-
-  @Mixin final Json json = new Json();
-
-  @Mixin final Html html = new Html();
 
   private BenchEngineCommand(Console console) {
     super(console);
@@ -59,7 +63,7 @@ final class BenchEngineCommand extends BenchmarkCommand {
   }
 
   @Override
-  Benchmark benchmark(ParseResult typed) {
+  Benchmark<?, ?> benchmark(ParseResult typed) {
     if (volumes == null) {
       return options.benchmark();
     }
@@ -69,11 +73,13 @@ final class BenchEngineCommand extends BenchmarkCommand {
             option.longestName() + " does not go with --volumes; use only " + WITH_VOLUMES);
       }
     }
-    return new VolumeBench(
-        volumes,
-        ControlGroup.rate("--device-limit", typed.matchedOptionValue("--device-limit", "4MB/s")),
-        ByteSize.parse("--prefill", typed.matchedOptionValue("--prefill", "200MB")),
-        typed.matchedOptionValue("--seconds", 120.0),
-        typed.commandSpec().findOption("--seed").<Long>getValue());
+    return new VolumePlan(
+            volumes,
+            ControlGroup.rate(
+                "--device-limit", typed.matchedOptionValue("--device-limit", "4MB/s")),
+            ByteSize.parse("--prefill", typed.matchedOptionValue("--prefill", "200MB")),
+            typed.matchedOptionValue("--seconds", 120.0),
+            typed.commandSpec().findOption("--seed").<Long>getValue())
+        .benchmark();
   }
 }

@@ -1,10 +1,14 @@
 package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Console;
-import io.silkkv.ops.bench.engine.SpaceOptions;
-import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.engine.SpaceSteps;
+import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.scenario.Benchmark;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
 /** How much disk the engine takes beside RocksDB. */
@@ -19,16 +23,39 @@ import picocli.CommandLine.ParseResult;
     mixinStandardHelpOptions = true)
 final class BenchSpaceCommand extends BenchmarkCommand {
 
-  @Mixin private final SpaceOptions options = new SpaceOptions();
+  @Option(
+      names = "--packages",
+      paramLabel = "FILE",
+      description =
+          "A load file, as 'silkkv load' reads it: Debian's package index, made as ops/lab/README.md"
+              + " says, or your own data. Without it that set is left out.")
+  private @Nullable Path packages;
 
-  @Mixin final Json json = new Json();
+  @Option(
+      names = "--keys",
+      paramLabel = "N",
+      defaultValue = "250000",
+      description =
+          "Keys of the random set; the set of small values has eight times, the overwritten one four"
+              + " times as many (default ${DEFAULT-VALUE}).")
+  private long keys;
+
+  @Option(
+      names = "--device",
+      paramLabel = "DIR",
+      description = "Where the files are written (default: the directory for temporary files).")
+  private @Nullable Path device;
 
   BenchSpaceCommand(Console console) {
     super(console);
   }
 
   @Override
-  Benchmark benchmark(ParseResult typed) {
-    return options.benchmark();
+  Benchmark<?, ?> benchmark(ParseResult typed) {
+    Flags.atLeast("--keys", keys, 10_000);
+    if (packages != null && !Files.isReadable(packages)) {
+      throw Flags.bad("--packages: cannot read " + packages);
+    }
+    return SpaceSteps.benchmark(keys, packages, device);
   }
 }

@@ -2,7 +2,7 @@ package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.bench.engine.SpeedOptions;
-import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.scenario.Benchmark;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,8 +23,6 @@ final class BenchSpeedCommand extends BenchmarkCommand {
 
   @Mixin private final SpeedOptions options = new SpeedOptions();
 
-  @Mixin final Json json = new Json();
-
   private BenchSpeedCommand(Console console) {
     super(console);
   }
@@ -36,7 +34,7 @@ final class BenchSpeedCommand extends BenchmarkCommand {
   }
 
   @Override
-  Benchmark benchmark(ParseResult typed) {
+  Benchmark<?, ?> benchmark(ParseResult typed) {
     return options.benchmark();
   }
 }

@@ -2,14 +2,17 @@ package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.Units;
-import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.cluster.OwnClients;
 import io.silkkv.ops.bench.frame.Flags;
-import io.silkkv.ops.bench.transactions.TransactionBench;
+import io.silkkv.ops.bench.scenario.Benchmark;
+import io.silkkv.ops.bench.scenario.Scenario;
+import io.silkkv.ops.bench.system.SilkVariants;
+import io.silkkv.ops.bench.transactions.TransactionSteps;
 import io.silkkv.ops.local.ClusterWish;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
@@ -60,20 +63,28 @@ final class BenchTransactionsCommand extends BenchmarkCommand {
       description = "A node setting; may be repeated.")
   private List<String> settings = new ArrayList<>();
 
-  @Mixin final Json json = new Json();
-
   BenchTransactionsCommand(Console console) {
     super(console);
   }
 
   @Override
-  Benchmark benchmark(ParseResult typed) {
+  Benchmark<?, ?> benchmark(ParseResult typed) {
     Flags.within("--inflight", inFlight, 1, 1024);
     Flags.within("--accounts", accounts, 1, 100_000_000);
     Flags.within("--seconds", seconds, 1, 3600);
     Flags.within("--rounds", rounds, 1, 1000);
     Flags.within("--warm-up-rounds", warmUpRounds, 0, 1000);
     ClusterWish.checkSettings(settings);
-    return new TransactionBench(inFlight, accounts, seconds, rounds, warmUpRounds, settings);
+    var environment =
+        OwnClients.environment(
+            Stream.concat(Stream.of("cluster.groups=2"), settings.stream()).toList(),
+            TransactionSteps.PREFIXES.stream().skip(1).toList(),
+            TransactionSteps.PATIENCE);
+    var steps = new TransactionSteps(inFlight, accounts, seconds).round();
+    return Benchmark.of(
+        Scenario.of(List.of(SilkVariants.DEFAULTS), environment, steps)
+            .repeated(warmUpRounds, rounds)
+            .then(TransactionSteps::audit),
+        TransactionSteps::result);
   }
 }

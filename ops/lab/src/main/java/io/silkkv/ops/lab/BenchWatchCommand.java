@@ -2,9 +2,13 @@ package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.Units;
-import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.cluster.OwnClients;
 import io.silkkv.ops.bench.frame.Flags;
-import io.silkkv.ops.bench.watch.WatchBench;
+import io.silkkv.ops.bench.generator.Retries;
+import io.silkkv.ops.bench.scenario.Benchmark;
+import io.silkkv.ops.bench.scenario.Scenario;
+import io.silkkv.ops.bench.system.SilkVariants;
+import io.silkkv.ops.bench.watch.WatchSteps;
 import io.silkkv.ops.local.ClusterWish;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +75,7 @@ final class BenchWatchCommand extends BenchmarkCommand {
   }
 
   @Override
-  Benchmark benchmark(ParseResult typed) {
+  Benchmark<?, ?> benchmark(ParseResult typed) {
     Flags.within("--watchers", watchers, 1, 100_000);
     Flags.within("--fan-out", fanOut, 1, watchers);
     Flags.within("--rate", rate, 1, 100_000);
@@ -79,6 +83,12 @@ final class BenchWatchCommand extends BenchmarkCommand {
     Flags.within("--rounds", rounds, 1, 1000);
     Flags.within("--warm-up-rounds", warmUpRounds, 0, 1000);
     ClusterWish.checkSettings(settings);
-    return new WatchBench(watchers, fanOut, rate, seconds, rounds, warmUpRounds, settings);
+    var environment =
+        OwnClients.environment(settings, List.of(WatchSteps.WATCHED), Retries.DEADLINE);
+    var steps = new WatchSteps(watchers, fanOut, rate, seconds).round();
+    return Benchmark.of(
+        Scenario.of(List.of(SilkVariants.DEFAULTS), environment, steps)
+            .repeated(warmUpRounds, rounds),
+        WatchSteps::result);
   }
 }

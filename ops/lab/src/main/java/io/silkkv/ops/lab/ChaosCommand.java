@@ -20,7 +20,7 @@ import io.silkkv.ops.chaos.run.ChaosResult;
 import io.silkkv.ops.chaos.run.ChaosRun;
 import io.silkkv.ops.chaos.txn.Bank;
 import io.silkkv.ops.chaos.txn.TransactionCheck;
-import io.silkkv.ops.cloud.CloudProfile;
+import io.silkkv.ops.environment.CloudProfile;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.local.Launcher;

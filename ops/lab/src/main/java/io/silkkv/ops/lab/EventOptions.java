@@ -1,19 +1,17 @@
 package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.ByteSize;
-import io.silkkv.ops.bench.cluster.ClusterBench;
-import io.silkkv.ops.bench.cluster.ClusterLoad;
-import io.silkkv.ops.bench.cluster.SilkVariants;
-import io.silkkv.ops.bench.eventful.Event;
-import io.silkkv.ops.bench.eventful.EventfulBench;
+import io.silkkv.ops.bench.eventful.EventKind;
+import io.silkkv.ops.bench.eventful.EventfulPlan;
 import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.generator.ClusterLoad;
+import io.silkkv.ops.bench.generator.Drive;
+import io.silkkv.ops.bench.system.SilkVariants;
 import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The options of {@code bench cluster --workload eventful}. */
 final class EventOptions {
-  /** Those that mean nothing with another workload. */
-  static final List<String> OWN = List.of("--events", "--bulk", "--repeats", "--reruns");
 
   @Option(
       names = "--events",
@@ -55,16 +53,25 @@ final class EventOptions {
   /**
    * @throws OpsException naming the options that do not fit together
    */
-  EventfulBench bench(
-      List<String> systems, SilkVariants variants, ClusterLoad load, ClusterBench.Times times) {
+  EventfulPlan plan(ClusterOptions common) {
+    Flags.atLeast("--value", common.valueBytes, 1);
+    var load =
+        new ClusterLoad(
+            Drive.OPEN_IN_FLIGHT,
+            common.valueBytes,
+            common.keys,
+            1,
+            1,
+            common.openRate(),
+            ClusterLoad.Large.NONE);
     for (String system : List.of("rheakv", SilkVariants.TLS, SilkVariants.FLOOR)) {
-      if (systems.contains(system)) {
+      if (common.systems.contains(system)) {
         throw Flags.bad(
             system + " does not go with --workload eventful: leave it out of --systems");
       }
     }
     long bytes = ByteSize.parse("--bulk", bulk);
-    if (bytes < load.valueBytes() || bytes / load.valueBytes() > BenchClusterCommand.MOST_KEYS) {
+    if (bytes < load.valueBytes() || bytes / load.valueBytes() > ClusterOptions.MOST_KEYS) {
       throw Flags.bad(
           "--bulk is "
               + bulk
@@ -74,7 +81,14 @@ final class EventOptions {
     }
     Flags.within("--repeats", repeats, 1, 100);
     Flags.within("--reruns", reruns, 0, 100);
-    return new EventfulBench(
-        systems, variants, Event.chosen(events), load, bytes, times, repeats, reruns);
+    return new EventfulPlan(
+        common.systems,
+        common.silk(),
+        EventKind.chosen(events),
+        load,
+        bytes,
+        common.times(),
+        repeats,
+        reruns);
   }
 }

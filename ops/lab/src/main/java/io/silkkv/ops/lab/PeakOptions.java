@@ -3,45 +3,60 @@ package io.silkkv.ops.lab;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Units;
 import io.silkkv.ops.bench.cluster.Fault;
-import io.silkkv.ops.bench.cluster.PeakPlan;
-import io.silkkv.ops.bench.cluster.Peaks;
-import io.silkkv.ops.bench.cluster.SilkVariants;
+import io.silkkv.ops.bench.cluster.Hardware;
+import io.silkkv.ops.bench.cluster.Times;
 import io.silkkv.ops.bench.frame.Flags;
-import io.silkkv.ops.cloud.CloudProfile;
+import io.silkkv.ops.bench.generator.ClusterLoad;
+import io.silkkv.ops.bench.generator.Drive;
+import io.silkkv.ops.bench.peaks.PeakPlan;
+import io.silkkv.ops.bench.peaks.Peaks;
+import io.silkkv.ops.bench.system.ClusterSystem;
+import io.silkkv.ops.bench.system.SilkVariants;
 import io.silkkv.ops.device.ControlGroup;
 import io.silkkv.ops.device.VolumeLimits;
+import io.silkkv.ops.environment.CloudProfile;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParseResult;
 
 /** The options of {@code bench cluster --workload}. */
 final class PeakOptions {
-  /** Those that mean nothing without {@code --workload}. */
-  static final List<String> OWN =
-      List.of(
-          "--batch",
-          "--climb",
-          "--tail-limit",
-          "--device-limit",
-          "--device-iops",
-          "--device-size",
-          "--volumes",
-          "--prefill",
-          "--memory",
-          "--memtable",
-          "--busy-threads",
-          "--max-rounds",
-          "--both-orders",
-          "--peak-seconds",
-          "--valley-seconds",
-          "--valley-rate");
+  static final String NEEDS_WORKLOAD = " needs --workload burst or --workload long-peak";
 
-  /** Those of them that also go with {@code --profile}. */
-  static final List<String> LIMITS = List.of("--device-limit", "--device-iops");
+  /** The data of a slice: three shards of the size at which a node splits them. */
+  private static final String SLICE_DATA = "768MB";
 
-  private static final String BURST = "burst";
+  /** The size of a slice's volumes, in multiples of that. */
+  private static final int SLICE_SPACE = 3;
+
+  /**
+   * A tenth of the common volume, and flushes and bursts of about their real size for such shards.
+   */
+  private static final Map<String, ?> SLICE =
+      Map.ofEntries(
+          Map.entry("--profile", "cloud"),
+          Map.entry("--device-limit", "12800KiB/s"),
+          Map.entry("--device-iops", 300L),
+          Map.entry("--prefill", SLICE_DATA),
+          Map.entry("--shards", List.of(3)),
+          Map.entry("--memory", "1GiB"),
+          Map.entry("--memtable", "15MiB"),
+          Map.entry("--batch", 32),
+          Map.entry("--value", 1024),
+          Map.entry("--rate", 120.0),
+          Map.entry("--climb", 1.5),
+          Map.entry("--tail-limit", 250),
+          Map.entry("--peak-seconds", 30),
+          Map.entry("--valley-seconds", 30),
+          Map.entry("--max-rounds", 15));
+
+  /** How often Kubernetes compacts the history of its etcd. */
+  private static final int SLICE_UPKEEP_SECONDS = 300;
+
+  private static final int MOST_GROUPS = 256;
+
   private static final int MOST_SECONDS = 3600;
   private static final int MOST_BATCH_BYTES = 1 << 20;
   private static final int MOST_VOLUMES = 16;
@@ -56,7 +71,9 @@ final class PeakOptions {
           "burst (a round is a peak of 50 s and a valley of 10 s) or long-peak (rounds of 60 s"
               + " without valleys): half puts, half gets, and a limited device in memory per node."
               + " Systems run one after another. Needs root. Changes the defaults to --rate 500,"
-              + " --value 16384 and --warm-up-seconds 60. Or eventful, which needs no root: a steady"
+              + " --value 16384 and --warm-up-seconds 60. Or slice: the highest steady rate and the highest"
+              + " burst of a slice of a real node under --profile cloud; small-slice has a twelfth of its data."
+              + " Or eventful, which needs no root: a steady"
               + " load meets --events in turn, with the defaults --rate 500 and --keys 100000.")
   private @Nullable String workload;
 
@@ -165,7 +182,7 @@ final class PeakOptions {
       defaultValue = "32MiB",
       description =
           "Size of the memtables of SilkKV and RheaKV in peaks. SilkKV's levels keep their defaults"
-              + " (default ${DEFAULT-VALUE}).")
+              + " (default ${DEFAULT-VALUE}). The shards of a slice share it.")
   private String memtable = "";
 
   @Option(
@@ -193,57 +210,64 @@ final class PeakOptions {
     return workload != null;
   }
 
-  /**
-   * @throws OpsException naming the option that is out of range
-   */
-  Peaks peaks(double rate, int warmUpSeconds, int rounds) {
-    boolean burst = BURST.equals(workload);
+  private boolean isSlice() {
+    return "slice".equals(workload) || "small-slice".equals(workload);
+  }
+
+  /** A slice is a set of defaults, so that each of its figures can be changed. */
+  void setSliceDefaults(TypedOptions typed) {
+    if ("small-slice".equals(workload)) {
+      typed.setDefaults(Map.of("--prefill", "64MB", "--shards", List.of(1)));
+    }
+    if (isSlice()) {
+      typed.setDefaults(SLICE);
+      long data =
+          Math.max(ByteSize.parse("--prefill", prefill), ByteSize.parse("--prefill", SLICE_DATA));
+      typed.setDefaults(Map.of("--device-size", SLICE_SPACE * data + "B"));
+    }
+  }
+
+  private Peaks peaks(double rate, Times times) {
+    boolean burst = isSlice() || Peaks.BURST.equals(workload);
     if (!burst && !"long-peak".equals(workload)) {
       throw Flags.bad(
-          "--workload is '" + workload + "': choose from burst, long-peak and eventful");
+          "--workload is '"
+              + workload
+              + "': choose from burst, long-peak, slice, small-slice and eventful");
     }
     Peaks peaks =
         new Peaks(
-            Objects.requireNonNull(workload),
+            burst ? Peaks.BURST : "long-peak",
             rate,
             Objects.requireNonNullElse(peakSeconds, burst ? 50 : 60),
             Objects.requireNonNullElse(valleyRate, Math.max(1, rate / PEAK_TO_VALLEY)),
             Objects.requireNonNullElse(valleySeconds, burst ? 10 : 0),
-            warmUpSeconds,
-            rounds,
-            Objects.requireNonNullElse(maxRounds, rounds),
+            (int) Math.ceil(times.warmUpSeconds()),
+            times.rounds(),
+            Objects.requireNonNullElse(maxRounds, times.rounds()),
             Objects.requireNonNullElse(climb, 1.0),
             tailLimit);
     Flags.atLeast("--tail-limit", tailLimit, 1);
     if (climb != null) {
       Flags.within("--climb", climb, LEAST_CLIMB, MOST_CLIMB);
     }
-    Flags.within("--max-rounds", peaks.mostRounds(), rounds, BenchClusterCommand.MOST_ROUNDS);
+    Flags.within("--max-rounds", peaks.mostRounds(), times.rounds(), ClusterOptions.MOST_ROUNDS);
     Flags.within("--peak-seconds", peaks.peakSeconds(), 1, MOST_SECONDS);
-    Flags.within("--valley-seconds", peaks.valleySeconds(), 0, MOST_SECONDS);
+    Flags.within("--valley-seconds", peaks.valleySeconds(), isSlice() ? 1 : 0, MOST_SECONDS);
     Flags.within("--valley-rate", peaks.valleyRate(), 1, rate);
     return peaks;
   }
 
-  /**
-   * @throws OpsException naming the options that do not fit together
-   */
-  PeakPlan plan(
-      List<String> systems,
-      SilkVariants variants,
-      Peaks peaks,
-      int valueBytes,
-      int shards,
-      Fault fault,
-      @Nullable CloudProfile cloud) {
-    long prefillBytes = ByteSize.parse("--prefill", prefill);
-    Flags.within("--batch", batch, 1, PeakPlan.MOST_BATCH_KEYS);
+  /** The keys of the load, each of which stands for a batch. */
+  private int keys(int valueBytes) {
+    Flags.atLeast("--value", valueBytes, 1);
+    Flags.within("--batch", batch, 1, ClusterLoad.MOST_BATCH_KEYS);
     if ((long) batch * valueBytes > MOST_BATCH_BYTES) {
       throw Flags.bad(
           "--batch " + batch + " of --value " + valueBytes + " is over 1MiB: lower one of them");
     }
-    long keys = prefillBytes / valueBytes / batch;
-    if (keys < 1 || keys > BenchClusterCommand.MOST_KEYS) {
+    long keys = ByteSize.parse("--prefill", prefill) / valueBytes / batch;
+    if (keys < 1 || keys > ClusterOptions.MOST_KEYS) {
       throw Flags.bad(
           "--prefill is "
               + prefill
@@ -253,58 +277,68 @@ final class PeakOptions {
               + valueBytes * batch
               + " bytes");
     }
-    checkFault(systems, peaks, fault);
+    return (int) keys;
+  }
+
+  private Hardware hardware(Peaks peaks) {
+    Flags.within("--volumes", volumes, 1, MOST_VOLUMES);
+    Flags.within("--busy-threads", busyThreads, 0, Runtime.getRuntime().availableProcessors());
+    var devices =
+        new Hardware.Devices(
+            size == null ? 0 : ByteSize.parse("--device-size", size),
+            volumes,
+            ControlGroup.rate("--device-limit", limit),
+            Flags.atLeast("--device-iops", iops, 0));
+    var scale =
+        new ClusterSystem.Scale(
+            memory == null ? 0 : size("--memory", memory, "512MiB"),
+            size("--memtable", memtable, "64KiB"),
+            isSlice() ? SLICE_UPKEEP_SECONDS : peaks.peakSeconds() + peaks.valleySeconds());
+    return new Hardware(devices, null, scale, 0, busyThreads);
+  }
+
+  /**
+   * @throws OpsException naming the options that do not fit together
+   */
+  PeakPlan plan(ClusterOptions common, @Nullable CloudProfile cloud) {
+    if (common.shards.size() != 1) {
+      throw Flags.bad("--shards is " + common.shards + ", but --workload takes one number");
+    }
+    int shards = common.shards.get(0);
+    Flags.within("--shards", shards, 1, MOST_GROUPS);
+    Peaks peaks = peaks(common.openRate(), common.times());
+    Fault fault = common.fault();
+    checkFault(common.systems, peaks, fault);
     if (fault != Fault.NONE && shards > 1) {
       throw Flags.bad("--fault " + fault.optionName() + " watches one shard: leave out --shards");
     }
-    Flags.atLeast("--device-iops", iops, 0);
-    Flags.within("--volumes", volumes, 1, MOST_VOLUMES);
-    if (volumes > 1 && !systems.stream().allMatch(SilkVariants::isSilkKv)) {
+    if (volumes > 1 && !common.systems.stream().allMatch(SilkVariants::isSilkKv)) {
       throw Flags.bad("--volumes is for SilkKV: leave etcd and rheakv out of --systems");
     }
+    var load =
+        new ClusterLoad(
+            Drive.OPEN_IN_FLIGHT,
+            common.valueBytes,
+            keys(common.valueBytes),
+            1,
+            shards,
+            0,
+            ClusterLoad.Large.NONE,
+            batch,
+            cloud);
     return new PeakPlan(
-        systems,
-        variants,
-        peaks,
-        valueBytes,
-        batch,
-        shards,
-        prefillBytes,
-        cloud == null
-            ? ControlGroup.rate("--device-limit", limit)
-            : cloud.volume().bytesPerSecond(),
-        cloud == null ? iops : cloud.volume().iops(),
-        volumes,
-        size == null ? 0 : ByteSize.parse("--device-size", size),
-        fault,
-        resources(),
-        bothOrders,
-        cloud);
+        common.systems, common.silk(), peaks, load, hardware(peaks), fault, bothOrders, isSlice());
   }
 
-  /** A profile with the limits that were typed in place of its own. */
-  CloudProfile limited(CloudProfile cloud, ParseResult typed) {
-    Flags.atLeast("--device-iops", iops, 0);
+  /** A profile with the limits and the values of these options. */
+  CloudProfile limited(CloudProfile cloud) {
     Flags.within("--compressed-share", compressedShare, 0.01, 1);
-    VolumeLimits own = cloud.volume();
-    return new CloudProfile(
+    var volume =
         new VolumeLimits(
-            own.latencyNanos(),
-            typed.hasMatchedOption("--device-iops") ? iops : own.iops(),
-            typed.hasMatchedOption("--device-limit")
-                ? ControlGroup.rate("--device-limit", limit)
-                : own.bytesPerSecond()),
-        cloud.fileSystem(),
-        compressedShare,
-        cloud.sharedLink());
-  }
-
-  private PeakPlan.Resources resources() {
-    Flags.within("--busy-threads", busyThreads, 0, Runtime.getRuntime().availableProcessors());
-    return new PeakPlan.Resources(
-        memory == null ? 0 : size("--memory", memory, "512MiB"),
-        size("--memtable", memtable, "64KiB"),
-        busyThreads);
+            cloud.volume().latencyNanos(),
+            Flags.atLeast("--device-iops", iops, 0),
+            ControlGroup.rate("--device-limit", limit));
+    return new CloudProfile(volume, cloud.fileSystem(), compressedShare, cloud.sharedLink());
   }
 
   private static long size(String option, String text, String least) {

@@ -2,8 +2,8 @@ package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.bench.frame.Flags;
-import io.silkkv.ops.cloud.CloudProfile;
 import io.silkkv.ops.device.FileSystemType;
+import io.silkkv.ops.environment.CloudProfile;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -35,29 +35,14 @@ public final class Markup {
     return open(element, attributes).text(content).close(element);
   }
 
-  /** A table in a frame that scrolls. The first columns name a row. */
-  public Markup table(int names, List<String> titles, List<List<String>> rows) {
-    head(titles.subList(0, names), titles.subList(names, titles.size()));
-    for (List<String> cells : rows) {
-      open("tr");
-      for (int i = 0; i < cells.size(); i++) {
-        element(i < names ? "th" : "td", cells.get(i));
-      }
-      close("tr");
+  /** A list of what went wrong; nothing without a line. */
+  public Markup complaints(List<String> lines) {
+    if (lines.isEmpty()) {
+      return this;
     }
-    return endTable();
-  }
-
-  /** Opens such a table, up to its rows. */
-  public Markup head(List<String> names, List<String> figures) {
-    open("div", "class", "scroll").open("table").open("thead").open("tr");
-    names.forEach(name -> element("th", name, "class", "left", "scope", "col"));
-    figures.forEach(title -> element("th", title, "scope", "col"));
-    return close("tr").close("thead").open("tbody");
-  }
-
-  public Markup endTable() {
-    return close("tbody").close("table").close("div");
+    open("ul", "class", "complaints");
+    lines.forEach(line -> element("li", line));
+    return close("ul");
   }
 
   /** Opens a figure element with its caption. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
-import io.silkkv.ops.bench.eventful.Event;
+import io.silkkv.ops.bench.eventful.EventKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,7 +47,7 @@ class BenchEventfulIT {
     assertThat(samples.asList())
         .extracting(sample -> sample.getAsJsonObject().get("event").getAsString())
         .containsExactlyElementsOf(
-            Event.chosen(List.of()).stream().map(Event::optionName).toList());
+            EventKind.chosen(List.of()).stream().map(EventKind::optionName).toList());
     assertThat(dir.resolve("out.html")).content().contains("range-delete");
   }
 }

@@ -49,10 +49,7 @@ class WorkerIT {
   void itsFailuresAndItsEndAreToldAndItGoesWithItsSite() throws Exception {
     PrintStream out = new PrintStream(notes, true, StandardCharsets.UTF_8);
     Bench bench =
-        new Bench(
-            new Console(out, out, false, System::nanoTime, Map.of()),
-            "",
-            new Bench.Outputs(null, null, null));
+        new Bench(new Console(out, out, false, System::nanoTime, Map.of()), "", Bench.Outputs.NONE);
     var launch =
         new Worker.Launch(
             "engine",

@@ -9,7 +9,6 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.bench.all.Section;
 import io.silkkv.ops.bench.report.BacklogTrend;
-import io.silkkv.ops.bench.report.HtmlPage;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
@@ -18,6 +17,7 @@ import io.silkkv.ops.bench.report.Rounds;
 import io.silkkv.ops.bench.report.RoundsTest;
 import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.bench.report.RunReport;
+import io.silkkv.ops.bench.report.SyntheticRun;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.page.Figure;
 import java.io.ByteArrayOutputStream;
@@ -137,7 +137,7 @@ class BenchAllCommandTest {
             "| scans of 100 entries, all in the block cache, two threads | 21,300 | 27,000 | 0.79 |",
             "silkkv bench transactions --seconds 1 --rounds 1 --warm-up-rounds 0\n",
             "| puts, 64 in flight | 1,120 | 55 | 108 | 0 |",
-            "| `load --ingest`, with its sort | 0.77 | 0.62 |")
+            "| ingest | 0.77 | 0.62 |")
         .as("without its warm-up")
         .containsOnlyOnce("| etcd | put |");
   }
@@ -175,14 +175,12 @@ class BenchAllCommandTest {
           "invalid": [], "p99Micros": [11e3, 12e3, 13e3, 9e5, 9e4, 9e4, 40e3, 30e3, 21e3, 22e3, 23e3, 9e4]}]}
         """);
     assertThat(written("docs/benchmarks.md"))
-        .contains(
-            "| the leader's disk stalls | SilkKV | 12 | 950 | 40 | 22 | 23 | 0 |",
-            "| the leader's disk stalls | etcd | – | – | – | – | – | – |");
+        .contains("| the leader's disk stalls | SilkKV | 12 | 950 | 40 | 22 | 23 | 0 |");
   }
 
   @Test
   void aPlotHasADotForEachValidFigure() throws Exception {
-    assertThat(written("docs/worst-windows.svg")).contains(">6,410<", ">†<");
+    assertThat(written("docs/worst-windows.svg")).contains(">kill -9 of the leader<", ">10,000<");
     var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
     for (var plot : Map.of("worst-windows", 3 * 2 - 1, "engine-tails", 6 * 2).entrySet()) {
       var svg = parser.parse(dir.resolve("docs/" + plot.getKey() + ".svg").toFile());
@@ -246,16 +244,14 @@ class BenchAllCommandTest {
         .content(UTF_8)
         .containsOnlyOnce("did not run to its end")
         .contains(
-            "`speed` did not",
-            "with its sort | 0.77 |",
-            String.join(" ", Section.BULK.words(false)));
+            "`speed` did not", "ingest | 0.77 |", String.join(" ", Section.BULK.words(false)));
   }
 
   @Test
   void aCapacityStandsBesideItsCosts() throws IOException {
     Files.move(dir.resolve("results/peaks"), dir.resolve("results/capacity"));
     change("results/capacity/report.json", "\"offered_per_s\"", "\"capacity_per_s\"");
-    assertThat(written("docs/benchmarks.md")).contains("| etcd | 32 | 2,490 | 4.1 |");
+    assertThat(written("docs/benchmarks.md")).contains("B | 32 | 2,490 | 4.1 |");
   }
 
   @Test
@@ -276,8 +272,8 @@ class BenchAllCommandTest {
             "| etcd | 0.5 | 100 | 100 | 0 | 100 | 99.4 |",
             "the load generator fell behind",
             "](goodput.svg)");
-    assertThat(written("docs/goodput.svg")).contains(">etcd<", "d=\"M70 310L131 190L375 70\"");
-    assertThat(HtmlPage.page(report)).contains("goodput");
+    assertThat(written("docs/goodput.svg")).contains(">etcd<", "d=\"M53 250L200 175L788 100\"");
+    assertThat(SyntheticRun.page(report)).contains("goodput");
   }
 
   /** Of a system whose capacity is 200 calls a second. */
@@ -341,14 +337,14 @@ class BenchAllCommandTest {
         .contains(
             "| SilkKV | 12 | 90 | 95 ✗ backlog rising |",
             "| etcd | 55 | 150 ✗ | – |",
-            "| SilkKV | **3.0** ‡ |",
-            "| etcd | **1.0** |",
+            "| SilkKV | 3.0 ‡ |",
+            "| etcd | 1.0 |",
             "](curve-time.svg)");
     assertThat(written("docs/curve.svg"))
-        .contains(">SilkKV<", ">etcd<", ">limit: 100 ms<", "held: 3.0<")
+        .contains(">SilkKV<", ">etcd<", ">limit: 100 ms<")
         .doesNotContain("NaN");
     assertThat(written("docs/curve-time.svg"))
-        .contains(">SilkKV<", "d=\"M70 300L243 380\"")
+        .contains(">SilkKV<", ">T: the disk&#39;s total<")
         .doesNotContain("RheaKV", "NaN");
   }
 

@@ -3,12 +3,14 @@ package io.silkkv.ops.bench.all;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Bench;
-import io.silkkv.ops.bench.frame.Benchmark;
 import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.frame.Result;
 import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.bench.report.MachineFacts;
-import io.silkkv.ops.device.FileSystemType;
+import io.silkkv.ops.environment.CloudProfile;
+import io.silkkv.ops.environment.Hosts;
 import io.silkkv.ops.local.Launcher;
+import io.silkkv.ops.page.Document;
 import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,11 +33,8 @@ public record AllBench(
     boolean trial,
     Results results,
     Pages pages,
-    Consumer<List<String>> check)
-    implements Benchmark {
-
-  @Override
-  public Verdict run(Bench bench) throws IOException, InterruptedException {
+    Consumer<List<String>> check) {
+  public Result run(Bench bench) throws IOException, InterruptedException {
     // A missing marker must not be found an hour later.
     var unused = pages.filled(new Results(results.directory().resolve("none")));
     checkNeeds(bench);
@@ -43,17 +42,16 @@ public record AllBench(
     for (Section section : sections) {
       bench.attempt(section.label(), () -> measure(bench, section, missed::add));
     }
-    StringBuilder text = new StringBuilder();
+    Document text = new Document();
     for (Map.Entry<String, String> page : new TreeMap<>(pages.filled(results)).entrySet()) {
       Path file = (trial ? results.directory() : pages.checkout()).resolve(page.getKey());
       Files.createDirectories(file.toAbsolutePath().getParent());
       Files.writeString(file, page.getValue());
-      text.append("wrote ").append(file).append('\n');
+      text.paragraph("wrote " + file);
     }
-    missed.forEach(
-        name -> text.append(name).append(": a target was missed, or a call went wrong\n"));
+    missed.forEach(name -> text.paragraph(name + ": a target was missed, or a call went wrong"));
     // Tiny loads miss targets.
-    return new Verdict(text.toString(), trial || missed.isEmpty());
+    return new Result(text, () -> "", trial || missed.isEmpty());
   }
 
   private void checkNeeds(Bench bench) throws IOException, InterruptedException {
@@ -84,8 +82,11 @@ public record AllBench(
     try (Site site = bench.site()) {
       site.controlGroup("", site.ramDisk(site.directory().resolve("disk"), 64 << 20));
       if (cloud) {
-        site.cloudDisk(
-            site.directory().resolve("cloud").resolve("disk"), 64 << 20, FileSystemType.EXT4);
+        Hosts hosts = new Hosts(CloudProfile.DEFAULTS);
+        site.atEnd("a volume", hosts::close);
+        hosts.addDisk(
+            "n1", site.directory().resolve("cloud"), site.directory().resolve("cloud/disk"));
+        hosts.createDisks(64 << 20);
       }
     }
   }

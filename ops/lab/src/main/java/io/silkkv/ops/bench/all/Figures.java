@@ -1,8 +1,10 @@
 package io.silkkv.ops.bench.all;
 
-import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.SystemFacts;
+import io.silkkv.ops.bench.system.SilkVariants;
+import io.silkkv.ops.page.Document;
+import io.silkkv.ops.page.Prose;
 import io.silkkv.router.Plural;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,45 +26,17 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
   /** The part of any report that describes the systems; some reports have none. */
   private record Described(@Nullable List<SystemFacts> systems) {}
 
-  /** The command that ran, its table and plot, and where it ran. */
+  /** The command that ran, its tables and plots, and where it ran. */
   String manual() {
     return "```sh\n"
         + Prose.wrapped("silkkv bench " + String.join(" ", run.words()), " (?=--)", " \\\n  ")
-        + "\n```\n"
-        + report.map(file -> "\n" + section.table(file)).orElse("")
-        + report
-            .filter(file -> section == Section.CURVE)
-            .map(file -> "\n" + Curve.read(file).costs())
-            .orElse("")
-        + goodput().flatMap(Goodput::table).map(steps -> "\n" + steps).orElse("")
-        + images()
-        + "\n"
-        + Prose.paragraph(machine())
+        + "\n```\n\n"
+        + document().paragraph(machine()).markdown()
         + gap();
   }
 
-  private String images() {
-    return plots().stream().map(Plot::image).collect(Collectors.joining());
-  }
-
-  List<Plot> plots() {
-    return section == Section.CURVE
-        ? report.map(file -> Curve.read(file).plots(section.label())).orElse(List.of())
-        : plot().stream().toList();
-  }
-
-  private Optional<Plot> plot() {
-    return switch (section) {
-      case EVENTFUL -> report.map(file -> Events.read(file).plot().as("worst-windows.svg"));
-
-      case ENGINE -> report.map(file -> Loads.read(file).enginePlot().as("engine-tails.svg"));
-      case CAPACITY -> goodput().flatMap(steps -> steps.plot("goodput.svg"));
-      default -> Optional.empty();
-    };
-  }
-
-  private Optional<Goodput> goodput() {
-    return report.filter(file -> section == Section.CAPACITY).map(Loads::read).map(Goodput::of);
+  Document document() {
+    return report.map(section::document).orElseGet(Document::new);
   }
 
   private String gap() {
@@ -98,7 +72,7 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
                     .limit(1)
                     .map(
                         version ->
-                            Sheet.name(facts.system().replaceFirst("-.*", ""))
+                            SystemFacts.title(facts.system().replaceFirst("-.*", ""))
                                 + " "
                                 + version.group()))
         .distinct();

@@ -1,6 +1,10 @@
 package io.silkkv.ops.bench.all;
 
-import io.silkkv.ops.bench.eventful.Event;
+import io.silkkv.ops.bench.eventful.EventKind;
+import io.silkkv.ops.bench.eventful.EventfulResult;
+import io.silkkv.ops.bench.peaks.Curve;
+import io.silkkv.ops.bench.report.ReportJson;
+import io.silkkv.ops.page.Cell;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -18,24 +22,28 @@ record Headline(String label, Section section, BiFunction<Path, String, String> 
               "highest-peak",
               Section.CURVE,
               (file, system) ->
-                  Curve.read(file).highest(system.replace("etcd", "etcd-uncompacted"))),
-          event("transfer", Event.TRANSFER),
+                  Curve.of(ReportJson.read(file), "")
+                      .highest(system.replace("etcd", "etcd-uncompacted"))),
+          event("transfer", EventKind.TRANSFER),
           rate("lone-puts", "put", 1),
           rate("puts", "put", 64),
           rate("gets", "get", 64));
 
-  private static Headline event(String label, Event event) {
+  private static Headline event(String label, EventKind event) {
     return new Headline(
         label,
         Section.EVENTFUL,
-        (file, system) -> Events.read(file).worstWindow(system, event).inWords());
+        (file, system) ->
+            Results.read(file, EventfulResult.class).worstWindow(system, event).inWords());
   }
 
   private static Headline rate(String label, String op, int calls) {
     return new Headline(
         label,
         Section.THROUGHPUT,
-        (file, system) -> Loads.read(file).rateWith(calls, system, op).inWords());
+        (file, system) ->
+            Cell.of(Section.loads(file).inFlight(calls, system, op).rate().value(), List.of())
+                .inWords());
   }
 
   String marker() {

@@ -36,7 +36,7 @@ public record Pages(Path checkout) {
           results.run(section).map(run -> new Figures(section, run, results.report(section)));
       fill(manual, section, figures.map(Figures::manual));
       figures
-          .map(Figures::plots)
+          .map(own -> own.document().plots())
           .orElse(List.of())
           .forEach(plot -> files.put("docs/" + plot.file(), plot.svg()));
     }

@@ -30,10 +30,6 @@ public record Results(Path directory) {
    * @param finished whether the command measured all that it was to
    */
   record Run(List<String> words, String started, MachineFacts machine, boolean finished) {
-    /** The value of an option of the command. */
-    String option(String name) {
-      return words.get(words.indexOf(name) + 1);
-    }
 
     Run asFinished() {
       return new Run(words, started, machine, true);

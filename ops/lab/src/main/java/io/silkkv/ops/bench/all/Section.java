@@ -1,5 +1,16 @@
 package io.silkkv.ops.bench.all;
 
+import io.silkkv.ops.bench.bulk.BulkSteps;
+import io.silkkv.ops.bench.capacity.Goodput;
+import io.silkkv.ops.bench.engine.SpeedReport;
+import io.silkkv.ops.bench.engine.SpeedStep;
+import io.silkkv.ops.bench.eventful.EventfulResult;
+import io.silkkv.ops.bench.peaks.Curve;
+import io.silkkv.ops.bench.peaks.PeakTable;
+import io.silkkv.ops.bench.report.Loads;
+import io.silkkv.ops.bench.report.ReportJson;
+import io.silkkv.ops.bench.transactions.TransactionSteps;
+import io.silkkv.ops.page.Document;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,13 +24,13 @@ public enum Section {
       "cluster --workload eventful --systems silkkv,etcd --rounds 1 --repeats 3 --keys 40000 --bulk 128MiB"
           + " --rate 200 --seconds 5 --warm-up-seconds 30",
       "--events transfer,kill --repeats 1 --reruns 0 --keys 1000 --seconds 1 --warm-up-seconds 2",
-      file -> Events.read(file).table()),
+      file -> Results.read(file, EventfulResult.class).sideBySide()),
   FAULTS(
       8,
       "cluster --workload eventful --events faults --systems silkkv,etcd --rounds 1 --reruns 0"
           + " --rate 200 --keys 2000 --seconds 10 --warm-up-seconds 10",
       "--events stalled-disk --rate 50 --keys 100 --warm-up-seconds 2",
-      file -> Events.read(file).faultTable()),
+      file -> Results.read(file, EventfulResult.class).faults()),
   CURVE(
       28,
       "cluster --profile cloud --workload burst"
@@ -30,69 +41,77 @@ public enum Section {
           + " --warm-up-seconds 10",
       "--prefill 8MB --rate 30 --climb 3 --peak-seconds 2 --valley-seconds 1 --rounds 1"
           + " --max-rounds 1 --warm-up-seconds 2",
-      file -> Curve.read(file).table()),
+      file -> Curve.of(ReportJson.read(file), "").document("curve")),
   PEAKS(
       8,
       "cluster --workload burst --systems silkkv,etcd --rate 500 --value 16384 --device-limit 40MB/s"
           + " --prefill 480MB --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 60",
       "--prefill 8MB --rate 100 --peak-seconds 2 --valley-seconds 1 --rounds 1 --warm-up-seconds 2",
-      file -> Loads.read(file).tails()),
+      file -> loads(file).tails()),
   ORDERS(
       10,
       "cluster --workload burst --systems silkkv,silkkv-none --both-orders"
           + " --rate 500 --value 16384 --device-limit 40MB/s --prefill 480MB --peak-seconds 15"
           + " --valley-seconds 5 --rounds 3 --warm-up-seconds 30 --busy-threads 1",
       "--prefill 8MB --rate 100 --peak-seconds 5 --valley-seconds 1 --rounds 1 --warm-up-seconds 2",
-      PeakTable::read),
+      file -> PeakTable.of(ReportJson.read(file))),
   THROUGHPUT(
       9,
       "cluster --systems silkkv,silkkv-tls,silkkv-resp,etcd,redis --op put,get --inflight 1,64"
           + " --keys 2000 --seconds 2 --rounds 3 --warm-up-seconds 30",
       "--keys 100 --seconds 1 --rounds 1 --warm-up-seconds 0",
-      file -> Loads.read(file).throughput()),
+      file -> loads(file).throughput()),
   CAPACITY(
       4,
       "cluster --capacity --systems silkkv --value 1024 --keys 10000 --seconds 5"
           + " --warm-up-seconds 16 --overload-cpu 50",
       "--keys 100 --seconds 1 --warm-up-seconds 0",
-      file -> Loads.read(file).capacities()),
+      file -> Goodput.of(ReportJson.read(file))),
   ENGINE(
       6,
       "engine --workload burst --systems silkkv-silk,rocksdb-auto,rocksdb --rate 16000"
           + " --device-limit 200MB/s --prefill 2GB --memtable 32MiB --seconds 60 --warm-up-seconds 15"
           + " --drain-seconds 0",
       "--rate 2000 --prefill 8MB --seconds 2 --warm-up-seconds 0",
-      file -> Loads.read(file).tails()),
+      file ->
+          loads(file)
+              .tails()
+              .plot(
+                  loads(file)
+                      .tailPlot(
+                          "engine-tails.svg", "The engine alone, in peaks on a limited disk"))),
   TRANSACTIONS(
       2,
       "transactions --seconds 2 --rounds 3 --warm-up-rounds 4",
       "--seconds 1 --rounds 1 --warm-up-rounds 0",
-      file -> Loads.read(file).phases()),
+      file -> new Document().table(TransactionSteps.table(ReportJson.read(file)))),
   BULK(
       3,
       "bulk --size 1GiB --puts-size 128MiB --rate 2 --calm-seconds 1",
       "--size 2MiB --puts-size 1MiB",
-      file -> Loads.read(file).bulk()),
+      file -> new Document().table(BulkSteps.table(ReportJson.read(file)).firstColumns(3))),
   SPEED(
       2,
       "speed --only fill-100,read-cached,read-absent,scan,read-disk --keys 1000000 --seconds 1",
       "--keys 10000 --seconds 0.1 --rounds 1",
-      file -> Speeds.read(file).table());
+      file ->
+          new Document()
+              .table(Results.read(file, SpeedReport.class).table(SpeedStep::text).firstColumns(4)));
 
   private final int minutes;
   private final String command;
   private final String trial;
 
   @SuppressWarnings("ImmutableEnumChecker") // Without state.
-  private final Function<Path, Sheet> table;
+  private final Function<Path, Document> table;
 
   /**
    * @param minutes that it takes on two CPUs
    * @param command after {@code silkkv bench}
    * @param trial the options that make it tiny, each with a value
-   * @param table of the file that {@code --json} writes
+   * @param table what the manual shows of the file that {@code --json} writes
    */
-  Section(int minutes, String command, String trial, Function<Path, Sheet> table) {
+  Section(int minutes, String command, String trial, Function<Path, Document> table) {
     this.minutes = minutes;
     this.command = command;
     this.trial = trial;
@@ -128,7 +147,11 @@ public enum Section {
     return words;
   }
 
-  Sheet table(Path report) {
+  static Loads loads(Path report) {
+    return Loads.of(ReportJson.read(report));
+  }
+
+  Document document(Path report) {
     return table.apply(report);
   }
 }

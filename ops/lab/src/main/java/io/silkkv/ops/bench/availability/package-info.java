@@ -1,7 +1,5 @@
 /**
- * How long a cluster does not take writes when its leader dies, when leadership moves, when all
- * nodes restart one after the other, and what a follower costs that comes back after a long
- * absence.
+ * {@code bench availability}: how long nothing can be written when leaders go and nodes restart.
  */
 @NullMarked
 package io.silkkv.ops.bench.availability;

@@ -1,6 +1,8 @@
 package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.bench.load.Settling;
+import io.silkkv.ops.bench.system.ClusterSystem;
+import io.silkkv.ops.bench.system.ServerFigures;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -22,7 +24,7 @@ public final class Aftermath {
   private int seconds;
   private int calm;
 
-  Aftermath() {
+  public Aftermath() {
     this(CALM_SECONDS);
   }
 
@@ -50,7 +52,7 @@ public final class Aftermath {
     new Aftermath(3).await(List.of(system));
   }
 
-  void await(List<ClusterSystem> systems) throws InterruptedException {
+  public void await(List<ClusterSystem> systems) throws InterruptedException {
     List<Double> cores;
     do {
       cores = usedIn(1, systems).stream().map(ServerFigures::cpuSeconds).toList();
@@ -58,7 +60,7 @@ public final class Aftermath {
   }
 
   /** What the servers of each system use in the next seconds. */
-  static List<ServerFigures> usedIn(int seconds, List<ClusterSystem> systems)
+  public static List<ServerFigures> usedIn(int seconds, List<ClusterSystem> systems)
       throws InterruptedException {
     List<ServerFigures> before =
         systems.stream().map(system -> ServerFigures.read(system.pids())).toList();

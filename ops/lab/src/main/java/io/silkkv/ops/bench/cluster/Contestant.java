@@ -6,14 +6,25 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.bench.frame.Worker;
+import io.silkkv.ops.bench.generator.ClusterLoad;
+import io.silkkv.ops.bench.generator.Drive;
+import io.silkkv.ops.bench.generator.LoadGenerator;
+import io.silkkv.ops.bench.load.Settling;
 import io.silkkv.ops.bench.load.data.OpKind;
 import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.system.ClusterSystem;
+import io.silkkv.ops.bench.system.RheaSystem;
+import io.silkkv.ops.bench.system.ServerFigures;
+import io.silkkv.ops.bench.system.SilkReplicas;
+import io.silkkv.ops.bench.system.SilkSystem;
 import io.silkkv.ops.device.BlockDevice;
+import io.silkkv.ops.device.ScheduledThreads;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,46 +34,36 @@ import org.jspecify.annotations.Nullable;
 
 /** A running system with its load generator. For one thread. */
 public final class Contestant {
-  /** Of the largest values, as many as every client takes. */
-  private static final int FILL_IN_FLIGHT = 32;
-
-  /**
-   * The most bytes of a quick fill in flight. RheaKV loses its leader when twice as many wait for a
-   * connection.
-   */
-  private static final int FILL_BYTES = 256 << 10;
 
   private final Site site;
   private final Bench bench;
   private final ClusterSystem system;
+  private final Machines machines;
   private final ClusterLoad load;
   private final Worker worker;
   private final LoadGenerator.Calls generator;
+
+  /** Threads with a priority of their own, by the option under which a report says so. */
+  private final Map<String, ScheduledThreads> scheduled = new TreeMap<>();
+
+  /** What the event beside the present load has measured. */
+  private final Map<Metric, Double> noted = new EnumMap<>(Metric.class);
+
   private boolean asksSchedulers = true;
+  private @Nullable SilkReplicas replicas;
 
-  /** Starts the servers and the generator; they end with the site. */
-  public Contestant(Site site, ClusterSystem system, ClusterLoad load)
-      throws IOException, InterruptedException {
-    this(
-        site,
-        started(site, system),
-        load,
-        new LoadGenerator.Client(system.name(), ClusterLoad.KEY_PREFIX));
-  }
-
-  private static ClusterSystem started(Site site, ClusterSystem system)
-      throws IOException, InterruptedException {
-    site.atEnd("the servers of " + system.name(), system::close);
-    site.bench().note("starting %s in %s", system.name(), site.directory());
-    system.start();
-    return system;
-  }
-
-  private Contestant(Site site, ClusterSystem system, ClusterLoad load, LoadGenerator.Client client)
+  /** Starts a generator for running servers. It ends with the site. */
+  Contestant(
+      Site site,
+      ClusterSystem system,
+      Machines machines,
+      ClusterLoad load,
+      LoadGenerator.Client client)
       throws IOException, InterruptedException {
     this.site = site;
     this.bench = site.bench();
     this.system = system;
+    this.machines = machines;
     this.load = load;
     Worker.Launch launch =
         new Worker.Launch(
@@ -82,14 +83,43 @@ public final class Contestant {
    */
   public Contestant neighbour(LoadGenerator.Client client, int keys)
       throws IOException, InterruptedException {
-    return new Contestant(site, system, ClusterLoad.plain(keys, load.valueBytes()), client);
+    return new Contestant(
+        site, system, machines, ClusterLoad.plain(keys, load.valueBytes()), client);
   }
 
   public ClusterSystem system() {
     return system;
   }
 
-  long generatorPid() {
+  public Site site() {
+    return site;
+  }
+
+  public Machines machines() {
+    return machines;
+  }
+
+  public ClusterLoad load() {
+    return load;
+  }
+
+  /** Only SilkKV has them. They are closed with the site. */
+  public SilkReplicas replicas() {
+    if (replicas == null) {
+      replicas = ((SilkSystem) system).replicas();
+      site.atEnd("the clients of the replicas", replicas::close);
+    }
+    return replicas;
+  }
+
+  /**
+   * Names threads with a priority of their own in the report, and arranges them before each event.
+   */
+  public void schedule(String option, ScheduledThreads threads) {
+    scheduled.put(option, threads);
+  }
+
+  public long generatorPid() {
     return worker.pid();
   }
 
@@ -102,23 +132,14 @@ public final class Contestant {
    * From now on, loads follow each other without the pause in which the I/O schedulers' counts are
    * fetched.
    */
-  void skipSchedulerCounts() {
+  public void skipSchedulerCounts() {
     asksSchedulers = false;
   }
 
-  /** Puts every key once. */
-  public void fill() throws IOException, InterruptedException {
-    fill(FILL_IN_FLIGHT);
-  }
-
-  /** The same with as many puts in flight as suit their size. */
-  void fillQuickly() throws IOException, InterruptedException {
-    fill((int) Math.max(1, FILL_BYTES / Math.max(1024, load.putBytes())));
-  }
-
-  private void fill(int inFlight) throws IOException, InterruptedException {
-    bench.note("putting %d keys into %s", (long) load.allKeys() * load.batch(), system.name());
-    generator.fill(inFlight);
+  /** Puts the first keys once. */
+  void put(int keys, int inFlight) throws IOException, InterruptedException {
+    bench.note("putting %d keys into %s", (long) keys * load.batch(), system.name());
+    generator.fill(keys, inFlight);
   }
 
   /** The member that leads the lowest keys; waits for one. */
@@ -126,9 +147,28 @@ public final class Contestant {
     return system.endpoints().indexOf(generator.leader());
   }
 
-  /** Under a load with an action beside it: measures the time without a success from now on. */
-  public void noteFault() throws IOException, InterruptedException {
+  /** The member after the leader. */
+  public int follower() throws IOException, InterruptedException {
+    return (leader() + 1) % system.members();
+  }
+
+  /** Lets a load run before its event, and measures the time without a success from then on. */
+  void leadIn(double seconds) throws IOException, InterruptedException {
+    long began = bench.nanos();
+    // Twice, because the load's new sender thread may start late.
+    for (double pause : scheduled.isEmpty() ? List.<Double>of() : List.of(0.05, 0.3)) {
+      Settling.pause(pause);
+      for (ScheduledThreads threads : scheduled.values()) {
+        threads.arrange();
+      }
+    }
+    Settling.pause(seconds - bench.secondsSince(began));
     generator.noteFault();
+  }
+
+  /** During an event: adds a figure to the measurement of its load. */
+  public void note(Metric metric, double value) {
+    noted.put(metric, value);
   }
 
   /**
@@ -144,7 +184,7 @@ public final class Contestant {
 
   /** The same, and the load goes on until an action that begins with it has ended. */
   @CanIgnoreReturnValue
-  public Measurement drive(String workload, int round, Drive drive, Bench.@Nullable Action beside)
+  Measurement drive(String workload, int round, Drive drive, Bench.@Nullable Action beside)
       throws IOException, InterruptedException {
     String what = system.name() + " " + workload + " " + round;
     ServerFigures before = ServerFigures.read(system.pids());
@@ -153,6 +193,7 @@ public final class Contestant {
         load.cloud() == null ? null : VolumeUse.read(system, bench.nanos(), asksSchedulers);
     bench.progress().begin(what, drive.seconds(), drive.isOpen());
     LoadGenerator.Answer answer;
+    noted.clear();
     generator.begin(drive, beside != null);
     try {
       if (beside != null) {
@@ -171,12 +212,13 @@ public final class Contestant {
     }
     SortedMap<String, String> options = new TreeMap<>(system.facts());
     options.putAll(answer.facts());
+    scheduled.forEach((option, threads) -> options.put(option, threads.state()));
     options.put("keys", String.valueOf(load.allKeys()));
     BlockDevice.Traffic traffic =
         BlockDevice.traffic(system.dataDirectories()).since(trafficBefore);
     if (load.cloud() != null) {
       options.put(
-          "conditions", CloudCluster.conditions(load.cloud(), List.of(system.name())).strip());
+          "conditions", ClusterEnvironment.conditions(load.cloud(), List.of(system.name())));
     }
     return new Measurement(
             system.name(),
@@ -187,6 +229,7 @@ public final class Contestant {
             answer.fault(),
             options,
             Measurement.Watched.of(new TreeMap<>()))
+        .with(noted)
         .with(
             volumes == null
                 ? Map.of()
@@ -201,12 +244,12 @@ public final class Contestant {
   }
 
   /** From now on so many separate clients take turns. */
-  void useClients(int count) throws IOException, InterruptedException {
+  public void useClients(int count) throws IOException, InterruptedException {
     generator.useClients(count);
   }
 
   /** Runs an open loop that may fail all its calls. */
-  LoadGenerator.Flood flood(Drive drive) throws IOException, InterruptedException {
+  public LoadGenerator.Flood flood(Drive drive) throws IOException, InterruptedException {
     bench.progress().begin(system.name() + " overload", drive.seconds(), true);
     try {
       return generator.flood(drive);

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  * @param idle includes waits for I/O
  * @param stolen by the host of a virtual machine
  */
-record CpuTicks(long all, long idle, long stolen) {
-  static CpuTicks read() throws IOException {
+public record CpuTicks(long all, long idle, long stolen) {
+  public static CpuTicks read() throws IOException {
     return parse(Files.readAllLines(Path.of("/proc/stat")).get(0));
   }
 
@@ -29,7 +29,7 @@ record CpuTicks(long all, long idle, long stolen) {
     return new CpuTicks(LongStream.of(ticks).sum(), ticks[3] + ticks[4], ticks[7]);
   }
 
-  Map<Metric, Double> since(CpuTicks earlier) {
+  public Map<Metric, Double> since(CpuTicks earlier) {
     double percent = (all - earlier.all) / 100.0;
     return Map.of(
         Metric.CPU_IDLE_PERCENT,

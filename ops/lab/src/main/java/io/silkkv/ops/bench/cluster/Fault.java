@@ -42,4 +42,9 @@ public enum Fault {
             + name
             + "' is not a fault: choose from none, kill-leader, pause-follower, catch-up, checkpoint, rolling-restart");
   }
+
+  /** Sets the name of a workload with this fault apart. */
+  public String suffix() {
+    return this == NONE ? "" : "-" + optionName();
+  }
 }

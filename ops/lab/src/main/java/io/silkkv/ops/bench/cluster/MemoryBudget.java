@@ -2,6 +2,7 @@ package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.bench.frame.Sampler;
 import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.system.ClusterSystem;
 import io.silkkv.ops.device.MemoryGroup;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -9,7 +10,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 
 /** Holds each member of a system to {@code --memory}, if that is given. For one thread. */
-final class MemoryBudget {
+public final class MemoryBudget {
   private static final int SQUEEZES_PER_SECOND = 4;
 
   private final ClusterSystem system;
@@ -40,7 +41,7 @@ final class MemoryBudget {
    * Keeps the limits current until it is closed. Each sample is the largest member's limit, or 0
    * without one.
    */
-  Sampler<Long> enforce() throws IOException {
+  public Sampler<Long> enforce() throws IOException {
     List<Long> pids = system.pids();
     // The first one may have gigabytes to reclaim, which no load should meet.
     long unused = squeeze(pids);

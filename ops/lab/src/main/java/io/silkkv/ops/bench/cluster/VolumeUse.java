@@ -1,6 +1,8 @@
 package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.system.ClusterSystem;
+import io.silkkv.ops.bench.system.SilkSystem;
 import io.silkkv.ops.device.BlockDevice;
 import java.io.IOException;
 import java.util.EnumMap;

@@ -1,9 +1,9 @@
 /**
- * {@code bench cluster}: the same load against SilkKV and its peers. A {@link
- * io.silkkv.ops.bench.cluster.Contestant} is three server processes on loopback ({@link
- * io.silkkv.ops.bench.cluster.ClusterSystem}) and a {@link
- * io.silkkv.ops.bench.cluster.LoadGenerator} with the system's own client. Every benchmark of a
- * cluster drives contestants.
+ * What all scenarios of clusters are made of. A {@link
+ * io.silkkv.ops.bench.cluster.ClusterEnvironment} starts a {@link
+ * io.silkkv.ops.bench.cluster.Contestant}, which is a system with its load generator. A {@link
+ * io.silkkv.ops.bench.cluster.LoadStep} puts it under load, beside one of the {@link
+ * io.silkkv.ops.bench.cluster.Events}.
  */
 @NullMarked
 package io.silkkv.ops.bench.cluster;

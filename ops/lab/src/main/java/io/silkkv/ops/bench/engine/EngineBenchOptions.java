@@ -1,8 +1,9 @@
 package io.silkkv.ops.bench.engine;
 
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.frame.Benchmark;
 import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.scenario.Benchmark;
+import io.silkkv.ops.bench.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -41,21 +42,26 @@ public final class EngineBenchOptions {
   }
 
   /**
+   * Each round of each system is a scenario of its own, with a new engine.
+   *
    * @throws OpsException naming the option that is unknown or out of range
    */
-  public Benchmark benchmark() {
+  public Benchmark<?, ?> benchmark() {
     Flags.within("--rounds", rounds, 1, 100);
     long deviceRate = device.deviceRate();
-    WorkloadOptions options = load.workload();
-    Workload workload = Workloads.create(options);
+    Workload workload = Workloads.create(load.workload());
     RunPlan run = load.plan();
-    return new EngineBench(
-        new EngineBench.Plan(
-            variants.addTo(system.systems(deviceRate)),
-            options,
-            system.settings(deviceRate),
-            run,
-            device.choose(workload, run),
-            rounds));
+    DeviceOptions.Device chosen = device.choose(workload, run);
+    List<Scenario<EngineEnvironment.Ready, EngineEnvironment.Trial>> scenarios = new ArrayList<>();
+    for (int round = 1; round <= rounds; round++) {
+      for (EngineSystems.Chosen each : variants.addTo(system.systems(deviceRate))) {
+        var environment =
+            new EngineEnvironment(each, load.workload(), system.settings(deviceRate), run, chosen);
+        scenarios.add(
+            Scenario.of(List.of(each.label()), environment, List.of(environment.measure(round))));
+      }
+    }
+    return new Benchmark<>(
+        scenarios, (bench, trials) -> EngineEnvironment.result(bench, chosen, trials), true);
   }
 }

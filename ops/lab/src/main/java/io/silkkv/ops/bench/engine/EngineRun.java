@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One system under one workload, from the empty directory to the figures: pre-fill, settle, open
- * again, warm-up, settle, measure, drain. The worker behind an {@link EngineTrial}.
+ * again, warm-up, settle, measure, drain. It runs in a worker.
  */
 public final class EngineRun {
   private static final int PROBE_MILLIS = 1_000;
@@ -61,7 +61,20 @@ public final class EngineRun {
   /** More than any device carries. */
   private static final long NO_LIMIT = 1L << 40;
 
-  private final WorkerTask task;
+  /** The worker as its parent calls it, in this order. */
+  interface Calls {
+    /** Pre-fill and warm-up; the device may be limited afterwards. */
+    void prepare() throws IOException, InterruptedException;
+
+    /** Finds what the device carries, and tells the engine. */
+    VolumeProbe.Result probe() throws IOException, InterruptedException;
+
+    Measurement measure(int round) throws IOException, InterruptedException;
+  }
+
+  private final EngineSystems.Chosen system;
+  private final Path directory;
+  private final EngineSettings settings;
   private final RunPlan plan;
   private final Workload workload;
   private final WorkerLoop.Parent parent;
@@ -75,10 +88,18 @@ public final class EngineRun {
   /** Operations of the warm-up. */
   private long warmed;
 
-  public EngineRun(WorkerLoop.Parent parent, WorkerTask task) {
-    this.task = task;
-    this.plan = task.plan();
-    this.workload = Workloads.create(task.workload());
+  public EngineRun(
+      WorkerLoop.Parent parent,
+      EngineSystems.Chosen system,
+      Path directory,
+      WorkloadOptions options,
+      EngineSettings settings,
+      RunPlan plan) {
+    this.system = system;
+    this.directory = directory;
+    this.settings = settings;
+    this.plan = plan;
+    this.workload = Workloads.create(options);
 
     this.parent = parent;
     this.nanoClock = parent.nanoClock();
@@ -97,7 +118,7 @@ public final class EngineRun {
         settle(filled, "after the pre-fill");
       }
     }
-    engine = open(task.system().fixedRate());
+    engine = open(system.fixedRate());
     settle(engine, "before the warm-up");
     warmed = warmUp(new CountingTarget(engine));
     settle(engine, "before the measured phase");
@@ -106,10 +127,10 @@ public final class EngineRun {
 
   private MeasuredEngine open(long fixedRate) throws Exception {
     return EngineSystems.open(
-        task.system().name(),
-        Files.createDirectories(task.directory()),
-        task.settings(),
-        new EngineSystems.Context(nanoClock, plan.seed(), fixedRate, task.system().options()));
+        system.name(),
+        Files.createDirectories(directory),
+        settings,
+        new EngineSystems.Context(nanoClock, plan.seed(), fixedRate, system.options()));
   }
 
   public VolumeProbe.Result probe() throws IOException {
@@ -118,13 +139,9 @@ public final class EngineRun {
                 new LocalFileSystem(new IoCounters(), DirectIo.ON),
                 nanoClock,
                 new SplittableRandom(plan.seed()))
-            .run(task.directory(), PROBE_MILLIS);
+            .run(directory, PROBE_MILLIS);
     Objects.requireNonNull(engine).calibrate(found.budget());
     return found;
-  }
-
-  public Measurement measure() throws Exception {
-    return measure(Objects.requireNonNull(engine));
   }
 
   private void fill(LoadTarget target) throws InterruptedException {
@@ -194,7 +211,8 @@ public final class EngineRun {
             .run(schedule, source, driver, oracle, listener);
   }
 
-  private Measurement measure(MeasuredEngine engine) throws Exception {
+  public Measurement measure(int round) throws Exception {
+    MeasuredEngine engine = Objects.requireNonNull(this.engine);
     CountingTarget target = new CountingTarget(engine);
     ScheduledThreads compiler = ScheduledThreads.ofCompiler(TASKS);
     compiler.arrange();
@@ -207,18 +225,18 @@ public final class EngineRun {
             workload.phases(), plan.seconds(), plan.operations(), plan.arrivals(), plan.seed());
     MeasuredEngine.Counters before = engine.counters();
     IoSeries io = new IoSeries(engine);
-    BlockDevice.Traffic deviceBefore = BlockDevice.traffic(List.of(task.directory()));
-    Sampler<Double> sizes = new Sampler<>(1, () -> (double) FileBytes.below(task.directory()));
+    BlockDevice.Traffic deviceBefore = BlockDevice.traffic(List.of(directory));
+    Sampler<Double> sizes = new Sampler<>(1, () -> (double) FileBytes.below(directory));
     ProcessWatch watch = ProcessWatch.start();
     LoadResult result = load(target, schedule, plan.seconds(), plan.operations(), warmed, parent);
     ProcessFigures process = watch.stop();
     SortedMap<String, List<Double>> traffic = io.stop();
     MeasuredEngine.Counters after = engine.counters();
-    double carried = BlockDevice.traffic(List.of(task.directory())).since(deviceBefore).bytes();
+    double carried = BlockDevice.traffic(List.of(directory)).since(deviceBefore).bytes();
     Figure size = Figure.mean(sizes.end(1));
     long live = Math.round(liveBytes(warmed + result.count()));
     long debt = engine.debtBytes();
-    long fileBytes = FileBytes.below(task.directory());
+    long fileBytes = FileBytes.below(directory);
     double drained = drain(engine);
     long written = engine.counters().writtenBytes() - before.writtenBytes();
     notes.put(
@@ -244,9 +262,9 @@ public final class EngineRun {
             Metric.DEVICE_AMP,
             ratio(carried, target.putBytes()));
     return new Measurement(
-        task.system().label(),
+        system.label(),
         workload.name(),
-        task.round(),
+        round,
         result,
         process,
         storage,

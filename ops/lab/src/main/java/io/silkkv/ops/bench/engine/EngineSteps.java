@@ -1,7 +1,5 @@
 package io.silkkv.ops.bench.engine;
 
-import io.silkkv.ops.bench.frame.Site;
-import io.silkkv.ops.bench.load.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -21,18 +19,6 @@ interface EngineSteps {
     GET_ABSENT,
     /** 100 entries from random keys on. */
     SCAN
-  }
-
-  /**
-   * @param largest settings with the largest memory that the system will be opened with
-   */
-  static EngineSteps start(Site site, String system, EngineSettings largest)
-      throws IOException, InterruptedException {
-    return site.worker(
-            EngineSystems.launch(site.bench(), largest.cacheBytes(), Progress.Listener.none()),
-            Steps.class,
-            system)
-        .as(EngineSteps.class);
   }
 
   /** Closes the engine and opens one. Returns what that says it runs with. */

@@ -2,7 +2,7 @@ package io.silkkv.ops.bench.engine;
 
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Units;
-import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.scenario.Benchmark;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +58,8 @@ public final class SpeedOptions {
   /**
    * @throws OpsException naming the option that is unknown or out of range
    */
-  public Benchmark benchmark() {
-    return new SpeedBench(
+  public Benchmark<?, ?> benchmark() {
+    return SpeedSteps.benchmark(
         SpeedPlan.of(
             only,
             rounds,

@@ -13,12 +13,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * The worker that holds one engine of {@link VolumeBench}: it fills it, and reads as fast as it
+ * The worker that holds one engine of a {@link VolumePlan}: it fills it, and reads as fast as it
  * can.
  */
 public final class VolumeWorker {
@@ -62,6 +63,10 @@ public final class VolumeWorker {
 
   /** The worker as its parent calls it. */
   interface Calls {
+    /** Begins to read, and returns at once. */
+    void begin() throws IOException, InterruptedException;
+
+    /** Reads to the end, also without {@link #begin}. */
     Result measure() throws IOException, InterruptedException;
   }
 
@@ -70,6 +75,7 @@ public final class VolumeWorker {
   private final LongSupplier nanoClock;
   private final LongAdder gets = new LongAdder();
   private final CountDownLatch ended = new CountDownLatch(1);
+  private final FutureTask<Result> result = new FutureTask<>(this::readAll);
 
   public VolumeWorker(WorkerLoop.Parent parent, Task task) throws IOException {
     this.task = task;
@@ -78,7 +84,17 @@ public final class VolumeWorker {
     engine.fill();
   }
 
+  public void begin() {
+    new Thread(result, "gets").start();
+  }
+
   public Result measure() throws InterruptedException, ExecutionException {
+    // A task runs only once.
+    result.run();
+    return result.get();
+  }
+
+  private Result readAll() throws InterruptedException, ExecutionException {
     engine.calibrate();
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     try {

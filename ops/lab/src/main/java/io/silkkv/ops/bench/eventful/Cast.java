@@ -3,16 +3,17 @@ package io.silkkv.ops.bench.eventful;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.cluster.Aftermath;
-import io.silkkv.ops.bench.cluster.ClusterLoad.ClusterOp;
 import io.silkkv.ops.bench.cluster.Contestant;
-import io.silkkv.ops.bench.cluster.Drive;
-import io.silkkv.ops.bench.cluster.LoadGenerator;
+import io.silkkv.ops.bench.cluster.Events;
+import io.silkkv.ops.bench.cluster.Prefill;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.generator.ClusterLoad.ClusterOp;
+import io.silkkv.ops.bench.generator.Drive;
+import io.silkkv.ops.bench.generator.LoadGenerator;
 import io.silkkv.ops.bench.load.Settling;
-import io.silkkv.ops.device.Commands;
+import java.io.Closeable;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -32,17 +33,17 @@ final class Cast {
   private static final int NEIGHBOUR_KEYS = 10_000;
   private static final double BURST_SECONDS = 3;
 
-  private final EventfulBench plan;
+  private final EventfulPlan plan;
   private final Site site;
   private final Contestant live;
 
-  Cast(EventfulBench plan, Site site, Contestant live) {
+  Cast(EventfulPlan plan, Contestant live) {
     this.plan = plan;
-    this.site = site;
+    this.site = live.site();
     this.live = live;
   }
 
-  EventfulBench plan() {
+  EventfulPlan plan() {
     return plan;
   }
 
@@ -63,9 +64,13 @@ final class Cast {
     }
   }
 
-  /** Freezes a member, and puts until the log no longer has what it lacks. */
-  void outrun(long pid, BooleanSupplier logIsCut) throws IOException, InterruptedException {
-    Commands.run(List.of("kill", "-STOP", Long.toString(pid)));
+  /**
+   * Freezes a member, and puts until the log no longer has what it lacks. Returns what lets it go
+   * on.
+   */
+  Closeable outrun(int member, BooleanSupplier logIsCut) throws IOException, InterruptedException {
+    Closeable frozen = Events.pause(live, member);
+    site.atEnd("a pause", frozen::close);
     long began = site.bench().nanos();
     while (!logIsCut.getAsBoolean()) {
       if (site.bench().secondsSince(began) > Script.LIMIT_SECONDS) {
@@ -74,17 +79,14 @@ final class Cast {
       live.drive("absence", 1, Drive.closed(ClusterOp.PUT, GREEDY_IN_FLIGHT, BURST_SECONDS));
     }
     Aftermath.await(live.system());
-  }
-
-  void resume(long pid) throws InterruptedException {
-    Commands.run(List.of("kill", "-CONT", Long.toString(pid)));
+    return frozen;
   }
 
   /** Loads by puts. The event is what the servers do afterwards. */
   Bench.Action backlog() throws IOException, InterruptedException {
     Contestant loader =
         live.neighbour(new LoadGenerator.Client(live.system().name(), BULK), plan.bulkKeys());
-    loader.fill();
+    Prefill.put(loader);
     return () -> Settling.pause(plan.seconds());
   }
 
@@ -94,18 +96,13 @@ final class Cast {
   Bench.Action neighbour(String system) throws IOException, InterruptedException {
     Contestant greedy = live.neighbour(new LoadGenerator.Client(system, "g/"), NEIGHBOUR_KEYS);
     Drive drive = Drive.closed(ClusterOp.MIXED, GREEDY_IN_FLIGHT, plan.seconds());
-    greedy.fill();
+    Prefill.put(greedy);
     double alone = greedy.drive("neighbour alone", 1, drive).load().rate();
     Aftermath.await(live.system());
     return () -> {
       double beside = greedy.drive("neighbour", 1, drive).load().rate();
       site.bench().note("  the neighbour made %,.0f calls/s, and %,.0f alone", beside, alone);
     };
-  }
-
-  Bench.Action kill() throws IOException, InterruptedException {
-    int leader = leader();
-    return () -> live.system().kill(leader);
   }
 
   /**
@@ -126,7 +123,7 @@ final class Cast {
 
   /** Waits until shortly before a moment, so that it falls into the event. */
   Bench.Action at(long moment, Bench.Action event) throws InterruptedException {
-    Settling.pause(-site.bench().secondsSince(moment) - 2 * EventfulBench.LEAD_SECONDS);
+    Settling.pause(-site.bench().secondsSince(moment) - 2 * EventfulPlan.LEAD_SECONDS);
     return event;
   }
 }

@@ -11,10 +11,11 @@ import io.grpc.stub.ClientCalls;
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.cluster.ClusterSystem;
-import io.silkkv.ops.bench.cluster.EtcdSystem;
-import io.silkkv.ops.bench.cluster.PlainChannels;
 import io.silkkv.ops.bench.frame.Bench;
+import io.silkkv.ops.bench.system.ClusterSystem;
+import io.silkkv.ops.bench.system.EtcdSystem;
+import io.silkkv.ops.bench.system.PlainChannels;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,8 +31,13 @@ import java.util.stream.IntStream;
 
 /** The events that etcd has, through the JSON form of its API. */
 final class EtcdScript implements Script {
-  static final Set<Event> LACKS =
-      Set.of(Event.SPLIT, Event.MERGE, Event.HANDOVER, Event.INGEST, Event.BACKGROUND);
+  static final Set<EventKind> LACKS =
+      Set.of(
+          EventKind.SPLIT,
+          EventKind.MERGE,
+          EventKind.HANDOVER,
+          EventKind.INGEST,
+          EventKind.BACKGROUND);
 
   /** Entries between two snapshots, and those kept behind one; its defaults up to 3.5. */
   private static final long KEPT_ENTRIES = 100_000 + 5_000;
@@ -52,23 +58,18 @@ final class EtcdScript implements Script {
   }
 
   @Override
-  public Bench.Action prepare(Event event) throws IOException, InterruptedException {
+  public Bench.Action prepare(EventKind event) throws IOException, InterruptedException {
     int leader = cast.leader();
     int follower = (leader + 1) % ClusterSystem.MEMBERS;
     return switch (event) {
-      case CALM -> () -> {};
       case TRANSFER ->
           () -> call(leader, "maintenance/transfer-leadership", Map.of("targetID", id(follower)));
       case JOIN -> () -> join(leader);
       case DRAIN -> () -> leave(follower);
-      case RESTART -> this::restart;
       case CHECKPOINT -> snapshot(leader, follower);
       case BACKUP -> () -> backUp(follower);
-      case BACKLOG -> cast.backlog();
       case EXPIRY -> expiry(leader);
       case RANGE_DELETE -> () -> call(leader, "kv/deleterange", prefix(Cast.BULK));
-      case NEIGHBOUR -> cast.neighbour(etcd.name());
-      case KILL -> cast.kill();
       default -> throw new IllegalArgumentException("no script for " + event.optionName());
     };
   }
@@ -87,18 +88,11 @@ final class EtcdScript implements Script {
     etcd.kill(ClusterSystem.MEMBERS);
   }
 
-  private void restart() throws IOException, InterruptedException {
-    for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
-      etcd.stop(member);
-      etcd.restart(member);
-    }
-  }
-
   private Bench.Action snapshot(int leader, int follower) throws IOException, InterruptedException {
     long from = applied(leader);
-    cast.outrun(etcd.pid(follower), () -> applied(leader) > from + KEPT_ENTRIES);
+    Closeable frozen = cast.outrun(follower, () -> applied(leader) > from + KEPT_ENTRIES);
     return () -> {
-      cast.resume(etcd.pid(follower));
+      frozen.close();
       awaitCaughtUp(follower, leader);
     };
   }

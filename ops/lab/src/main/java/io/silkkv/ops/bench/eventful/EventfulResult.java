@@ -1,44 +1,33 @@
 package io.silkkv.ops.bench.eventful;
 
-import io.silkkv.ops.base.Table;
-import io.silkkv.ops.bench.cluster.SilkVariants;
-import io.silkkv.ops.bench.report.HtmlTables;
 import io.silkkv.ops.bench.report.MachineFacts;
+import io.silkkv.ops.bench.report.RunFacts;
 import io.silkkv.ops.bench.report.SystemFacts;
+import io.silkkv.ops.bench.system.SilkVariants;
+import io.silkkv.ops.page.Cell;
 import io.silkkv.ops.page.Chart;
+import io.silkkv.ops.page.Document;
 import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.Line;
-import io.silkkv.ops.page.Markup;
-import io.silkkv.ops.page.PageFrame;
 import io.silkkv.ops.page.Palette;
+import io.silkkv.ops.page.Plot;
 import io.silkkv.ops.page.Seconds;
+import io.silkkv.ops.page.Sheet;
 import io.silkkv.ops.page.Timeline;
 import io.silkkv.ops.page.Unit;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.BiConsumer;
 
 /** The samples of a run, which {@code --json} writes as they are, and their medians for people. */
-record EventfulResult(
-    String command, MachineFacts machine, Set<SystemFacts> systems, List<Sample> samples) {
-  private static final List<String> TITLES =
-      List.of(
-          "EVENT",
-          "SYSTEM",
-          "SECONDS",
-          "FIRST TIME",
-          "WORST P99",
-          "RANGE",
-          "TIMES CALM",
-          "SLOWEST",
-          "STAGE",
-          "FAILED",
-          "INVALID");
+public record EventfulResult(
+    String command, MachineFacts machine, List<SystemFacts> systems, List<Sample> samples) {
+  /** By so many seconds into a fault, the clients' first attempts have timed out. */
+  private static final int EARLY = 3;
+
+  private static final int SETTLED = 5;
 
   /** Whether SilkKV answered every call, and rightly. */
   boolean isFlawless() {
@@ -46,29 +35,129 @@ record EventfulResult(
         .noneMatch(sample -> SilkVariants.isSilkKv(sample.system()) && sample.failed() > 0);
   }
 
-  String text() {
-    return Stream.of(table(TITLES, rows(false)), table(FaultRows.TITLES, rows(true)))
-            .filter(table -> !table.isEmpty())
-            .collect(Collectors.joining("\n"))
-        + versions();
-  }
-
-  private static String table(List<String> titles, List<List<String>> rows) {
-    Table table = new Table(titles.toArray(String[]::new));
-    rows.forEach(row -> table.row(row.toArray()));
-    return rows.isEmpty() ? "" : table.toString();
-  }
-
-  private String versions() {
-    return systems.stream()
-        .map(facts -> facts.options().get("version"))
-        .filter(Objects::nonNull)
+  Document document() {
+    Sheet sheet =
+        new Sheet(
+            2,
+            "Event",
+            "System",
+            "Seconds",
+            "First time, ms",
+            "Worst p99 (range)",
+            "Times calm",
+            "Slowest call",
+            "Stage",
+            "Failed",
+            "Invalid");
+    forEach(
+        false,
+        (event, system) -> {
+          Samples own = of(system, event);
+          Figure p99 = own.median(Sample::worstP99Millis);
+          sheet.row(
+              event.optionName(),
+              system,
+              own.cell(Sample::seconds),
+              own.firstTimes().cell(Sample::worstP99Millis),
+              Cell.range(p99, own.invalid()),
+              Cell.number(
+                  p99.value() / of(system, EventKind.CALM).median(Sample::worstP99Millis).value()),
+              own.cell(Sample::slowestMillis),
+              own.stage(),
+              own.failed(),
+              own.all().size() - own.valid().size());
+        });
+    Document document = new Document().onPage(this::charts).table(sheet).append(faults());
+    systems.stream()
+        .map(facts -> facts.options().getOrDefault("version", ""))
         .distinct()
-        .map(version -> version + "\n")
-        .collect(Collectors.joining());
+        .forEach(document::paragraph);
+    return document.framed(() -> "", () -> RunFacts.origin(command, machine, systems));
   }
 
-  private List<Event> events() {
+  /** The manual's table of events, with the systems side by side, and its plot. */
+  public Document sideBySide() {
+    List<String> titles = new ArrayList<>(List.of("Event"));
+    names()
+        .forEach(
+            system ->
+                titles.addAll(
+                    List.of(
+                        SystemFacts.title(system) + ": first time, ms",
+                        "Median (range)",
+                        "Slowest call",
+                        "Failed")));
+    Sheet sheet = new Sheet(1, titles.stream());
+    for (EventKind event : events()) {
+      List<Cell> cells = new ArrayList<>();
+      for (String system : names()) {
+        Samples own = of(system, event);
+        cells.add(own.firstTimes().cell(Sample::worstP99Millis));
+        cells.add(Cell.range(own.median(Sample::worstP99Millis), own.invalid()));
+        cells.add(Cell.of(own.median(Sample::slowestMillis).max(), own.invalid()));
+        cells.add(own.all().isEmpty() ? Cell.NONE : Cell.count((double) own.failed()));
+      }
+      sheet.row(event.title(), cells);
+    }
+    return new Document()
+        .table(sheet)
+        .paragraph(
+            "Figures are worst windows, but for the slowest call of all samples. One without a range is a single sample.")
+        .plot(
+            Plot.latencies(
+                "worst-windows.svg",
+                "The worst window: the highest p99 of any ten seconds",
+                names().stream().map(SystemFacts::title).toList(),
+                events().stream().map(EventKind::title).toList(),
+                (system, event) -> worstWindow(names().get(system), events().get(event))));
+  }
+
+  /** The highest of all valid samples. */
+  public Cell worstWindow(String system, EventKind event) {
+    Samples own = of(system, event);
+    return Cell.of(own.median(Sample::worstP99Millis).max(), own.invalid());
+  }
+
+  /** How soon and how far latency recovers while a fault lasts, from each second's p99. */
+  public Document faults() {
+    Sheet sheet =
+        new Sheet(
+            2,
+            "Fault",
+            "System",
+            "p99 before, ms",
+            "Slowest call",
+            "p99 at 3–5 s",
+            "p99 from 5 s",
+            "Worst second from 5 s",
+            "Failed");
+    forEach(
+        true,
+        (event, system) -> {
+          Samples own = of(system, event);
+          sheet.row(
+              event.title(),
+              SystemFacts.title(system),
+              own.cell(one -> one.p99Millis(-LiveCluster.FAULT_LEAD_SECONDS, 0).value()),
+              own.cell(Sample::slowestMillis),
+              own.cell(one -> one.p99Millis(EARLY, SETTLED).max()),
+              own.cell(one -> one.p99Millis(SETTLED, (int) one.seconds()).value()),
+              own.cell(one -> one.p99Millis(SETTLED, (int) one.seconds()).max()),
+              Cell.count((double) own.failed()));
+        });
+    return new Document().table(sheet);
+  }
+
+  /** Each fault, or each other event, with each system that met it. */
+  private void forEach(boolean faults, BiConsumer<EventKind, String> row) {
+    for (EventKind event : events()) {
+      names().stream()
+          .filter(system -> event.isFault() == faults && !of(system, event).all().isEmpty())
+          .forEach(system -> row.accept(event, system));
+    }
+  }
+
+  private List<EventKind> events() {
     return new Samples(samples).events();
   }
 
@@ -76,59 +165,14 @@ record EventfulResult(
     return samples.stream().map(Sample::system).distinct().toList();
   }
 
-  private Samples of(String system, Event event) {
+  private Samples of(String system, EventKind event) {
     return new Samples(samples).of(system, event);
   }
 
-  private List<List<String>> rows(boolean faults) {
-    return events().stream()
-        .filter(event -> event.isFault() == faults)
-        .flatMap(
-            event ->
-                names().stream()
-                    .filter(system -> !of(system, event).all().isEmpty())
-                    .map(system -> row(system, event)))
-        .toList();
-  }
-
-  private List<String> row(String system, Event event) {
-    Samples own = of(system, event);
-    if (event.isFault()) {
-      return FaultRows.row(system, event, own);
-    }
-    String stage =
-        own.valid().stream()
-            .sorted(Comparator.comparingDouble(Sample::slowestMillis))
-            .skip(own.valid().size() / 2)
-            .map(Sample::stage)
-            .findFirst()
-            .orElse("");
-    Figure p99 = own.median(Sample::worstP99Millis);
-    Figure calm = of(system, Event.CALM).median(Sample::worstP99Millis);
-    return List.of(
-        event.optionName(),
-        system,
-        p99.isKnown() ? Unit.digits(own.median(Sample::seconds).value()) : "-",
-        Unit.MILLIS.text(own.firstTimes().median(Sample::worstP99Millis).value()),
-        Unit.MILLIS.text(p99.value()),
-        p99.isKnown() ? Unit.MILLIS.text(p99.min()) + "-" + Unit.MILLIS.text(p99.max()) : "-",
-        Unit.RATIO.text(p99.value() / calm.value()),
-        Unit.MILLIS.text(own.median(Sample::slowestMillis).value()),
-        stage.isEmpty() ? "-" : stage,
-        Long.toString(own.failed()),
-        Integer.toString(own.all().size() - own.valid().size()));
-  }
-
-  String page() {
-    Markup page = PageFrame.begin("SilkKV benchmark: an eventful run");
-    page.open("header")
-        .element("p", "SilkKV benchmark", "class", "eyebrow")
-        .element("h1", "An eventful run")
-        .close("header")
-        .open("section");
+  private String charts() {
     List<Timeline.Lane> lanes = new ArrayList<>();
     int end = 0;
-    for (Event event : events()) {
+    for (EventKind event : events()) {
       int from = end;
       end += length(event);
       lanes.add(
@@ -138,30 +182,19 @@ record EventfulResult(
               List.of(new Timeline.Bar(from, end, "io-other", event.optionName()))));
     }
     Seconds seconds = Seconds.of(end);
-    List<Line> lines = names().stream().map(system -> line(system, seconds)).toList();
-    page.raw(
-        new Chart(Unit.MICROS, seconds, lines, List.of())
+    return new Chart(
+                Unit.MICROS,
+                seconds,
+                names().stream().map(system -> line(system, seconds)).toList(),
+                List.of())
             .figure(
                 "p99 of each second",
-                "Of puts or gets, whichever is higher: the median round, and the range. Each event has the time of its longest round."));
-    page.raw(
-        new Timeline(end, lanes)
-            .figure("Events", "Each begins one second into its bar, and a fault three."));
-    page.element("h3", "Medians of the valid samples; failed calls of all");
-    if (!rows(false).isEmpty()) {
-      page.table(2, TITLES, rows(false));
-    }
-    if (!rows(true).isEmpty()) {
-      page.table(2, FaultRows.TITLES, rows(true));
-    }
-    page.element("h2", "Command")
-        .element("pre", command + "\n" + versions())
-        .element("h2", "Machine")
-        .raw(HtmlTables.machine(machine));
-    return PageFrame.end(page.close("section"));
+                "Of puts or gets, whichever is higher: the median round, and the range. Each event has the time of its longest round.")
+        + new Timeline(end, lanes)
+            .figure("Events", "Each begins one second into its bar, and a fault three.");
   }
 
-  private int length(Event event) {
+  private int length(EventKind event) {
     return samples.stream()
         .filter(sample -> sample.event().equals(event.optionName()))
         .mapToInt(sample -> sample.p99Micros().size())
@@ -181,7 +214,7 @@ record EventfulResult(
 
   private List<Double> series(String system, int round) {
     List<Double> series = new ArrayList<>();
-    for (Event event : events()) {
+    for (EventKind event : events()) {
       int end = series.size() + length(event);
       of(system, event).valid().stream()
           .filter(sample -> sample.round() == round)

@@ -21,48 +21,48 @@ final class Referee {
   private static final double CALM_FACTOR = 2;
 
   /** A warm cluster with its data. */
-  interface Cluster extends AutoCloseable {
+  interface Cluster {
     /**
      * Measures an event under the steady load.
      *
      * @param earlier how often it has happened on this cluster
      */
-    Sample play(Event event, int earlier) throws IOException, InterruptedException;
+    Sample play(EventKind event, int earlier) throws IOException, InterruptedException;
 
     /** The p99 of a few seconds of the steady load; infinite if a call failed. */
     double probeMillis() throws IOException, InterruptedException;
-
-    @Override
-    void close();
   }
 
-  /** Whoever starts clusters also ends the last one. */
+  /** Gives a cluster that no event has met. */
   @FunctionalInterface
   interface Starter {
     Cluster start() throws IOException, InterruptedException;
   }
 
   private final Starter starter;
+  private final Runnable ender;
   private final int reruns;
   private final Consumer<Sample> samples;
 
   /** What has happened on the current cluster. */
-  private final List<Event> history = new ArrayList<>();
+  private final List<EventKind> history = new ArrayList<>();
 
   private @Nullable Cluster cluster;
   private double calmMillis;
 
   /**
+   * @param ender ends the cluster, which the last one does not get
    * @param reruns of an invalid sample, at most; with 0, the cluster is neither checked nor
    *     replaced
    */
-  Referee(Starter starter, int reruns, Consumer<Sample> samples) {
+  Referee(Starter starter, Runnable ender, int reruns, Consumer<Sample> samples) {
+    this.ender = ender;
     this.starter = starter;
     this.reruns = reruns;
     this.samples = samples;
   }
 
-  void play(Event event) throws IOException, InterruptedException {
+  void play(EventKind event) throws IOException, InterruptedException {
     for (int run = 0; run <= reruns; run++) {
       Sample sample = happen(readyFor(event), event);
       samples.accept(sample);
@@ -75,7 +75,7 @@ final class Referee {
     }
   }
 
-  private Cluster readyFor(Event event) throws IOException, InterruptedException {
+  private Cluster readyFor(EventKind event) throws IOException, InterruptedException {
     Cluster used = cluster;
     if (used != null && (event.isCheap() || times(event) == 0)) {
       prepare(used, event);
@@ -98,10 +98,10 @@ final class Referee {
   }
 
   /** Plays what the event builds on, and keeps only a sample with failed calls. */
-  private void prepare(Cluster on, Event event) throws IOException, InterruptedException {
-    Optional<Event> missing =
-        event == Event.SPLIT && times(Event.SPLIT) > times(Event.MERGE)
-            ? Optional.of(Event.MERGE)
+  private void prepare(Cluster on, EventKind event) throws IOException, InterruptedException {
+    Optional<EventKind> missing =
+        event == EventKind.SPLIT && times(EventKind.SPLIT) > times(EventKind.MERGE)
+            ? Optional.of(EventKind.MERGE)
             : event.prerequisite().filter(needed -> times(needed) <= times(event));
     if (missing.isPresent()) {
       Sample sample = happen(on, missing.get());
@@ -119,20 +119,20 @@ final class Referee {
     return calm;
   }
 
-  private Sample happen(Cluster on, Event event) throws IOException, InterruptedException {
+  private Sample happen(Cluster on, EventKind event) throws IOException, InterruptedException {
     Sample sample = on.play(event, times(event));
     history.add(event);
     return sample;
   }
 
-  private int times(Event event) {
+  private int times(EventKind event) {
     return Collections.frequency(history, event);
   }
 
   /** Ends the cluster. The next event starts a new one. */
   private void retire() {
     if (cluster != null) {
-      cluster.close();
+      ender.run();
     }
     cluster = null;
     history.clear();

@@ -1,9 +1,11 @@
 package io.silkkv.ops.bench.eventful;
 
-import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.report.Measurement;
+import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.system.SilkVariants;
+import io.silkkv.ops.page.Figure;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -41,7 +43,7 @@ public record Sample(
     return invalid.isEmpty();
   }
 
-  static Sample of(Measurement measured, int earlier, double seconds, List<SlowLogs.Call> logged) {
+  static Sample of(Measurement measured, int earlier, List<SlowLogs.Call> logged) {
     LoadResult load = measured.load();
     double slowest = load.worstMillis(OpFigures::max);
     boolean logs = SilkVariants.isSilkKv(measured.system());
@@ -61,12 +63,22 @@ public record Sample(
         measured.workload(),
         measured.round(),
         earlier,
-        seconds,
+        measured.figure(Metric.EVENT_S),
         load.worstMillis(OpFigures::worstP99),
         slowest,
         stage,
         load.failed() + load.oracle().mismatches(),
         load.invalidBecause(),
         List.copyOf(p99.values()));
+  }
+
+  /** The p99 of each second between two, counted from the start of a fault, in milliseconds. */
+  Figure p99Millis(int from, int to) {
+    return Figure.median(
+        p99Micros.stream()
+            .limit((long) LiveCluster.FAULT_LEAD_SECONDS + to)
+            .skip((long) LiveCluster.FAULT_LEAD_SECONDS + from)
+            .map(micros -> micros / 1e3)
+            .toList());
   }
 }

@@ -10,16 +10,16 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.cluster.Aftermath;
 import io.silkkv.ops.bench.cluster.BulkCommands;
-import io.silkkv.ops.bench.cluster.SilkSystem;
-import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Worker;
 import io.silkkv.ops.bench.load.Settling;
+import io.silkkv.ops.bench.system.SilkSystem;
 import io.silkkv.router.CallFailures;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.ReplicaStatus;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -81,17 +81,15 @@ final class SilkScript implements Script {
   }
 
   @Override
-  public Bench.Action prepare(Event event) throws IOException, InterruptedException {
+  public Bench.Action prepare(EventKind event) throws IOException, InterruptedException {
     long first = shardAt(FIRST_QUARTER).shardId();
     return switch (event) {
-      case CALM -> () -> {};
       case TRANSFER -> transfer(first);
       case SPLIT -> () -> awaitRest(first, admin.splitShard(first, SECOND_QUARTER));
       case MERGE -> () -> awaitRest(admin.mergeShards(first, shardAt(SECOND_QUARTER).shardId()));
       case HANDOVER -> handover(first);
       case JOIN -> join(first);
       case DRAIN -> this::drain;
-      case RESTART -> this::restart;
       case CHECKPOINT -> checkpoint(first);
       case BACKUP -> command("backup", directory().resolve("backup" + ++backups).toString());
       case INGEST ->
@@ -100,12 +98,8 @@ final class SilkScript implements Script {
               "--ingest",
               "--temp-dir=" + directory(),
               commands.file("ingest", cast.plan().bulkBytes() / 2));
-      case BACKLOG -> cast.backlog();
       case EXPIRY -> expiry();
       case RANGE_DELETE -> () -> client.deletePrefix(Cast.BULK.getBytes(StandardCharsets.UTF_8));
-      case NEIGHBOUR -> cast.neighbour(silk.name());
-      case BACKGROUND -> cast.neighbour(SilkVariants.BACKGROUND);
-      case KILL -> cast.kill();
       default -> throw new IllegalArgumentException("no script for " + event.optionName());
     };
   }
@@ -209,13 +203,6 @@ final class SilkScript implements Script {
     newcomer.waitFor();
   }
 
-  private void restart() throws IOException, InterruptedException {
-    for (String node : nodes) {
-      silk.stop(node);
-      silk.start(node);
-    }
-  }
-
   private Bench.Action checkpoint(long shard) throws IOException, InterruptedException {
     int leader = cast.leader();
     int follower = (leader + 1) % nodes.size();
@@ -233,14 +220,15 @@ final class SilkScript implements Script {
     long group = shardAt(FIRST_QUARTER).groupNumber();
     long applied = group(leads, group).getCommittedIndex();
     long installed = replica(follows, shard).getInstalledCheckpoints();
-    cast.outrun(
-        silk.pid(follower),
-        () -> {
-          silk.endpoints().stream().filter(node -> !node.equals(follows)).forEach(admin::flush);
-          return group(leads, group).getLogStartIndex() > applied;
-        });
+    Closeable frozen =
+        cast.outrun(
+            follower,
+            () -> {
+              silk.endpoints().stream().filter(node -> !node.equals(follows)).forEach(admin::flush);
+              return group(leads, group).getLogStartIndex() > applied;
+            });
     return () -> {
-      cast.resume(silk.pid(follower));
+      frozen.close();
       cast.await("a checkpoint", () -> hasEnded(follower) || isWhole(follows, shard, installed));
       if (hasEnded(follower)) {
         String node = nodes.get(follower);

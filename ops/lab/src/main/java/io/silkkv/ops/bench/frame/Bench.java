@@ -4,16 +4,13 @@ import com.google.errorprone.annotations.FormatMethod;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.report.HtmlPage;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.MachineFacts.DeviceFacts;
 import io.silkkv.ops.bench.report.Measurement;
-import io.silkkv.ops.bench.report.ReportJson;
-import io.silkkv.ops.bench.report.ResultTable;
 import io.silkkv.ops.bench.report.Rounds;
-import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.bench.report.RunProgress;
 import io.silkkv.ops.bench.report.RunReport;
+import io.silkkv.ops.page.Plot;
 import io.silkkv.router.SuppressForbidden;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +30,10 @@ public final class Bench {
    *
    * @param dir keeps data and logs
    */
-  public record Outputs(@Nullable Path json, @Nullable Path html, @Nullable Path dir) {}
+  public record Outputs(
+      @Nullable Path json, @Nullable Path html, @Nullable Path markdown, @Nullable Path dir) {
+    public static final Outputs NONE = new Outputs(null, null, null, null);
+  }
 
   /** A part of a benchmark. */
   @FunctionalInterface
@@ -47,7 +47,6 @@ public final class Bench {
   private final String started = now();
   private final RunProgress progress;
   private final List<String> failures = new ArrayList<>();
-  private boolean wrongReads;
 
   /**
    * @param command what was typed
@@ -56,7 +55,7 @@ public final class Bench {
     this.console = console;
     this.command = command;
     this.outputs = outputs;
-    this.progress = new RunProgress(console.err(), console.interactive(), width());
+    this.progress = new RunProgress(console.err(), console.interactive(), width(console));
   }
 
   /** ISO 8601, in UTC. */
@@ -65,16 +64,15 @@ public final class Bench {
     return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  /** Prints the verdict, and returns the exit code. */
-  public int run(Benchmark benchmark) throws IOException, InterruptedException {
-    Benchmark.Verdict verdict = benchmark.run(this);
-    console.out().print(verdict.text());
+  /** Prints the result, and returns the exit code. */
+  public int finish(Result result) {
+    console.out().print(result.document().text(width(console)));
     console.out().flush();
     if (!failures.isEmpty()) {
       throw new OpsException(
           ExitCode.FAULT, "not measured to the end: " + String.join("; ", failures));
     }
-    return verdict.met() && !wrongReads ? ExitCode.OK : ExitCode.NOT_FOUND;
+    return result.met() ? ExitCode.OK : ExitCode.NOT_FOUND;
   }
 
   /** Runs a part whose failure fails the run, but only after the other parts. */
@@ -110,35 +108,22 @@ public final class Bench {
     return outputs.dir() != null;
   }
 
-  /** Joins the rounds and writes the files. Call it as rounds end: a later one may fail. */
-  public RunReport report(@Nullable DeviceFacts device, List<Measurement> measurements)
-      throws IOException {
-    return report(device, measurements, List.of());
+  /** Joins rounds into the report of this run. */
+  public RunReport report(@Nullable DeviceFacts device, List<Measurement> measurements) {
+    return Rounds.report(command, started, MachineFacts.read(device), measurements);
   }
 
-  /** The same with further rows, which stand for no whole round. */
-  public RunReport report(
-      @Nullable DeviceFacts device, List<Measurement> measurements, List<Row> more)
-      throws IOException {
-    RunReport report =
-        Rounds.report(command, started, MachineFacts.read(device), measurements).with(more);
-    wrongReads = report.hasWrongReads();
-    writeText(() -> ReportJson.encode(report), () -> HtmlPage.page(report));
-    return report;
-  }
-
-  /** For results that are no rounds of a load. */
-  public void writeJson(Record result) throws IOException {
-    write(outputs.json(), () -> Wire.GSON.toJson(result) + "\n");
-  }
-
-  public void writePage(Supplier<String> page) throws IOException {
-    write(outputs.html(), page);
-  }
-
-  public void writeText(Supplier<String> json, Supplier<String> page) throws IOException {
-    write(outputs.json(), json);
-    writePage(page);
+  /** Writes the files that were asked for. Plots go beside the Markdown. */
+  public void write(Result result) throws IOException {
+    write(outputs.json(), result.json());
+    write(outputs.html(), () -> result.document().html("SilkKV benchmark"));
+    Path markdown = outputs.markdown();
+    if (markdown != null) {
+      write(markdown, result.document()::markdown);
+      for (Plot plot : result.document().plots()) {
+        write(markdown.resolveSibling(plot.file()), plot::svg);
+      }
+    }
   }
 
   private static void write(@Nullable Path file, Supplier<String> text) throws IOException {
@@ -172,8 +157,9 @@ public final class Bench {
     return (nanos() - nanos) / 1e9;
   }
 
-  /** Characters per line of the terminal. */
-  public int width() {
-    return ResultTable.terminalWidth(console.environment());
+  /** Characters per line of the terminal: the variable COLUMNS, which shells may export, or 100. */
+  public static int width(Console console) {
+    String columns = console.environment().getOrDefault("COLUMNS", "");
+    return columns.matches("[1-9][0-9]{0,3}") ? Integer.parseInt(columns) : 100;
   }
 }

@@ -3,7 +3,6 @@ package io.silkkv.ops.bench.frame;
 import io.silkkv.ops.device.BlockDevice;
 import io.silkkv.ops.device.ControlGroup;
 import io.silkkv.ops.device.CpuGroup;
-import io.silkkv.ops.device.FileSystemType;
 import io.silkkv.ops.device.Leftovers;
 import io.silkkv.ops.device.MemoryGroup;
 import io.silkkv.ops.device.RamDisk;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +60,7 @@ public final class Site implements AutoCloseable {
 
   /** Makes a device in memory, whose own files lie beside its mount point. */
   public Path ramDisk(Path mountPoint, long bytes) throws IOException, InterruptedException {
-    return disk(RamDisk::measured, mountPoint, bytes).directory();
+    return disk(mountPoint, bytes).directory();
   }
 
   /**
@@ -70,25 +68,12 @@ public final class Site implements AutoCloseable {
    * it has not used lately, which takes several times as long as a page that a process just freed.
    */
   public void warmMemory(long bytes) throws IOException, InterruptedException {
-    disk(RamDisk::measured, directory.resolve("ballast").resolve("data"), bytes).remove();
+    disk(directory.resolve("ballast").resolve("data"), bytes).remove();
   }
 
-  /** A disk in memory with a journal, for faults. */
-  public RamDisk journaledDisk(Path mountPoint, long bytes)
-      throws IOException, InterruptedException {
-    return disk(RamDisk::journaled, mountPoint, bytes);
-  }
-
-  /** A disk in memory that can be as slow as a cloud volume. */
-  public RamDisk cloudDisk(Path mountPoint, long bytes, FileSystemType type)
-      throws IOException, InterruptedException {
-    return disk((root, at) -> RamDisk.cloud(root, at, type), mountPoint, bytes);
-  }
-
-  private RamDisk disk(BiFunction<Path, Path, RamDisk> kind, Path mountPoint, long bytes)
-      throws IOException, InterruptedException {
+  private RamDisk disk(Path mountPoint, long bytes) throws IOException, InterruptedException {
     Path root = Files.createDirectories(Objects.requireNonNull(mountPoint.getParent()));
-    RamDisk disk = kind.apply(root, mountPoint);
+    RamDisk disk = RamDisk.measured(root, mountPoint);
     atEnd(
         "the RAM disk in " + root + " ('umount' its mounts and 'losetup --detach' its device)",
         disk::remove);

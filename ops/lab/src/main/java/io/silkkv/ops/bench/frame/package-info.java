@@ -1,8 +1,7 @@
 /**
- * What every benchmark runs in. A {@link io.silkkv.ops.bench.frame.Benchmark} is a scenario. It
- * sets its systems up in a {@link io.silkkv.ops.bench.frame.Site}, drives them through {@link
- * io.silkkv.ops.bench.frame.Worker} processes, and reports to its {@link
- * io.silkkv.ops.bench.frame.Bench}.
+ * What every benchmark runs in. A {@link io.silkkv.ops.bench.frame.Bench} shows its progress and
+ * writes its {@link io.silkkv.ops.bench.frame.Result}. A {@link io.silkkv.ops.bench.frame.Site}
+ * owns the devices of a system, and its {@link io.silkkv.ops.bench.frame.Worker} processes.
  */
 @NullMarked
 package io.silkkv.ops.bench.frame;

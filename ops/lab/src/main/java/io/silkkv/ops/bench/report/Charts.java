@@ -64,7 +64,7 @@ final class Charts {
       int from = bucket * seconds.perBucket();
       if (!Double.isNaN(micros)) {
         String css = "heat" + SHADES.stream().filter(end -> micros >= end).count();
-        String text = "second " + from + ": " + HtmlTables.pretty(Unit.MICROS, micros);
+        String text = "second " + from + ": " + Unit.MICROS.text(micros);
         bars.add(new Timeline.Bar(from, from + seconds.perBucket(), css, text));
       }
     }
@@ -72,7 +72,7 @@ final class Charts {
     return new Timeline.Lane(
         system + (bad.valid() ? "" : " · INVALID"),
         "worst p99 "
-            + HtmlTables.pretty(Unit.MICROS, Figure.worst(worst).value())
+            + Unit.MICROS.text(Figure.worst(worst).value())
             + ", bad seconds: "
             + Unit.COUNT.text(bad.figure(Metric.BAD_SECONDS).value()),
         bars);

@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.report;
 
 import io.silkkv.ops.page.Figure;
+import io.silkkv.ops.page.Sheet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -63,27 +64,18 @@ public final class Comparison {
         .findFirst();
   }
 
-  private static TextTable table(Row old, Row now) {
-    TextTable table =
-        new TextTable(
-            1,
-            List.of(
-                new TextTable.Column("figure", true),
-                new TextTable.Column("old", false),
-                new TextTable.Column("new", false),
-                new TextTable.Column("new/old", false),
-                new TextTable.Column("note", true)));
+  private static Sheet table(Row old, Row now) {
+    Sheet table = new Sheet(1, "figure", "old", "new", "new/old", "note");
     for (Metric metric : SHOWN) {
       Figure before = old.figure(metric);
       Figure after = now.figure(metric);
       if (before.isKnown() && after.isKnown()) {
         table.row(
-            List.of(
-                metric.title(),
-                metric.unit().text(before.value()),
-                metric.unit().text(after.value()),
-                ratio(before.value(), after.value()),
-                note(metric, before, after, Math.min(old.rounds(), now.rounds()))));
+            metric.title(),
+            metric.unit().text(before.value()),
+            metric.unit().text(after.value()),
+            ratio(before.value(), after.value()),
+            note(metric, before, after, Math.min(old.rounds(), now.rounds())));
       }
     }
     return table;

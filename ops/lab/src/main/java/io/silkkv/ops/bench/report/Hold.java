@@ -45,7 +45,7 @@ public enum Hold {
     return failed ? FAILED : slow ? SLOW : trend.hold();
   }
 
-  /** Whether clients saw nothing wrong. */
+  /** True if no call failed and the tail limit held. */
   public boolean keepsLimit() {
     return this != SLOW && this != FAILED;
   }

@@ -71,4 +71,14 @@ public record Measurement(
   public Measurement withStandstills(List<Long> seen) {
     return with(new Watched(seconds.io(), seen, seconds.backlog()));
   }
+
+  /** With more reasons why it must not be quoted. */
+  public Measurement doubted(List<String> reasons) {
+    return with(load.doubted(reasons));
+  }
+
+  /** NaN when it is unknown. */
+  public double figure(Metric metric) {
+    return figures.getOrDefault(metric, Double.NaN);
+  }
 }

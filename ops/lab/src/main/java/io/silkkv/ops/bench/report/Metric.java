@@ -116,6 +116,12 @@ public enum Metric {
   RECOVERED_PERCENT("recovered_percent", "recovered", Unit.PERCENT, Better.MORE, Scope.RUN),
   /** Data that a bulk command beside the load moved. */
   BULK_BYTES_PER_S("bulk_bytes_per_s", "bulk", Unit.BYTES_PER_SECOND, Better.MORE, Scope.RUN),
+  /** The most memory that such a command had resident. */
+  COMMAND_RSS_BYTES("command_rss_bytes", "command RSS", Unit.BYTES, Better.LESS, Scope.RUN),
+  /** The most that any node has had resident by the end of that command. */
+  NODE_RSS_BYTES("node_rss_bytes", "node RSS", Unit.BYTES, Better.LESS, Scope.RUN),
+  /** How long the event beside the load took. */
+  EVENT_S("event_s", "event", Unit.SECONDS, Better.NEITHER, Scope.RUN),
   /** CPU time per second of one server, without load. */
   IDLE_CPU_MS("idle_cpu_ms", "idle CPU/s", Unit.MILLIS, Better.LESS, Scope.RUN),
   /** Threads of one server, without load. */

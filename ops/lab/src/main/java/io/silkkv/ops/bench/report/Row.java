@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.report;
 
+import io.silkkv.ops.page.Cell;
 import io.silkkv.ops.page.Figure;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -37,5 +38,10 @@ public record Row(
   /** The figure, or {@link Figure#UNKNOWN}. */
   public Figure figure(Metric metric) {
     return figures.getOrDefault(metric, Figure.UNKNOWN);
+  }
+
+  /** The figure with its unit. */
+  public Cell cell(Metric metric) {
+    return Cell.of(metric.unit(), figure(metric), invalid);
   }
 }

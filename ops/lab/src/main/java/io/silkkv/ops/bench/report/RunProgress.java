@@ -38,7 +38,7 @@ public final class RunProgress implements Progress.Listener {
 
   /**
    * @param interactive whether a line may be redrawn
-   * @param width characters per line of the terminal; see {@link ResultTable#terminalWidth}
+   * @param width characters per line of the terminal
    */
   public RunProgress(PrintStream out, boolean interactive, int width) {
     this.out = out;

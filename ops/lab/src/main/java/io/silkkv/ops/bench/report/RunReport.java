@@ -23,6 +23,12 @@ public record RunReport(
     List<Row> rows,
     List<Series> series) {
 
+  /** What follows from {@link #hasIdleDisk}. */
+  public static final String IDLE_DISK =
+      "Flushes and compactions used under a quarter of the disk, so this says nothing about the scheduler.";
+
+  private static final double BUSY_SHARE = 0.25;
+
   public RunReport {
     systems = List.copyOf(systems);
     rows = List.copyOf(rows);
@@ -48,15 +54,6 @@ public record RunReport(
     return List.copyOf(names);
   }
 
-  /** Operations of a workload in the order of their first row. */
-  List<String> operations(String workload) {
-    Set<String> names = new LinkedHashSet<>();
-    rows.stream()
-        .filter(row -> row.workload().equals(workload))
-        .forEach(row -> names.add(row.op()));
-    return List.copyOf(names);
-  }
-
   /** The seconds behind a row, round by round. */
   public List<Series> rounds(Row row) {
     return series.stream()
@@ -72,5 +69,16 @@ public record RunReport(
   /** Whether every figure may be quoted. */
   public boolean valid() {
     return rows.stream().allMatch(Row::valid);
+  }
+
+  /**
+   * Whether the flushes and compactions of a row used too little of the disk for a scheduler to
+   * matter.
+   */
+  public boolean hasIdleDisk(Row run) {
+    MachineFacts.DeviceFacts device = machine.device();
+    return device != null
+        && run.figure(Metric.BACKGROUND_BYTES_PER_S).value()
+            < BUSY_SHARE * device.limitBytesPerSecond();
   }
 }

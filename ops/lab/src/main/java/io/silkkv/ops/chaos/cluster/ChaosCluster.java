@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.cluster;
 
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.ops.admin.Credentials;
+import io.silkkv.ops.environment.Disks;
 import io.silkkv.ops.network.Delays;
 import io.silkkv.ops.network.Network;
 import java.io.IOException;

@@ -7,7 +7,8 @@ import com.github.dockerjava.api.model.Volume;
 import com.google.common.base.Throwables;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.device.RamDisk;
+import io.silkkv.ops.environment.Disks;
+import io.silkkv.ops.environment.Hosts;
 import io.silkkv.ops.local.ThreadDump;
 import io.silkkv.ops.network.Delays;
 import io.silkkv.ops.network.Network;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,7 +68,7 @@ public final class DockerCluster implements ChaosCluster {
   private final Options options;
   private final LongSupplier nanoClock;
   private final SilkKvCluster containers;
-  private final Map<String, RamDisk> disks = new LinkedHashMap<>();
+  private final Hosts hosts = new Hosts(null);
 
   /** What takes away what was made, the last thing made first. */
   private final Deque<Step> undo = new ConcurrentLinkedDeque<>();
@@ -101,9 +101,7 @@ public final class DockerCluster implements ChaosCluster {
     this.network = new DockerNetwork(this, containers);
     this.limits = new DockerLimits(this);
     for (String node : nodes()) {
-      disks.put(
-          node,
-          RamDisk.journaled(this.root.resolve(node), this.root.resolve(node).resolve("disk")));
+      hosts.addDisk(node, this.root.resolve(node), this.root.resolve(node).resolve("disk"));
     }
   }
 
@@ -170,11 +168,10 @@ public final class DockerCluster implements ChaosCluster {
           ExitCode.BAD_INPUT,
           "no container engine answers; start one, e.g. with ops/docker/engine-up");
     }
-    for (Map.Entry<String, RamDisk> disk : disks.entrySet()) {
-      Files.createDirectories(root.resolve(disk.getKey()));
-      undo.push(disk.getValue()::remove);
-      disk.getValue().create(DISK_BYTES);
-      Path data = Files.createDirectory(disk(disk.getKey()));
+    undo.push(hosts::close);
+    hosts.createDisks(DISK_BYTES);
+    for (String node : nodes()) {
+      Path data = Files.createDirectory(disk(node));
       Files.setAttribute(data, "unix:uid", USER);
       Files.setAttribute(data, "unix:gid", USER);
     }
@@ -315,7 +312,7 @@ public final class DockerCluster implements ChaosCluster {
 
   @Override
   public Optional<Disks> disks() {
-    return Optional.of(new RamDisks(disks));
+    return Optional.of(hosts);
   }
 
   /** The settings of a container are fixed. */
@@ -339,7 +336,7 @@ public final class DockerCluster implements ChaosCluster {
   public synchronized void close() throws IOException {
     List<Exception> failures = new ArrayList<>();
     try {
-      new RamDisks(disks).restoreAllSpeeds();
+      hosts.restoreAllSpeeds();
     } catch (IOException e) {
       failures.add(e);
     }

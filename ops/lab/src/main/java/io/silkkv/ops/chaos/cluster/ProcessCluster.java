@@ -2,9 +2,10 @@ package io.silkkv.ops.chaos.cluster;
 
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.cloud.ApplicationUser;
-import io.silkkv.ops.cloud.CloudProfile;
-import io.silkkv.ops.device.RamDisk;
+import io.silkkv.ops.environment.ApplicationUser;
+import io.silkkv.ops.environment.CloudProfile;
+import io.silkkv.ops.environment.Disks;
+import io.silkkv.ops.environment.Hosts;
 import io.silkkv.ops.local.ClusterSpec;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
@@ -15,7 +16,6 @@ import io.silkkv.ops.network.Network;
 import io.silkkv.ops.network.TcpProxy;
 import io.silkkv.router.Plural;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,14 +47,13 @@ public final class ProcessCluster implements ChaosCluster {
   private final List<String> settings;
   private final long diskBytes;
   private final @Nullable CloudProfile cloud;
-  private final TcpProxy proxy;
+
   private final Optional<FakeClocks> clocks;
 
   /** Of all processes so far. */
   private final Set<Long> started = ConcurrentHashMap.newKeySet();
 
-  /** Of each node; empty when all share the disk of their directory. */
-  private final Map<String, RamDisk> disks = new LinkedHashMap<>();
+  private final Hosts hosts;
 
   /**
    * How the processes are made.
@@ -106,17 +105,13 @@ public final class ProcessCluster implements ChaosCluster {
     this.cluster = cluster;
     this.diskBytes = options.diskBytes();
     this.cloud = options.cloud();
+    this.hosts = new Hosts(cloud);
     this.settings = new ArrayList<>(options.settings());
     this.settings.add("node.listen-host=" + TcpProxy.LISTEN_HOST);
     ClusterSpec spec = cluster.spec();
     for (String node : diskBytes > 0 ? spec.nodeIds() : List.<String>of()) {
       Path root = cluster.directory().root().resolve("disk-" + node);
-      Path data = cluster.directory().dataDirectory(node);
-      disks.put(
-          node,
-          cloud == null
-              ? RamDisk.journaled(root, data)
-              : RamDisk.cloud(root, data, cloud.fileSystem()));
+      hosts.addDisk(node, root, cluster.directory().dataDirectory(node));
     }
     this.clocks = FakeClocks.find(cluster.directory().root());
     for (NodeProcess node : clocks.isPresent() ? cluster.nodes() : List.<NodeProcess>of()) {
@@ -126,9 +121,9 @@ public final class ProcessCluster implements ChaosCluster {
     for (String node : spec.nodeIds()) {
       addresses.put(node, List.of(spec.address(node), spec.raftAddress(node)));
     }
-    this.proxy = TcpProxy.before(addresses, this::pids, nanoClock, new Random(options.seed()));
+    hosts.addNetwork(TcpProxy.before(addresses, this::pids, nanoClock, new Random(options.seed())));
     if (cloud != null) {
-      CloudProfile.shape(proxy);
+
       new ApplicationUser(cluster).issueCertificates();
     }
   }
@@ -147,7 +142,7 @@ public final class ProcessCluster implements ChaosCluster {
   public String describe() {
     return Plural.of(cluster.spec().nodes(), "process", "processes")
         + " on this machine, a TCP proxy between them"
-        + (disks.isEmpty() ? "" : ", each with a disk of its own")
+        + (hosts.hasDisks() ? ", each with a disk of its own" : "")
         + (cloud == null ? "" : " (" + cloud + ")");
   }
 
@@ -183,13 +178,8 @@ public final class ProcessCluster implements ChaosCluster {
 
   @Override
   public void start() throws IOException, InterruptedException {
-    for (Map.Entry<String, RamDisk> disk : disks.entrySet()) {
-      Files.createDirectories(cluster.directory().root().resolve("disk-" + disk.getKey()));
-      disk.getValue().create(diskBytes);
-      if (cloud != null) {
-        cloud.limit(disk.getKey(), disk.getValue(), proxy);
-      }
-    }
+    hosts.createDisks(diskBytes);
+    hosts.applyProfile();
     cluster.start(settings, START_LIMIT, node -> started.add(node.pid()));
     if (cloud != null) {
       new ApplicationUser(cluster).add();
@@ -280,17 +270,17 @@ public final class ProcessCluster implements ChaosCluster {
 
   @Override
   public Optional<Network> network() {
-    return Optional.of(proxy);
+    return Optional.of(hosts.network());
   }
 
   @Override
   public Optional<Delays> delays() {
-    return Optional.of(proxy);
+    return Optional.of(hosts.network());
   }
 
   @Override
   public Optional<Disks> disks() {
-    return disks.isEmpty() ? Optional.empty() : Optional.of(new RamDisks(disks));
+    return hosts.hasDisks() ? Optional.of(hosts) : Optional.empty();
   }
 
   @Override
@@ -312,28 +302,13 @@ public final class ProcessCluster implements ChaosCluster {
 
   @Override
   public void close() throws IOException {
-    try (cluster) {
-      new RamDisks(disks).restoreAllSpeeds();
+    try (hosts;
+        cluster) {
+      hosts.restoreAllSpeeds();
     } finally {
-      proxy.close();
-      for (RamDisk disk : disks.values()) {
-        remove(disk);
-      }
       for (long pid : clocks.isPresent() ? started : Set.<Long>of()) {
         FakeClocks.cleanUpAfter(pid);
       }
-    }
-  }
-
-  private static void remove(RamDisk disk) throws IOException {
-    try {
-      disk.remove();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException(
-          "interrupted while the disk of "
-              + disk.directory()
-              + " was taken away; it is still there");
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.silkkv.ops.chaos.load;
 
-import io.silkkv.ops.cloud.CloudProfile;
+import io.silkkv.ops.environment.CloudProfile;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;

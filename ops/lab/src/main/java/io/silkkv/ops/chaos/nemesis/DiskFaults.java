@@ -2,7 +2,7 @@ package io.silkkv.ops.chaos.nemesis;
 
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.chaos.cluster.Disks;
+import io.silkkv.ops.environment.Disks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

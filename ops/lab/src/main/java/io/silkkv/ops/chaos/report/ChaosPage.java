@@ -69,7 +69,7 @@ public final class ChaosPage {
         "class",
         "lede");
     page.close("header").open("section");
-    page.element("h3", "Verdict by nemesis").raw(verdicts());
+    page.element("h3", "Verdict by nemesis").raw(ChaosText.verdicts(result).html());
     if (seconds.total() > 0) {
       page.raw(timeline()).raw(rate()).raw(latency());
       page.raw(resource("Resident memory", Sample::rssBytes, Unit.BYTES));
@@ -93,24 +93,6 @@ public final class ChaosPage {
     page.element("h2", "Strikes").element("pre", strikes());
     page.element("h2", "Command").element("pre", command).close("section");
     return PageFrame.end(page);
-  }
-
-  private String verdicts() {
-    List<List<String>> rows = new ArrayList<>();
-    for (ChaosResult.Row row : result.rows()) {
-      rows.add(
-          List.of(
-              row.nemesis(),
-              Unit.COUNT.text(row.strikes()),
-              Unit.COUNT.text((double) row.checked()),
-              Unit.COUNT.text(row.undecided()),
-              Unit.COUNT.text(row.findings()),
-              Unit.SECONDS.text(row.longestGap()),
-              row.verdict()));
-    }
-    List<String> titles =
-        List.of("nemesis", "strikes", "checked", "undecided", "findings", "longest gap", "verdict");
-    return new Markup().table(1, titles, rows).toString();
   }
 
   private double second(long nanos) {

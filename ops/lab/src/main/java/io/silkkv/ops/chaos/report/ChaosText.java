@@ -1,10 +1,10 @@
 package io.silkkv.ops.chaos.report;
 
-import io.silkkv.ops.base.Table;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.ops.chaos.load.Judged;
 import io.silkkv.ops.chaos.run.ChaosResult;
+import io.silkkv.ops.page.Sheet;
 import io.silkkv.router.Plural;
 import java.util.List;
 import java.util.Locale;
@@ -18,20 +18,7 @@ public final class ChaosText {
 
   /** One line per nemesis, then the whole, then what was found. */
   public static String of(ChaosResult result) {
-    Table table =
-        new Table(
-            "NEMESIS", "STRIKES", "CHECKED", "UNDECIDED", "FINDINGS", "LONGEST GAP", "VERDICT");
-    for (ChaosResult.Row row : result.rows()) {
-      table.row(
-          row.nemesis(),
-          row.strikes(),
-          String.format(Locale.ROOT, "%,d", row.checked()),
-          row.undecided(),
-          row.findings(),
-          String.format(Locale.ROOT, "%.1f s", row.longestGap()),
-          row.verdict());
-    }
-    StringBuilder text = new StringBuilder(table.toString()).append('\n');
+    StringBuilder text = new StringBuilder(verdicts(result).text(Integer.MAX_VALUE)).append('\n');
     if (!result.completed().isEmpty()) {
       text.append(result.completed()).append('\n');
     }
@@ -84,5 +71,23 @@ public final class ChaosText {
         result.findings().isEmpty()
             ? "OK: every promise held"
             : "VIOLATED: " + Plural.of(result.findings().size(), "finding"));
+  }
+
+  /** One row per nemesis. */
+  static Sheet verdicts(ChaosResult result) {
+    Sheet table =
+        new Sheet(
+            1, "NEMESIS", "STRIKES", "CHECKED", "UNDECIDED", "FINDINGS", "LONGEST GAP", "VERDICT");
+    for (ChaosResult.Row row : result.rows()) {
+      table.row(
+          row.nemesis(),
+          row.strikes(),
+          String.format(Locale.ROOT, "%,d", row.checked()),
+          row.undecided(),
+          row.findings(),
+          String.format(Locale.ROOT, "%.1f s", row.longestGap()),
+          row.verdict());
+    }
+    return table;
   }
 }

@@ -23,7 +23,9 @@ class AvailabilityResultTest {
     assertThat(most.value()).isEqualTo(7_000);
     assertThat(most.met()).isFalse();
 
-    assertThat(of(median, most).text(200)).contains("1 of 2 limits kept").contains("MISSED");
+    assertThat(of(median, most).result().document().text(200))
+        .contains("1 of 2 limits kept")
+        .contains("MISSED");
   }
 
   @Test
@@ -42,7 +44,9 @@ class AvailabilityResultTest {
   void aFigureWithoutALimitIsNeverMissed() {
     Finding call = Finding.info("transfer", "call, ms", List.of(1e6));
     assertThat(call.met()).isTrue();
-    assertThat(of(call).text(200)).contains("0 of 0 limits kept").doesNotContain("MISSED");
+    assertThat(of(call).result().document().text(200))
+        .contains("0 of 0 limits kept")
+        .doesNotContain("MISSED");
   }
 
   @Test
@@ -53,12 +57,12 @@ class AvailabilityResultTest {
             MachineFacts.read(null),
             List.of(Finding.most("return", "until caught up, s", List.of(4.25, 8.5), 30)),
             List.of("UNAVAILABLE: <gone>"));
-    JsonObject json = JsonParser.parseString(result.json()).getAsJsonObject();
+    JsonObject json = JsonParser.parseString(result.result().json().get()).getAsJsonObject();
     JsonObject finding = json.getAsJsonArray("findings").get(0).getAsJsonObject();
     assertThat(json.get("command").getAsString()).isEqualTo("silkkv bench availability");
     assertThat(finding.get("value").getAsDouble()).isEqualTo(8.5);
     assertThat(finding.getAsJsonArray("all")).hasSize(2);
-    assertThat(result.page())
+    assertThat(result.result().document().html("a run"))
         .contains("silkkv bench availability")
         .contains("4.25 8.50")
         .contains("&lt;gone&gt;");

@@ -52,13 +52,13 @@ class SpaceFiguresTest {
     Map<SpaceVariant, Long> more = new EnumMap<>(BYTES);
     more.put(SpaceVariant.SILKKV_DICTIONARY, 430L << 20);
     more.put(SpaceVariant.SILKKV_NO_VERSIONS, 430L << 20);
-    SpaceBench.Report report =
-        new SpaceBench.Report(
+    SpaceReport report =
+        new SpaceReport(
             List.of(figures, new SpaceFigures("other", 900L << 20, more)),
-            Map.of(SpeedBench.OURS, 1.14, SpeedBench.THEIRS, 1.2));
-    String text = SpaceTable.text(report, 100);
+            Map.of(SteppedEngine.OURS, 1.14, SteppedEngine.THEIRS, 1.2));
+    String text = report.result().document().text(100);
     assertThat(text)
         .contains("1.025", "1.075", "MISSED", "18.0%", "20.0%", "1.140", "2 of 3 targets met");
-    assertThat(SpaceTable.overwriteMet(report)).isTrue();
+    assertThat(report.result().met()).isFalse();
   }
 }

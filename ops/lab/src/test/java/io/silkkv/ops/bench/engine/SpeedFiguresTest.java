@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.ops.base.OpsException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -46,8 +47,8 @@ class SpeedFiguresTest {
     add(SpeedStep.FILL_100, "theirs", 100, 1, 1);
     List<SpeedFigures.Verdict> verdicts = figures.verdicts("ours", "theirs");
     assertThat(verdicts).extracting(SpeedFigures.Verdict::met).containsExactly(false, true);
-    assertThat(SpeedTable.text(verdicts, 120))
-        .contains("read-cached", "0.99", ">= 1.00", "MISSED", "1 of 2 targets met");
+    assertThat(new SpeedReport(verdicts, Map.of(), new TreeMap<>()).result().document().text(120))
+        .contains("read-cached", "0.99", ">= 1.0", "MISSED", "1 of 2 targets met");
   }
 
   @Test

@@ -14,16 +14,16 @@ class RefereeTest {
   private final List<Sample> samples = new ArrayList<>();
 
   /** Each entry makes one sample invalid. */
-  private final List<Event> invalid = new ArrayList<>();
+  private final List<EventKind> invalid = new ArrayList<>();
 
   /** For how many probes a cluster stays slow after an event. */
-  private final Map<Event, Integer> damage = new HashMap<>();
+  private final Map<EventKind, Integer> damage = new HashMap<>();
 
   private final class FakeCluster implements Referee.Cluster {
     private int slowProbes;
 
     @Override
-    public Sample play(Event event, int earlier) {
+    public Sample play(EventKind event, int earlier) {
       happened.add(event.optionName() + (slowProbes > 0 ? "(damaged)" : ""));
       slowProbes = damage.getOrDefault(event, 0);
       List<String> reasons = invalid.remove(event) ? List.of("late") : List.of();
@@ -34,16 +34,11 @@ class RefereeTest {
     public double probeMillis() {
       return slowProbes-- > 0 ? 50 : 5;
     }
-
-    @Override
-    public void close() {
-      happened.add("|");
-    }
   }
 
-  private String play(int reruns, Event... events) throws Exception {
-    Referee referee = new Referee(FakeCluster::new, reruns, samples::add);
-    for (Event event : events) {
+  private String play(int reruns, EventKind... events) throws Exception {
+    Referee referee = new Referee(FakeCluster::new, () -> happened.add("|"), reruns, samples::add);
+    for (EventKind event : events) {
       referee.play(event);
     }
     return String.join(" ", happened);
@@ -51,30 +46,37 @@ class RefereeTest {
 
   @Test
   void briefDamageIsAwaitedAndLastingDamageGetsANewCluster() throws Exception {
-    damage.putAll(Map.of(Event.BACKLOG, 3, Event.EXPIRY, 100));
-    assertThat(play(2, Event.BACKLOG, Event.EXPIRY, Event.RANGE_DELETE, Event.NEIGHBOUR))
+    damage.putAll(Map.of(EventKind.BACKLOG, 3, EventKind.EXPIRY, 100));
+    assertThat(
+            play(
+                2,
+                EventKind.BACKLOG,
+                EventKind.EXPIRY,
+                EventKind.RANGE_DELETE,
+                EventKind.NEIGHBOUR))
         .isEqualTo("backlog expiry | backlog range-delete | neighbour");
     assertThat(samples).hasSize(4);
   }
 
   @Test
   void aCheapEventIsRerunOnItsCluster() throws Exception {
-    invalid.addAll(List.of(Event.SPLIT, Event.MERGE, Event.MERGE));
-    assertThat(play(2, Event.SPLIT, Event.MERGE)).isEqualTo("split merge split merge split merge");
+    invalid.addAll(List.of(EventKind.SPLIT, EventKind.MERGE, EventKind.MERGE));
+    assertThat(play(2, EventKind.SPLIT, EventKind.MERGE))
+        .isEqualTo("split merge split merge split merge");
     assertThat(samples).extracting(Sample::earlier).containsExactly(0, 1, 1, 2);
   }
 
   @Test
   void anotherEventIsRerunOnANewClusterUpToTheLimit() throws Exception {
-    invalid.addAll(Collections.nCopies(9, Event.DRAIN));
-    assertThat(play(1, Event.JOIN, Event.DRAIN)).isEqualTo("join drain | join drain");
+    invalid.addAll(Collections.nCopies(9, EventKind.DRAIN));
+    assertThat(play(1, EventKind.JOIN, EventKind.DRAIN)).isEqualTo("join drain | join drain");
   }
 
   @Test
   void withoutRerunsOneClusterTakesEachEventOnce() throws Exception {
-    invalid.add(Event.BACKLOG);
-    damage.put(Event.RANGE_DELETE, 1);
-    assertThat(play(0, Event.BACKLOG, Event.RANGE_DELETE, Event.KILL))
+    invalid.add(EventKind.BACKLOG);
+    damage.put(EventKind.RANGE_DELETE, 1);
+    assertThat(play(0, EventKind.BACKLOG, EventKind.RANGE_DELETE, EventKind.KILL))
         .isEqualTo("backlog range-delete kill(damaged)");
   }
 }

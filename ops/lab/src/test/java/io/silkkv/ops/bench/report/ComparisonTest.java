@@ -28,9 +28,9 @@ class ComparisonTest {
             100);
 
     assertThat(text.lines())
-        .anyMatch(line -> line.matches("p99 +2\\.00ms +1\\.00ms +0\\.50  better"))
-        .anyMatch(line -> line.matches("p99\\.9 +4\\.00ms +2\\.00ms +0\\.50  ranges overlap"))
-        .anyMatch(line -> line.matches("done +1,000 +500 +0\\.50  worse"));
+        .anyMatch(line -> line.matches("p99 +2\\.00ms +1\\.00ms +0\\.50 +better"))
+        .anyMatch(line -> line.matches("p99\\.9 +4\\.00ms +2\\.00ms +0\\.50 +ranges overlap"))
+        .anyMatch(line -> line.matches("done +1,000 +500 +0\\.50 +worse"));
   }
 
   @Test
@@ -41,7 +41,7 @@ class ComparisonTest {
             report(1, Map.of(Metric.P99_US, Figure.of(3_000))),
             100);
 
-    assertThat(text).contains("1.50  worse (one round: no range)");
+    assertThat(text).contains("1.50 +worse (one round: no range)");
   }
 
   @Test
@@ -52,7 +52,7 @@ class ComparisonTest {
             report(3, Map.of(Metric.ERRORS, new Figure(2, 0, 1))),
             100);
 
-    assertThat(text.lines()).anyMatch(line -> line.matches("errors +1 +2 +2\\.00  worse"));
+    assertThat(text.lines()).anyMatch(line -> line.matches("errors +1 +2 +2\\.00 +worse"));
   }
 
   @Test

@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * Measurements that nobody took but that look like real ones: peaks and valleys, systems that stall
  * in their own ways, a queue that is worked off afterwards. Everything follows from the seed.
  */
-final class SyntheticRun {
+public final class SyntheticRun {
   static final long SEED = 20_261_130L;
   static final double LIMIT = 200e6;
   private static final double VALUE_BYTES = 1_032;
@@ -304,5 +304,13 @@ final class SyntheticRun {
 
   private double gaussian() {
     return random.nextGaussian();
+  }
+
+  public static String page(RunReport report) {
+    return LoadReport.of(report).html("a run");
+  }
+
+  static String text(RunReport report, int width) {
+    return LoadReport.of(report).text(width);
   }
 }

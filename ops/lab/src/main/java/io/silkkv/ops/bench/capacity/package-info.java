@@ -1,0 +1,7 @@
+/**
+ * {@code bench cluster --capacity}: the highest rate within a limit, and the overload beyond it.
+ */
+@NullMarked
+package io.silkkv.ops.bench.capacity;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,135 @@
+package io.silkkv.ops.bench.cluster;
+
+import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.system.ClusterSystem;
+import io.silkkv.ops.bench.system.SilkSystem;
+import io.silkkv.ops.device.ControlGroup;
+import io.silkkv.ops.device.CpuGroup;
+import io.silkkv.ops.environment.CloudProfile;
+import io.silkkv.ops.environment.Hosts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Hardware} of one system's members, without limits at first. Disks and network know the
+ * members by their end points. For one thread.
+ */
+public final class Machines {
+  private final Site site;
+  private final ClusterSystem system;
+  private final Hardware hardware;
+  private final Hosts hosts;
+  private final MemoryBudget memory;
+
+  /** The members by the control groups that limit their disks. */
+  private final Map<ControlGroup, Integer> diskGroups = new LinkedHashMap<>();
+
+  private final List<CpuGroup> quotas = new ArrayList<>();
+
+  /** Make them before the system starts, so that all is removed after its processes. */
+  Machines(Site site, ClusterSystem system, Hardware hardware, @Nullable CloudProfile cloud)
+      throws IOException, InterruptedException {
+    this.site = site;
+    this.system = system;
+    this.hardware = hardware;
+    this.hosts = new Hosts(cloud);
+    this.memory = new MemoryBudget(site, system, hardware.scale().memoryBytes());
+    site.atEnd(
+        "the RAM disks in "
+            + site.directory()
+            + " ('umount' them and 'losetup --detach' their devices)",
+        hosts::close);
+    Hardware.Devices devices = hardware.devices();
+    for (int member = 0; member < system.members(); member++) {
+      Path data = system.dataDirectory(member);
+      if (cloud == null && devices.limit() > 0) {
+        addLimitedDisks(member, data, devices);
+      } else if (devices.bytes() > 0) {
+        hosts.addDisk(
+            system.endpoints().get(member), Objects.requireNonNull(data.getParent()), data);
+      }
+      if (hardware.cpuPercent() > 0) {
+        quotas.add(site.cpuGroup("-" + member));
+      }
+    }
+    hosts.createDisks(devices.bytes());
+    Duration roundTrip = hardware.roundTrip();
+    if (cloud != null || roundTrip != null) {
+      hosts.addNetwork(system.behindProxy(site.bench()::nanos));
+    }
+    if (roundTrip != null && !roundTrip.isZero()) {
+      setRoundTrip(roundTrip);
+    }
+  }
+
+  private void addLimitedDisks(int member, Path data, Hardware.Devices devices)
+      throws IOException, InterruptedException {
+    List<Path> disks = new ArrayList<>(List.of(site.ramDisk(data, devices.bytes())));
+    for (int volume = 1; volume < devices.volumes(); volume++) {
+      disks.add(
+          site.ramDisk(
+              data.resolveSibling("volume" + volume).resolve("data"), devices.bytes() / 2));
+    }
+    if (system instanceof SilkSystem silk && disks.size() > 1) {
+      silk.setVolumes(member, disks);
+    }
+    for (Path disk : disks) {
+      diskGroups.put(site.controlGroup("-" + member, disk), member);
+    }
+  }
+
+  Hosts hosts() {
+    return hosts;
+  }
+
+  public MemoryBudget memory() {
+    return memory;
+  }
+
+  /** From now on, the running members have the limits of their disks, network and memory. */
+  void limit() throws IOException {
+    memory.join();
+    for (Map.Entry<ControlGroup, Integer> each : diskGroups.entrySet()) {
+      ControlGroup group = each.getKey();
+      // A process that waits for its device does not die before it is served.
+      site.atEnd("the limit of " + group, () -> limit(group, 0, 0));
+      group.add(system.pid(each.getValue()));
+      limit(group, hardware.devices().limit(), hardware.devices().iops());
+    }
+    hosts.applyProfile();
+  }
+
+  private static void limit(ControlGroup group, long bytes, long requests) throws IOException {
+    group.limit(bytes);
+    group.limitRequests(requests);
+  }
+
+  public boolean hasQuota() {
+    return !quotas.isEmpty();
+  }
+
+  /** From now on, the running members have their CPU quota. */
+  public void limitCpu() throws IOException {
+    for (int member = 0; member < quotas.size(); member++) {
+      quotas.get(member).limit(system.pid(member), hardware.cpuPercent());
+    }
+  }
+
+  /** Between the members. Clients pass the proxy too, but without delay. */
+  public void setRoundTrip(Duration roundTrip) {
+    for (String from : system.endpoints()) {
+      for (String to : system.endpoints()) {
+        if (!from.equals(to)) {
+          hosts.network().slow(from, to, roundTrip.dividedBy(2), Duration.ZERO, 0);
+        }
+      }
+    }
+  }
+}

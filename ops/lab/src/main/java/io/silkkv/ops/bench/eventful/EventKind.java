@@ -1,0 +1,152 @@
+package io.silkkv.ops.bench.eventful;
+
+import io.silkkv.ops.bench.frame.Flags;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What happens to a cluster under a steady load, in this order. */
+public enum EventKind {
+  /** Nothing: what the others are compared with. */
+  CALM,
+  /** Another member takes the lead. */
+  TRANSFER,
+  SPLIT,
+  MERGE,
+  /** A shard passes to a new group. */
+  HANDOVER,
+  /** A fourth member is filled. */
+  JOIN,
+  /** It gives its data back, and leaves. */
+  DRAIN,
+  /** Each member in turn stops and starts. */
+  RESTART,
+  /** A follower that the log no longer reaches comes back. */
+  CHECKPOINT,
+  BACKUP,
+  INGEST,
+  /** The time right after a bulk load by puts. */
+  BACKLOG,
+  /** Many keys expire at one moment. */
+  EXPIRY,
+  /** The keys of the bulk load go by one call. */
+  RANGE_DELETE,
+  /** Another client sends as fast as it is answered. */
+  NEIGHBOUR,
+  /** The same with a client that has asked to stay in the background. */
+  BACKGROUND,
+  /** SIGKILL to the leader. */
+  KILL,
+  /** The leader's disk takes no writes. This event and those below are the faults. */
+  STALLED_DISK(Rig.STALLED_DISK),
+  /** The leader's disk takes ten requests a second. */
+  SLOW_DISK(Rig.SLOW_DISK),
+  SLOW_DISK_FOLLOWER(Rig.SLOW_DISK),
+  /** The leader runs for a fifth of the time. */
+  SLOW_CPU(Rig.SLOW_CPU),
+  SLOW_CPU_FOLLOWER(Rig.SLOW_CPU),
+  /** Only the link between the client and the leader is cut. */
+  CUT_CLIENT(Rig.CUT_LINKS),
+  /** Only the link between the leader and one follower is cut. */
+  CUT_LINK(Rig.CUT_LINKS);
+
+  /** Names all faults on the command line. */
+  private static final String FAULTS = "faults";
+
+  private final Rig rig;
+
+  EventKind() {
+    this(Rig.PLAIN);
+  }
+
+  EventKind(Rig rig) {
+    this.rig = rig;
+  }
+
+  Rig rig() {
+    return rig;
+  }
+
+  /** Whether it is a slow node or a cut link. */
+  boolean isFault() {
+    return rig != Rig.PLAIN;
+  }
+
+  /** The name on the command line. */
+  public String optionName() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** The event that must have happened on the same cluster. */
+  Optional<EventKind> prerequisite() {
+    return Optional.ofNullable(Map.of(MERGE, SPLIT, DRAIN, JOIN, RANGE_DELETE, BACKLOG).get(this));
+  }
+
+  /** Whether it takes only seconds, and can happen again on the same cluster. */
+  boolean isCheap() {
+    return EnumSet.of(CALM, TRANSFER, SPLIT, MERGE, HANDOVER, BACKUP).contains(this);
+  }
+
+  /** Whether it may leave damage that only a heavier load than the steady one would show. */
+  boolean spoilsCluster() {
+    return this == RANGE_DELETE || this == KILL;
+  }
+
+  /**
+   * Those named, those that they build on, and {@link #CALM} unless all are faults. When none is
+   * named, all but the faults, some of which need root.
+   *
+   * @throws OpsException for an unknown name
+   */
+  public static Set<EventKind> chosen(List<String> names) {
+    Set<EventKind> chosen =
+        names.isEmpty() ? EnumSet.range(CALM, KILL) : EnumSet.noneOf(EventKind.class);
+    for (String name : names) {
+      chosen.addAll(
+          name.equals(FAULTS) ? EnumSet.range(STALLED_DISK, CUT_LINK) : Set.of(named(name)));
+    }
+    if (!chosen.stream().allMatch(EventKind::isFault)) {
+      chosen.add(CALM);
+    }
+    List.copyOf(chosen).forEach(event -> event.prerequisite().ifPresent(chosen::add));
+    return chosen;
+  }
+
+  private static EventKind named(String name) {
+    List<String> known = Stream.of(values()).map(EventKind::optionName).toList();
+    if (!known.contains(name)) {
+      throw Flags.bad(
+          "--events has '" + name + "': choose from " + String.join(", ", known) + ", " + FAULTS);
+    }
+    return values()[known.indexOf(name)];
+  }
+
+  /** How the manual calls it. */
+  String title() {
+    return switch (this) {
+      case CALM -> "no event";
+      case TRANSFER -> "leader transfer";
+      case JOIN -> "a node joins";
+      case RESTART -> "rolling restart";
+      case CHECKPOINT -> "a follower returns by checkpoint";
+      case BACKLOG -> "after a bulk load";
+      case EXPIRY -> "mass expiry";
+      case RANGE_DELETE -> "range delete";
+      case NEIGHBOUR -> "a greedy neighbour";
+      case BACKGROUND -> "a greedy background client";
+      case KILL -> "kill -9 of the leader";
+      case STALLED_DISK -> "the leader's disk stalls";
+      case SLOW_DISK -> "the leader's disk is slow";
+      case SLOW_DISK_FOLLOWER -> "a follower's disk is slow";
+      case SLOW_CPU -> "the leader lacks CPU";
+      case SLOW_CPU_FOLLOWER -> "a follower lacks CPU";
+      case CUT_CLIENT -> "the client cannot reach the leader";
+      case CUT_LINK -> "a follower cannot reach the leader";
+      case SPLIT, MERGE, HANDOVER, DRAIN, BACKUP, INGEST -> optionName();
+    };
+  }
+}

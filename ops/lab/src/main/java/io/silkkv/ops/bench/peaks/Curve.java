@@ -1,0 +1,263 @@
+package io.silkkv.ops.bench.peaks;
+
+import io.silkkv.ops.bench.report.Hold;
+import io.silkkv.ops.bench.report.Loads;
+import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.report.Row;
+import io.silkkv.ops.bench.report.RunReport;
+import io.silkkv.ops.bench.report.SystemFacts;
+import io.silkkv.ops.bench.system.SilkVariants;
+import io.silkkv.ops.page.Axis;
+import io.silkkv.ops.page.Cell;
+import io.silkkv.ops.page.Document;
+import io.silkkv.ops.page.Figure;
+import io.silkkv.ops.page.Plot;
+import io.silkkv.ops.page.Sheet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+
+/** The steps of a climb: each system's worst window against the rate of its peaks. */
+public record Curve(RunReport report, List<Step> steps) {
+  private static final Pattern LOAD = Pattern.compile("-(\\d+)/s-(\\d+)B(?:-batch(\\d+))?");
+
+  /**
+   * The rounds of one system at one rate.
+   *
+   * @param megabytes of values that a second of the peak puts
+   * @param worst the worst window, in milliseconds
+   */
+  record Step(Row run, double megabytes, Cell worst, Hold hold) {}
+
+  /**
+   * @param name begins the names of its workloads
+   */
+  public static Curve of(RunReport report, String name) {
+    Loads puts =
+        Loads.of(report)
+            .where(
+                row ->
+                    row.op().equals("put")
+                        && row.workload().startsWith(name)
+                        && !row.workload().endsWith(PeakPlan.REVERSED));
+    return new Curve(report, puts.rows().stream().map(run -> step(report, run)).toList());
+  }
+
+  private static Step step(RunReport report, Row run) {
+    Matcher load = LOAD.matcher(run.workload());
+    double bytes =
+        load.find()
+            ? Double.parseDouble(load.group(1))
+                / 2
+                * Double.parseDouble(load.group(2))
+                * Double.parseDouble(Objects.requireNonNullElse(load.group(3), "1"))
+            : Double.NaN;
+    return new Step(
+        run,
+        bytes / 1e6,
+        Loads.of(report).only(run.system(), run.workload()).millis(Metric.WORST_P99_US),
+        Hold.of(report, run));
+  }
+
+  /** The tables and plots of a climb, whose files begin with this name. */
+  public Document document(String name) {
+    Document document = table("Peak").append(costs());
+    if (!steps.isEmpty()) {
+      document.plot(plot(name + ".svg"));
+    }
+    highestHeld(SilkVariants.DEFAULTS)
+        .ifPresent(
+            step ->
+                document.plot(TimePlot.of(report.only(step.run().workload()), name + "-time.svg")));
+    return document;
+  }
+
+  /** The two searches of a slice, after their results. */
+  public static Document slice(RunReport report, String name) {
+    Curve bursts = of(report, Peaks.BURST);
+    Curve steady = of(report, Peaks.STEADY);
+    Sheet sheet =
+        new Sheet(
+            1,
+            "System",
+            "Highest steady rate, MB/s",
+            "Highest burst, MB/s",
+            "Memory with page cache, MiB",
+            "Fullest volume, in multiples of the data");
+    for (String system : bursts.systems()) {
+      List<Row> runs = Stream.concat(bursts.of(system), steady.of(system)).map(Step::run).toList();
+      Function<Metric, Double> highest =
+          metric ->
+              Figure.worst(runs.stream().map(run -> run.figure(metric).max()).toList()).value();
+      sheet.row(
+          SystemFacts.title(system),
+          steady.highest(system),
+          bursts.highest(system),
+          Cell.count(highest.apply(Metric.MEMORY_LIMIT_BYTES) / (1 << 20)),
+          Cell.number(highest.apply(Metric.SPACE_HIGHEST)));
+    }
+    Document document =
+        new Document()
+            .table(sheet)
+            .append(bursts.table("Burst"))
+            .append(steady.table("Steady rate"));
+    return bursts.steps.isEmpty() ? document : document.plot(bursts.plot(name + ".svg"));
+  }
+
+  private List<String> systems() {
+    return steps.stream().map(step -> step.run().system()).distinct().toList();
+  }
+
+  /** Of all systems, the lowest first. */
+  private List<Double> rates() {
+    return steps.stream().map(Step::megabytes).distinct().sorted().toList();
+  }
+
+  /**
+   * Compaction that keeps up with a rate also keeps up with the lower ones, which ran too briefly
+   * to show it.
+   */
+  private boolean isHeld(Step step) {
+    return step.hold().keepsLimit()
+        && highestHeld(step.run().system())
+            .filter(top -> top.megabytes() >= step.megabytes())
+            .isPresent();
+  }
+
+  private Stream<Step> of(String system) {
+    return steps.stream().filter(step -> step.run().system().equals(system));
+  }
+
+  private Optional<Step> highestHeld(String system) {
+    return of(system)
+        .filter(step -> step.hold() == Hold.HELD && step.worst().isKnown())
+        .max(Comparator.comparingDouble(Step::megabytes));
+  }
+
+  /** The highest rate that a system held, in MB/s of puts. */
+  public String highest(String system) {
+    String otherwise =
+        of(system).anyMatch(step -> step.hold() == Hold.UNPROVEN) ? "unproven" : "none";
+    return highestHeld(system).map(step -> Cell.number(step.megabytes())).orElse(otherwise);
+  }
+
+  private Document table(String what) {
+    Sheet sheet =
+        new Sheet(
+            1,
+            Stream.concat(Stream.of(what + ", MB/s of puts"), rates().stream().map(Cell::number)));
+    for (String system : systems()) {
+      sheet.row(
+          SystemFacts.title(system),
+          rates().stream()
+              .map(
+                  rate ->
+                      of(system)
+                          .filter(step -> step.megabytes() == rate)
+                          .findFirst()
+                          .map(this::cell)
+                          .orElse(Cell.NONE))
+              .toList());
+    }
+    return sheet.isEmpty()
+        ? new Document()
+        : new Document()
+            .table(sheet)
+            .paragraph(
+                "Figures are worst windows in ms, of puts or of gets, whichever are higher. ✗ marks a rate that was not held.");
+  }
+
+  private Cell cell(Step step) {
+    return step.worst()
+        .with(isHeld(step) ? "" : step.hold() == Hold.SLOW ? " ✗" : " ✗ " + step.hold());
+  }
+
+  /** What each system's highest peak costs. */
+  private Document costs() {
+    Sheet sheet =
+        new Sheet(
+            1,
+            "System",
+            "Highest peak held, MB/s",
+            "Rounds",
+            "Cycles",
+            "Device bytes per byte put",
+            "IOPS",
+            "Tree: mean (highest)",
+            "Volume: mean (highest)",
+            "Idle CPU, %");
+    List<Step> highest =
+        systems().stream().flatMap(system -> highestHeld(system).stream()).toList();
+    for (Step step : highest) {
+      Row run = step.run();
+      Function<Metric, Cell> figure = metric -> Cell.of(run.figure(metric).value(), List.of());
+      sheet.row(
+          SystemFacts.title(run.system()),
+          Cell.number(step.megabytes()) + (report.hasIdleDisk(run) ? " ‡" : ""),
+          run.rounds(),
+          Cell.count(run.figure(Metric.COMPACTION_CYCLES).value()),
+          figure.apply(Metric.DEVICE_AMP),
+          figure.apply(Metric.DEVICE_IOPS),
+          figure
+              .apply(Metric.TREE_MEAN)
+              .with(" (" + figure.apply(Metric.TREE_HIGHEST).text() + ")"),
+          figure
+              .apply(Metric.SPACE_MEAN)
+              .with(" (" + figure.apply(Metric.SPACE_HIGHEST).text() + ")"),
+          figure.apply(Metric.CPU_IDLE_PERCENT));
+    }
+    return new Document()
+        .table(sheet)
+        .paragraph(
+            highest.stream().anyMatch(step -> report.hasIdleDisk(step.run()))
+                ? "‡ " + RunReport.IDLE_DISK
+                : "");
+  }
+
+  /** A panel for each system: in a single one, the lines would hide each other below the limit. */
+  private Plot plot(String file) {
+    List<Double> rates = rates();
+    double limit = steps.get(0).run().figure(Metric.TAIL_LIMIT_US).value() / 1e3;
+    Plot.Trace allowed =
+        new Plot.Trace(
+            "limit: " + Cell.number(limit) + " ms",
+            true,
+            rates.stream().map(rate -> new Plot.Point(rate, limit, Plot.Mark.NONE)).toList());
+    Axis across = Axis.at("MB/s of puts in a peak", true, rates.stream().mapToDouble(rate -> rate));
+    Axis up =
+        Axis.decades(
+            "Highest p99 of any ten seconds, ms",
+            DoubleStream.concat(
+                DoubleStream.of(limit), steps.stream().mapToDouble(step -> step.worst().value())));
+    List<Plot.Panel> panels = new ArrayList<>();
+    for (String system : systems()) {
+      List<Plot.Point> points =
+          of(system)
+              .sorted(Comparator.comparingDouble(Step::megabytes))
+              .map(
+                  step ->
+                      new Plot.Point(
+                          step.megabytes(),
+                          step.worst().value(),
+                          isHeld(step) ? Plot.Mark.DOT : Plot.Mark.CROSS))
+              .toList();
+      panels.add(
+          new Plot.Panel(
+              across,
+              up,
+              List.of(new Plot.Trace(SystemFacts.title(system), true, points), allowed)));
+    }
+    return new Plot(
+        file,
+        "The worst window against the rate of the peak: a dot was held, a cross was not",
+        2,
+        panels);
+  }
+}

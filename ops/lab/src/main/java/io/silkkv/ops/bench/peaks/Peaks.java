@@ -1,0 +1,135 @@
+package io.silkkv.ops.bench.peaks;
+
+import io.silkkv.ops.bench.cluster.Reruns;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Half puts and half gets of uniform keys, in peaks and valleys. A round is one of each.
+ *
+ * @param name on the command line
+ * @param rate calls per second of a peak
+ * @param valleyRate those of a valley
+ * @param valleySeconds 0 makes all rounds one peak
+ * @param warmUpSeconds of the same load before the rounds
+ * @param mostRounds further rounds follow until the backlog is seen to be level, up to this many in
+ *     all
+ * @param climb while the system holds a rate, the next rounds have this many times that; 1 for none
+ * @param limitMillis the highest worst window with which a rate is held
+ */
+public record Peaks(
+    String name,
+    double rate,
+    int peakSeconds,
+    double valleyRate,
+    int valleySeconds,
+    int warmUpSeconds,
+    int rounds,
+    int mostRounds,
+    double climb,
+    int limitMillis) {
+  /** The name of peaks with valleys between them. */
+  public static final String BURST = "burst";
+
+  /** The name of a slice's load without valleys. */
+  static final String STEADY = "steady";
+
+  private static final int START_SECONDS = 30;
+
+  /** The next step of a climb. */
+  Peaks higher() {
+    return at(name, Math.ceil(rate * climb), valleyRate * climb, valleySeconds);
+  }
+
+  /** The step below. Its rate is 0 where there is none. */
+  Peaks lower() {
+    return at(name, Math.floor(rate / climb), Math.max(1, valleyRate / climb), valleySeconds);
+  }
+
+  /** Rounds of the same length that are all peak. */
+  Peaks steady() {
+    return at(STEADY, rate, valleyRate, 0);
+  }
+
+  private Peaks at(String called, double peak, double valley, int inValley) {
+    return new Peaks(
+        called,
+        peak,
+        round().seconds() - inValley,
+        valley,
+        inValley,
+        warmUpSeconds,
+        rounds,
+        mostRounds,
+        climb,
+        limitMillis);
+  }
+
+  Stretch round() {
+    return new Stretch(peakSeconds, valleySeconds);
+  }
+
+  /**
+   * The first half minute of the warm-up, which shows cold nodes; empty if the warm-up is shorter.
+   */
+  Optional<Stretch> start() {
+    int valley = round().seconds() < START_SECONDS ? 0 : Math.max(0, START_SECONDS - peakSeconds);
+    return warmUpSeconds < START_SECONDS
+        ? Optional.empty()
+        : Optional.of(new Stretch(START_SECONDS - valley, valley));
+  }
+
+  /**
+   * The rest of the warm-up: rounds, of which the first lacks its beginning, so that a measured
+   * peak follows a whole valley.
+   */
+  List<Stretch> warmUp() {
+    List<Stretch> stretches = new ArrayList<>();
+    int seconds = warmUpSeconds - start().map(Stretch::seconds).orElse(0);
+    int rest = seconds % round().seconds();
+    if (rest > 0) {
+      stretches.add(new Stretch(Math.max(0, rest - valleySeconds), Math.min(rest, valleySeconds)));
+    }
+    stretches.addAll(Collections.nCopies(seconds / round().seconds(), round()));
+    return stretches;
+  }
+
+  /** The beginning of a round, in which a follower is stopped. */
+  Stretch absence() {
+    return new Stretch(peakSeconds * 2 / 5, 0);
+  }
+
+  /** The rest of that round. */
+  Stretch afterAbsence() {
+    return new Stretch(peakSeconds - absence().peakSeconds(), valleySeconds);
+  }
+
+  /** Of the warm-up and all rounds of the first rate, at most. */
+  double puts() {
+    return Stream.of(
+                start().stream().toList(),
+                warmUp(),
+                Collections.nCopies(mostRounds + Reruns.limit(rounds), round()))
+            .flatMap(List::stream)
+            .mapToDouble(each -> each.peakSeconds() * rate + each.valleySeconds() * valleyRate)
+            .sum()
+        / 2;
+  }
+
+  /** Of one round. */
+  double roundPuts() {
+    return (peakSeconds * rate + valleySeconds * valleyRate) / 2;
+  }
+
+  /** For people. */
+  public String text() {
+    String peak = String.format(Locale.ROOT, "%d s at %.0f op/s", peakSeconds, rate);
+    return valleySeconds == 0
+        ? peak
+        : String.format(Locale.ROOT, "%s and %d s at %.0f op/s", peak, valleySeconds, valleyRate);
+  }
+}

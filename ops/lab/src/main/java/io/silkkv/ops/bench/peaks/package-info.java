@@ -1,0 +1,7 @@
+/**
+ * {@code bench cluster --workload}: peaks and valleys on limited disks, and the slices of a node.
+ */
+@NullMarked
+package io.silkkv.ops.bench.peaks;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,212 @@
+package io.silkkv.ops.bench.system;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.silkkv.ops.base.Console;
+import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.local.FreePorts;
+import io.silkkv.ops.network.TcpProxy;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The server processes of one system on this machine, and what can happen to them. Members are
+ * numbered from 0, in the order of the end points. For one thread, but {@link #close}, which may
+ * come from any and ends the processes without asking.
+ */
+public interface ClusterSystem extends AutoCloseable {
+  /** The systems beside SilkKV. */
+  List<String> PEERS = List.of("etcd", EtcdSystem.UNCOMPACTED, "rheakv", RedisSystem.NAME);
+
+  /** The systems that are reached by Redis' protocol. */
+  List<String> OVER_RESP = List.of(SilkVariants.RESP, RedisSystem.NAME);
+
+  /** Servers of each system but Redis. */
+  int MEMBERS = 3;
+
+  /** How long the servers of a system may take to start. */
+  Duration START_LIMIT = Duration.ofMinutes(2);
+
+  /** Ports that a system uses, from its first one on. */
+  int PORTS = 50;
+
+  /**
+   * A system that is not started yet.
+   *
+   * @param settings {@code key=value} of SilkKV's nodes
+   * @param splitAt first keys of all shards but the first
+   * @param withRoles whether SilkKV has TLS whatever its name, and an {@link ApplicationUser} sends
+   *     the load
+   */
+  static ClusterSystem of(
+      Site site,
+      String name,
+      SilkVariants variants,
+      List<String> settings,
+      List<String> splitAt,
+      boolean withRoles)
+      throws IOException {
+    return switch (name) {
+      case "etcd", EtcdSystem.UNCOMPACTED -> new EtcdSystem(site, name, freePorts());
+      case "rheakv" -> new RheaSystem(site, freePorts(), splitAt);
+      case RedisSystem.NAME -> new RedisSystem(site, freePorts());
+      default -> new SilkSystem(site, name, variants, settings, splitAt, withRoles);
+    };
+  }
+
+  /** The first of {@link #PORTS}. */
+  static int freePorts() {
+    return FreePorts.from(7600, PORTS);
+  }
+
+  /**
+   * @throws OpsException when a name stands for no system that this machine has
+   */
+  static void check(List<String> names, SilkVariants variants, Console console) {
+    List<String> known = Stream.concat(variants.names().stream(), PEERS.stream()).toList();
+    for (String name : names) {
+      if (!known.contains(name)) {
+        throw Flags.bad("'" + name + "' is not a system: choose from " + String.join(", ", known));
+      }
+    }
+    for (PeerProgram program : List.of(PeerProgram.ETCD, PeerProgram.REDIS)) {
+      if (names.stream().anyMatch(name -> name.startsWith(program.system()))) {
+        Path unused = program.find(console.environment());
+      }
+    }
+  }
+
+  /** The name on the command line. */
+  String name();
+
+  /** Servers that hold the data. */
+  default int members() {
+    return MEMBERS;
+  }
+
+  /**
+   * The size of a run of peaks, which is far smaller and shorter than production.
+   *
+   * @param memoryBytes of each member; 0 for no limit
+   * @param memtableBytes 0 for the default
+   * @param upkeepSeconds how often old versions are dropped; 0 for the default
+   */
+  record Scale(long memoryBytes, long memtableBytes, int upkeepSeconds) {
+    public static final Scale DEFAULTS = new Scale(0, 0, 0);
+  }
+
+  /** Before the start: sets a peer up for this scale, as its operator would. */
+  default void fitInto(Scale scale) {}
+
+  /**
+   * What a proxy needs to know of the members, beside their end points.
+   *
+   * @param peerAddresses host:port at which each is reached by the others
+   * @param pids of those that have started, by end point; for any thread
+   */
+  record Proxied(List<String> peerAddresses, Supplier<Map<String, Long>> pids) {}
+
+  /** Before the start: the members listen at another host, and leave their addresses to a proxy. */
+  default Proxied listenAt(String host) {
+    throw new UnsupportedOperationException(name() + " cannot run behind a proxy");
+  }
+
+  /** Before the start: puts a proxy before all ports. It knows the members by their end points. */
+  default TcpProxy behindProxy(LongSupplier nanoClock) throws IOException {
+    Proxied servers = listenAt(TcpProxy.LISTEN_HOST);
+    Map<String, List<String>> addresses = new HashMap<>();
+    for (int member = 0; member < members(); member++) {
+      String endpoint = endpoints().get(member);
+      addresses.put(
+          endpoint, Stream.of(endpoint, servers.peerAddresses().get(member)).distinct().toList());
+    }
+    return TcpProxy.before(addresses, servers.pids(), nanoClock, new Random(0));
+  }
+
+  /** Starts all members and waits until they serve. */
+  void start() throws IOException, InterruptedException;
+
+  /** host:port for clients, of all members. */
+  List<String> endpoints();
+
+  /** Where its load goes. */
+  default List<String> clientEndpoints() {
+    return endpoints();
+  }
+
+  /** Variables that the process of its client needs. */
+  default Map<String, String> clientEnvironment() {
+    return Map.of();
+  }
+
+  /** Process id of the member that runs now. */
+  long pid(int member);
+
+  /** Those of all members. */
+  default List<Long> pids() {
+    return IntStream.range(0, members()).mapToObj(this::pid).toList();
+  }
+
+  /** Holds all data of a member, and not what it prints. */
+  Path dataDirectory(int member);
+
+  /** The directories of all members that hold data. */
+  default List<Path> dataDirectories() {
+    return IntStream.range(0, members()).mapToObj(this::dataDirectory).toList();
+  }
+
+  /** Ends a member without asking (SIGKILL). */
+  void kill(int member) throws InterruptedException;
+
+  /** Asks a member to end (SIGTERM), and waits for that. */
+  default void stop(int member) throws InterruptedException {
+    ProcessHandle.of(pid(member))
+        .ifPresent(
+            process -> {
+              process.destroy();
+              process.onExit().join();
+            });
+  }
+
+  /** Starts a killed member again with its data, and waits until it serves. */
+  void restart(int member) throws IOException, InterruptedException;
+
+  /** Starts the members whose process is gone, and returns them. */
+  @CanIgnoreReturnValue
+  default List<Integer> restartKilled() throws IOException, InterruptedException {
+    List<Integer> gone =
+        IntStream.range(0, members())
+            .filter(member -> ProcessHandle.of(pid(member)).isEmpty())
+            .boxed()
+            .toList();
+    for (int member : gone) {
+      restart(member);
+    }
+    return gone;
+  }
+
+  /** What the servers run with, for the report. */
+  SortedMap<String, String> facts();
+
+  /**
+   * Bytes that all members have moved so far between memory, disk and each other, by class of
+   * traffic; empty for a system that does not tell. Allowed from any thread.
+   */
+  default SortedMap<String, Double> ioBytes() throws InterruptedException {
+    return new TreeMap<>();
+  }
+
+  @Override
+  void close() throws IOException;
+}

@@ -1,0 +1,61 @@
+package io.silkkv.ops.bench.system;
+
+import com.alipay.sofa.jraft.rhea.client.DefaultRheaKVStore;
+import com.alipay.sofa.jraft.rhea.storage.RocksRawKVStore;
+import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
+import com.alipay.sofa.jraft.util.StorageOptionsFactory;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.WorkerLoop;
+import java.nio.file.Path;
+import java.util.List;
+import org.rocksdb.RocksDB;
+
+/** The worker that is one server of RheaKV. */
+public final class RheaNode {
+  /**
+   * @param members host:port of all servers, this one included
+   * @param splitAt first keys of all regions but the first
+   */
+  public RheaNode(
+      WorkerLoop.Parent parent,
+      Path dir,
+      String address,
+      List<String> members,
+      List<String> splitAt,
+      ClusterSystem.Scale scale,
+      String listenHost) {
+    System.setProperty(RheaLoopbackRpc.HOST_PROPERTY, listenHost);
+    fit(scale);
+    DefaultRheaKVStore store = new DefaultRheaKVStore();
+    if (!store.init(RheaOptions.server(dir, address, members, splitAt))) {
+      throw new OpsException(
+          ExitCode.FAULT,
+          "RheaKV did not start in "
+              + dir
+              + " at "
+              + address
+              + "; why is in its log (keep it with --dir)");
+    }
+    parent.note("RheaKV listens at %s", address);
+  }
+
+  /**
+   * The log and the store each have a RocksDB. Their levels and files shrink with the memtable,
+   * because all regions share them: a full node has one deep tree, and not many shallow ones.
+   */
+  private static void fit(ClusterSystem.Scale scale) {
+    RocksDB.loadLibrary();
+    if (scale.memtableBytes() == 0) {
+      return;
+    }
+    for (Class<?> user : List.of(RocksDBLogStorage.class, RocksRawKVStore.class)) {
+      StorageOptionsFactory.registerRocksDBColumnFamilyOptions(
+          user,
+          StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions()
+              .setWriteBufferSize(scale.memtableBytes())
+              .setMaxBytesForLevelBase(4 * scale.memtableBytes())
+              .setTargetFileSizeBase(scale.memtableBytes()));
+    }
+  }
+}

@@ -1,0 +1,294 @@
+package io.silkkv.ops.bench.system;
+
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.ClusterMap;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Bench;
+import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.environment.ApplicationUser;
+import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.Launcher;
+import io.silkkv.ops.local.LocalCluster;
+import io.silkkv.ops.local.NodeProcess;
+import io.silkkv.ops.network.TcpProxy;
+import io.silkkv.router.Shard;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** SilkKV with the settings of {@code silkkv up}, but for those that a variant is about. */
+public final class SilkSystem implements ClusterSystem {
+  private static final Duration LEADER_LIMIT = Duration.ofSeconds(15);
+
+  private final Bench bench;
+  private final Launcher launcher;
+  private final LocalCluster cluster;
+  private final List<String> nodeIds;
+  private final NodeIo io;
+  private final Optional<ApplicationUser> user;
+  private final String name;
+  private final LongSupplier nanoClock;
+  private final Map<String, String> clientEnvironment;
+  private final Map<String, List<Path>> volumes = new HashMap<>();
+  private List<String> settings;
+
+  /** The setting by which nodes leave their addresses to a proxy, if they do. */
+  private List<String> listening = List.of();
+
+  /** Only {@link SilkVariants#RESP} has one. */
+  private @Nullable NodeProcess gateway;
+
+  SilkSystem(
+      Site site,
+      String name,
+      SilkVariants variants,
+      List<String> settings,
+      List<String> splitAt,
+      boolean withRoles)
+      throws IOException {
+    this.name = name;
+    this.nanoClock = site.bench().console().nanoClock();
+    this.settings = List.copyOf(settings);
+    this.bench = site.bench();
+    this.launcher = variants.launcher(name);
+    ClusterWish wish =
+        new ClusterWish(
+            MEMBERS, ClusterSystem.freePorts(), splitAt.size() + 1, splitAt, UUID::randomUUID);
+    this.cluster =
+        LocalCluster.open(
+            site.directory().resolve(name),
+            withRoles || SilkVariants.isSecure(name) ? wish.withTls() : wish,
+            launcher,
+            nanoClock);
+    this.user = withRoles ? Optional.of(new ApplicationUser(cluster)) : Optional.empty();
+    user.ifPresent(ApplicationUser::issueCertificates);
+    this.clientEnvironment =
+        new HashMap<>(
+            user.map(ApplicationUser::credentials).orElse(cluster.credentials()).fileVariables());
+    variants
+        .libraries(name)
+        .ifPresent(jars -> clientEnvironment.put("_SILKKV_CLIENT_LIB", jars.toString()));
+    this.io = new NodeIo(cluster.credentials());
+    this.nodeIds = cluster.spec().nodeIds();
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public Proxied listenAt(String host) {
+    listening = List.of("node.listen-host=" + host);
+    settings = Stream.concat(settings.stream(), listening.stream()).toList();
+    return new Proxied(
+        nodeIds.stream().map(cluster.spec()::raftAddress).toList(),
+        () ->
+            cluster.nodes().stream()
+                .filter(NodeProcess::isAlive)
+                .collect(
+                    Collectors.toMap(node -> cluster.spec().address(node.id()), NodeProcess::pid)));
+  }
+
+  @Override
+  public void start() throws IOException, InterruptedException {
+    if (!launcher.ensureArchive()) {
+      bench.note("  the nodes of %s have no class archive, and start slower", name);
+    }
+    cluster.shareDisk(settings);
+    cluster.start(settings, START_LIMIT);
+    user.ifPresent(ApplicationUser::add);
+    if (cluster.spec().shards() > 1) {
+      spreadLeaders();
+    }
+    if (name.equals(SilkVariants.RESP)) {
+      // Without a prefix, keys fall into the same shards as the Java client's.
+      gateway = cluster.startGateway(gatewayPort(), List.of("--prefix="), START_LIMIT);
+    }
+  }
+
+  private int gatewayPort() {
+    return cluster.spec().basePort() + PORTS - 1;
+  }
+
+  @Override
+  public List<String> clientEndpoints() {
+    return gateway == null ? endpoints() : List.of("127.0.0.1:" + gatewayPort());
+  }
+
+  /** The gateway's costs count as those of the servers. */
+  @Override
+  public List<Long> pids() {
+    return Stream.concat(
+            ClusterSystem.super.pids().stream(), Stream.ofNullable(gateway).map(NodeProcess::pid))
+        .toList();
+  }
+
+  /** Group after group to the next member: so each leads its share, as a busy cluster's do. */
+  private void spreadLeaders() {
+    try (AdminClient admin = new AdminClient(endpoints(), LEADER_LIMIT, cluster.credentials())) {
+      ClusterMap map = admin.map();
+      Set<UUID> groups = new HashSet<>();
+      for (Shard shard : map.shards().shards()) {
+        String wanted = nodeIds.get(groups.size() % MEMBERS);
+        @Nullable String leader = map.leaders().get(shard.shardId());
+        if (groups.add(shard.groupId()) && leader != null && !leader.equals(wanted)) {
+          admin.transferLeadership(map.shards().node(leader).address(), shard.shardId(), wanted);
+        }
+      }
+    }
+  }
+
+  @Override
+  public List<String> endpoints() {
+    return cluster.spec().endpoints();
+  }
+
+  @Override
+  public Map<String, String> clientEnvironment() {
+    return clientEnvironment;
+  }
+
+  /** {@code key=value} of all nodes. */
+  public List<String> settings() {
+    return settings;
+  }
+
+  /** Keys that the running nodes have deleted as leaders. */
+  public long expiredKeys() throws InterruptedException {
+    return (long) sum("silkkv_expired_keys_total");
+  }
+
+  /** The sum of all series of a metric, on all nodes that answer. */
+  public double sum(String metric) throws InterruptedException {
+    double sum = 0;
+    for (String id : nodeIds) {
+      sum += io.sum(httpAddress(id), metric);
+    }
+    return sum;
+  }
+
+  public LocalCluster cluster() {
+    return cluster;
+  }
+
+  @Override
+  public long pid(int member) {
+    return cluster.node(nodeIds.get(member)).pid();
+  }
+
+  @Override
+  public Path dataDirectory(int member) {
+    return cluster.directory().dataDirectory(nodeIds.get(member));
+  }
+
+  @Override
+  public List<Path> dataDirectories() {
+    return volumes.isEmpty()
+        ? ClusterSystem.super.dataDirectories()
+        : volumes.values().stream().flatMap(List::stream).toList();
+  }
+
+  @Override
+  public void kill(int member) throws InterruptedException {
+    cluster.node(nodeIds.get(member)).kill();
+  }
+
+  @Override
+  public void restart(int member) throws IOException, InterruptedException {
+    cluster.restart(nodeIds.get(member), settings, START_LIMIT);
+  }
+
+  @Override
+  public void stop(int member) throws InterruptedException {
+    NodeProcess node = cluster.node(nodeIds.get(member));
+    node.requestStop();
+    if (!node.awaitExit(START_LIMIT)) {
+      throw new OpsException(ExitCode.FAULT, node.id() + " did not stop");
+    }
+  }
+
+  /** Variables of the members that are started from now on, besides this process's own. */
+  public void setEnvironment(Map<String, String> variables) {
+    for (NodeProcess node : cluster.nodes()) {
+      Map<String, String> own = new HashMap<>(variables);
+      Optional.ofNullable(volumes.get(node.id()))
+          .map(dirs -> dirs.stream().map(Path::toString).collect(Collectors.joining(",")))
+          .ifPresent(dirs -> own.put("SILKKV_NODE_DATA_DIRS", dirs));
+      node.setEnvironment(own);
+    }
+  }
+
+  /** Holds from the next {@link #setEnvironment} on. */
+  public void setVolumes(int member, List<Path> directories) {
+    volumes.put(nodeIds.get(member), List.copyOf(directories));
+  }
+
+  /** Kills all members, and starts them with other settings. */
+  public void restartAll(List<String> others) throws IOException, InterruptedException {
+    for (int member = 0; member < MEMBERS; member++) {
+      kill(member);
+    }
+    settings = Stream.concat(others.stream(), listening.stream()).toList();
+    start();
+  }
+
+  /** The caller closes them. */
+  public SilkReplicas replicas() {
+    return new SilkReplicas(cluster, nanoClock);
+  }
+
+  /** Writes all metrics of each node into a file of this name beside its log. */
+  public void scrape(String file) throws IOException, InterruptedException {
+    for (String id : nodeIds) {
+      Files.writeString(
+          cluster.directory().logDirectory(id).resolve(file), io.all(httpAddress(id)));
+    }
+  }
+
+  @Override
+  public SortedMap<String, String> facts() {
+    SortedMap<String, String> facts = new TreeMap<>();
+    facts.put("members", String.valueOf(MEMBERS));
+    facts.put("shards", String.valueOf(cluster.spec().shards()));
+    facts.put(
+        "settings",
+        settings.isEmpty()
+            ? "defaults (docs/configuration.md)"
+            : "defaults (docs/configuration.md) but " + String.join("; ", settings));
+    facts.put("log_fsync", "true");
+    facts.put("tls", cluster.spec().tls() ? "mutual, with access control" : "off");
+    return facts;
+  }
+
+  @Override
+  public SortedMap<String, Double> ioBytes() throws InterruptedException {
+    return io.read(nodeIds.stream().map(this::httpAddress).toList());
+  }
+
+  /** No proxy stands before this port. */
+  private String httpAddress(String node) {
+    String address = cluster.spec().httpAddress(node);
+    return listening.isEmpty() ? address : TcpProxy.behind(address);
+  }
+
+  @Override
+  public void close() throws IOException {
+    cluster.close();
+  }
+}

@@ -260,12 +260,16 @@ class EngineRangeBudgetTest {
     shard.deleteUntil(2 * BUDGET, 40);
     shard.rotate();
     assertThat(node.jobs.runOne(Lane.FLUSH)).isTrue();
-    assertThat(node.jobs.runOne(Lane.L0)).isTrue();
+    // A turn that was queued before the flush may find nothing to do.
+    while (shard.engine.stats().levels().get(0).files() > 0) {
+      assertThat(node.jobs.runOne(Lane.L0)).isTrue();
+    }
     shard.put();
 
     Thread applier = new Thread(() -> shard.delete(40));
     applier.start();
-    Waiting.until(() -> applier.getState() == Thread.State.TIMED_WAITING);
+    Waiting.until(() -> applier.getState() == Thread.State.TIMED_WAITING || !applier.isAlive());
+    assertThat(applier.isAlive()).as("the write waits").isTrue();
     while (node.jobs.runOne(Lane.L0)) {
       // Each job asks for the next.
     }

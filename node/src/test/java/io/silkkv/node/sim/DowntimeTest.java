@@ -52,7 +52,12 @@ class DowntimeTest {
     } while (world.findings().isEmpty()
         && (cluster.map().featureLevel() < Feature.SUPPORTED_LEVEL
             || invariants.unrest().isPresent()));
-    world.run(Duration.ofSeconds(5));
+    // A new leader needs a second to learn the others' wall clocks.
+    SimulatedNode settled;
+    do {
+      settled = leader();
+      world.run(Duration.ofSeconds(5));
+    } while (!settled.equals(leader()));
     writtenAt = world.now();
     put("a-long", LONG);
     put("a-short", SHORT);

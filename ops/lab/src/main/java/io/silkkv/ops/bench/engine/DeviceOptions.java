@@ -63,7 +63,7 @@ final class DeviceOptions {
    * @param workload and
    * @param plan for the size of a device in memory
    */
-  Device choose(Workload workload, RunPlan plan) {
+  Device choose(Workload workload, LoadOptions plan) {
     long limitBytes = limit();
     boolean ram = device == null ? limitBytes > 0 : device.equals(RAM);
     if (!ram) {
@@ -73,17 +73,15 @@ final class DeviceOptions {
     return new Device(null, limitBytes, ramBytes(workload, plan));
   }
 
-  private long ramBytes(Workload workload, RunPlan plan) {
+  private long ramBytes(Workload workload, LoadOptions plan) {
     if (size != null) {
       return ByteSize.parse("--device-size", size);
     }
     double puts =
-        Math.min(
-                (double) plan.operations(),
-                workload.peak() * (plan.seconds() + plan.warmUpSeconds()))
+        Math.min((double) plan.operations, workload.peak() * (plan.seconds + plan.warmUpSeconds))
             * workload.recipe().putShare();
     double bytes =
-        3.0 * plan.prefillBytes() + 2 * puts * workload.entryBytes(plan.seed()) + (double) GIB;
+        3.0 * plan.prefillBytes() + 2 * puts * workload.entryBytes(plan.seed) + (double) GIB;
     return (long) Math.min(bytes, (double) MOST_RAM_BYTES);
   }
 }

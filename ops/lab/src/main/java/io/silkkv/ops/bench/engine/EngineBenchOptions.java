@@ -50,13 +50,12 @@ public final class EngineBenchOptions {
     Flags.within("--rounds", rounds, 1, 100);
     long deviceRate = device.deviceRate();
     Workload workload = Workloads.create(load.workload());
-    RunPlan run = load.plan();
-    DeviceOptions.Device chosen = device.choose(workload, run);
+    load.check();
+    DeviceOptions.Device chosen = device.choose(workload, load);
     List<Scenario<EngineEnvironment.Ready, EngineEnvironment.Trial>> scenarios = new ArrayList<>();
     for (int round = 1; round <= rounds; round++) {
       for (EngineSystems.Chosen each : variants.addTo(system.systems(deviceRate))) {
-        var environment =
-            new EngineEnvironment(each, load.workload(), system.settings(deviceRate), run, chosen);
+        var environment = new EngineEnvironment(each, system.settings(deviceRate), load, chosen);
         scenarios.add(
             Scenario.of(List.of(each.label()), environment, List.of(environment.measure(round))));
       }

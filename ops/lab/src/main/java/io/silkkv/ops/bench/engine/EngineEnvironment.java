@@ -32,9 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 record EngineEnvironment(
     EngineSystems.Chosen system,
-    WorkloadOptions workload,
     EngineSettings settings,
-    RunPlan plan,
+    LoadOptions plan,
     DeviceOptions.Device device)
     implements Environment<EngineEnvironment.Ready> {
   /** How far off the probe may be; a limit is enforced in slices of a tenth of a second. */
@@ -66,7 +65,7 @@ record EngineEnvironment(
   @Override
   public Ready start(Site site, String label) throws IOException, InterruptedException {
     Bench bench = site.bench();
-    bench.note("%s under %s", label, workload.name());
+    bench.note("%s under %s", label, plan.workload().name());
     MachineWatch machine = MachineWatch.start(bench::nanos);
     site.atEnd("the watch over processors", machine::close);
     boolean ram = device.directory() == null;
@@ -84,7 +83,6 @@ record EngineEnvironment(
             EngineRun.class,
             system,
             disk.resolve("data"),
-            workload,
             settings,
             plan);
     ScheduledThreads loopThreads = ram ? site.deviceThreads() : null;
@@ -129,7 +127,7 @@ record EngineEnvironment(
   Step<Ready, Trial> measure(int round) {
     return (ready, unused) -> {
       RunProgress progress = ready.bench().progress();
-      progress.begin(system.label() + ", round " + round, plan.seconds(), !plan.closed());
+      progress.begin(system.label() + ", round " + round, plan.seconds, !plan.closed());
       try {
         Measurement measured =
             ready.engine().measure(round).withOption("processors_watched", ready.machine().state());

@@ -75,7 +75,7 @@ public final class EngineRun {
   private final EngineSystems.Chosen system;
   private final Path directory;
   private final EngineSettings settings;
-  private final RunPlan plan;
+  private final LoadOptions plan;
   private final Workload workload;
   private final WorkerLoop.Parent parent;
   private final LongSupplier nanoClock;
@@ -92,21 +92,20 @@ public final class EngineRun {
       WorkerLoop.Parent parent,
       EngineSystems.Chosen system,
       Path directory,
-      WorkloadOptions options,
       EngineSettings settings,
-      RunPlan plan) {
+      LoadOptions plan) {
     this.system = system;
     this.directory = directory;
     this.settings = settings;
     this.plan = plan;
-    this.workload = Workloads.create(options);
+    this.workload = Workloads.create(plan.workload());
 
     this.parent = parent;
     this.nanoClock = parent.nanoClock();
-    this.initialKeys = workload.keysIn(plan.prefillBytes(), plan.seed());
+    this.initialKeys = workload.keysIn(plan.prefillBytes(), plan.seed);
     this.oracle =
         new Oracle(
-            workload.keyFormat(), new Values(plan.seed(), plan.compressedShare()), ORACLE_SAMPLE);
+            workload.keyFormat(), new Values(plan.seed, plan.compressedShare), ORACLE_SAMPLE);
   }
 
   public void prepare() throws Exception {
@@ -130,7 +129,7 @@ public final class EngineRun {
         system.name(),
         Files.createDirectories(directory),
         settings,
-        new EngineSystems.Context(nanoClock, plan.seed(), fixedRate, system.options()));
+        new EngineSystems.Context(nanoClock, plan.seed, fixedRate, system.options()));
   }
 
   public VolumeProbe.Result probe() throws IOException {
@@ -138,7 +137,7 @@ public final class EngineRun {
         new VolumeProbe(
                 new LocalFileSystem(new IoCounters(), DirectIo.ON),
                 nanoClock,
-                new SplittableRandom(plan.seed()))
+                new SplittableRandom(plan.seed))
             .run(directory, PROBE_MILLIS);
     Objects.requireNonNull(engine).calibrate(found.budget());
     return found;
@@ -151,8 +150,8 @@ public final class EngineRun {
             .run(
                 Double.POSITIVE_INFINITY,
                 initialKeys,
-                OperationSource.fill(plan.seed(), workload.sizes()),
-                Driver.blocking(target, plan.threads()),
+                OperationSource.fill(plan.seed, workload.sizes()),
+                Driver.blocking(target, plan.threads),
                 oracle,
                 Progress.Listener.none());
     check(result, "the pre-fill");
@@ -181,15 +180,14 @@ public final class EngineRun {
    * @return how many operations were sent
    */
   private long warmUp(CountingTarget target) throws InterruptedException {
-    if (plan.warmUpSeconds() <= 0) {
+    if (plan.warmUpSeconds <= 0) {
       return 0;
     }
-    parent.note("warm-up: %.0f s", plan.warmUpSeconds());
-    List<Phase> peak = List.of(new Phase(plan.warmUpSeconds() / WARM_UP_PHASES, workload.peak()));
+    parent.note("warm-up: %.0f s", plan.warmUpSeconds);
+    List<Phase> peak = List.of(new Phase(plan.warmUpSeconds / WARM_UP_PHASES, workload.peak()));
     Schedule schedule =
-        Schedule.of(peak, plan.warmUpSeconds(), Long.MAX_VALUE, plan.arrivals(), plan.seed());
-    LoadResult result =
-        load(target, schedule, plan.warmUpSeconds(), Long.MAX_VALUE, 0, unused -> {});
+        Schedule.of(peak, plan.warmUpSeconds, Long.MAX_VALUE, plan.arrivals(), plan.seed);
+    LoadResult result = load(target, schedule, plan.warmUpSeconds, Long.MAX_VALUE, 0, unused -> {});
     check(result, "the warm-up");
     return plan.closed() ? result.count() : schedule.count();
   }
@@ -202,8 +200,8 @@ public final class EngineRun {
       long first,
       Progress.Listener listener)
       throws InterruptedException {
-    OperationSource source = workload.source(plan.seed(), initialKeys).startingAt(first);
-    Driver driver = Driver.blocking(target, plan.threads());
+    OperationSource source = workload.source(plan.seed, initialKeys).startingAt(first);
+    Driver driver = Driver.blocking(target, plan.threads);
     return plan.closed()
         ? new ClosedLoop(nanoClock, LoadLimits.DEFAULT)
             .run(seconds, most, source, driver, oracle, listener)
@@ -219,16 +217,15 @@ public final class EngineRun {
     notes.put("compiler_threads_run", compiler.state());
     // The cache of the engine that was filled is dead now, and larger than all that comes.
     System.gc();
-    parent.note("measuring: %.0f s", plan.seconds());
+    parent.note("measuring: %.0f s", plan.seconds);
     Schedule schedule =
-        Schedule.of(
-            workload.phases(), plan.seconds(), plan.operations(), plan.arrivals(), plan.seed());
+        Schedule.of(workload.phases(), plan.seconds, plan.operations, plan.arrivals(), plan.seed);
     MeasuredEngine.Counters before = engine.counters();
     IoSeries io = new IoSeries(engine);
     BlockDevice.Traffic deviceBefore = BlockDevice.traffic(List.of(directory));
     Sampler<Double> sizes = new Sampler<>(1, () -> (double) FileBytes.below(directory));
     ProcessWatch watch = ProcessWatch.start();
-    LoadResult result = load(target, schedule, plan.seconds(), plan.operations(), warmed, parent);
+    LoadResult result = load(target, schedule, plan.seconds, plan.operations, warmed, parent);
     ProcessFigures process = watch.stop();
     SortedMap<String, List<Double>> traffic = io.stop();
     MeasuredEngine.Counters after = engine.counters();
@@ -279,15 +276,15 @@ public final class EngineRun {
   /** Keys and values that a reader can still find, by the averages of the workload. */
   private double liveBytes(long operations) {
     double keys = (double) initialKeys + operations * workload.recipe().keysPerOperation();
-    return keys * workload.entryBytes(plan.seed());
+    return keys * workload.entryBytes(plan.seed);
   }
 
   private void settle(MeasuredEngine engine, String when) throws Exception {
     parent.note("waiting for the tree to settle %s", when);
-    Double seconds = Settling.await(engine::isSettled, nanoClock, plan.settleSeconds());
+    Double seconds = Settling.await(engine::isSettled, nanoClock, plan.settleSeconds);
     if (seconds == null) {
       notes.put("settled_" + when.replace(' ', '_'), "not within the limit");
-      parent.note("the tree has not settled within %.0f s", plan.settleSeconds());
+      parent.note("the tree has not settled within %.0f s", plan.settleSeconds);
     }
   }
 
@@ -297,9 +294,9 @@ public final class EngineRun {
       return Double.NaN;
     }
     parent.note("waiting for the debt of %s to be worked off", ByteSize.text(engine.debtBytes()));
-    Double seconds = Settling.await(engine::isIdle, nanoClock, plan.drainSeconds());
+    Double seconds = Settling.await(engine::isIdle, nanoClock, plan.drainSeconds);
     if (seconds == null) {
-      notes.put("drained", String.format(Locale.ROOT, "not within %.0f s", plan.drainSeconds()));
+      notes.put("drained", String.format(Locale.ROOT, "not within %.0f s", plan.drainSeconds));
     }
     return Objects.requireNonNullElse(seconds, Double.NaN);
   }

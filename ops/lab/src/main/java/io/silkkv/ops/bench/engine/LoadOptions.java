@@ -12,7 +12,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say what is asked of the systems, and for how long. */
+/**
+ * The options that say what is asked of the systems, and for how long. They go to the worker as
+ * they are.
+ */
 final class LoadOptions {
   private static final double MOST_SECONDS = 86_400;
 
@@ -43,7 +46,7 @@ final class LoadOptions {
       paramLabel = "N",
       defaultValue = "8",
       description = "Threads that send operations (default ${DEFAULT-VALUE}).")
-  private int threads;
+  int threads;
 
   @Option(
       names = "--arrivals",
@@ -58,7 +61,7 @@ final class LoadOptions {
       converter = Units.Seconds.class,
       defaultValue = "180",
       description = "Length of the measured phase (default ${DEFAULT-VALUE}).")
-  private double seconds;
+  double seconds;
 
   @Option(
       names = "--ops",
@@ -66,7 +69,7 @@ final class LoadOptions {
       defaultValue = "9223372036854775807",
       hideParamSyntax = true,
       description = "Most operations in it (default: no bound).")
-  private long operations;
+  long operations;
 
   @Option(
       names = "--prefill",
@@ -80,7 +83,7 @@ final class LoadOptions {
       converter = Units.Seconds.class,
       defaultValue = "15",
       description = "Load at the peak's rate before the measured phase (default ${DEFAULT-VALUE}).")
-  private double warmUpSeconds;
+  double warmUpSeconds;
 
   @Option(
       names = "--settle-seconds",
@@ -90,7 +93,7 @@ final class LoadOptions {
       description =
           "Longest wait, before the measured phase, for the tree to settle (default"
               + " ${DEFAULT-VALUE}).")
-  private double settleSeconds;
+  double settleSeconds;
 
   @Option(
       names = "--drain-seconds",
@@ -99,7 +102,7 @@ final class LoadOptions {
       defaultValue = "600",
       description =
           "Longest wait, after it, for the debt to be worked off (default ${DEFAULT-VALUE}).")
-  private double drainSeconds;
+  double drainSeconds;
 
   @Option(
       names = "--mix",
@@ -161,14 +164,14 @@ final class LoadOptions {
       description =
           "What a compressor leaves of a value, from 0 to 1 (default ${DEFAULT-VALUE}: not"
               + " compressible).")
-  private double compressedShare;
+  double compressedShare;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       defaultValue = "20260101",
       description = "Of everything that is drawn; the same for all (default ${DEFAULT-VALUE}).")
-  private long seed;
+  long seed;
 
   /** What is asked. */
   WorkloadOptions workload() {
@@ -186,11 +189,9 @@ final class LoadOptions {
   }
 
   /**
-   * How it is measured.
-   *
    * @throws OpsException naming the option that is out of range
    */
-  RunPlan plan() {
+  void check() {
     Flags.within("--threads", threads, 1, 1024);
     Flags.within("--seconds", seconds, 1, MOST_SECONDS);
     Flags.atLeast("--ops", operations, 1);
@@ -201,28 +202,27 @@ final class LoadOptions {
       throw Flags.bad(
           "--compressed-share is " + compressedShare + ", but must be above 0, up to 1");
     }
-    Map<String, Boolean> modes = new TreeMap<>(Map.of("open", false, "closed", true));
-    Map<String, Schedule.Arrivals> kinds =
-        new TreeMap<>(Map.of("even", Schedule.Arrivals.EVEN, "poisson", Schedule.Arrivals.POISSON));
-    boolean closed = Choice.of("--mode", mode, modes);
-    if (closed && rate != null) {
+    if (closed() && rate != null) {
       throw Flags.bad("--mode closed has no --rate: it sends as fast as it is answered");
     }
-    return new RunPlan(
-        closed,
-        threads,
-        seconds,
-        operations,
-        Choice.of("--arrivals", arrivals, kinds),
-        prefillBytes(),
-        warmUpSeconds,
-        settleSeconds,
-        drainSeconds,
-        compressedShare,
-        seed);
+    var unusedArrivals = arrivals();
+    var unusedBytes = prefillBytes();
   }
 
-  private long prefillBytes() {
+  /** Whether threads ask again as soon as they have an answer, instead of by a schedule. */
+  boolean closed() {
+    return Choice.of("--mode", mode, new TreeMap<>(Map.of("open", false, "closed", true)));
+  }
+
+  Schedule.Arrivals arrivals() {
+    return Choice.of(
+        "--arrivals",
+        arrivals,
+        new TreeMap<>(
+            Map.of("even", Schedule.Arrivals.EVEN, "poisson", Schedule.Arrivals.POISSON)));
+  }
+
+  long prefillBytes() {
     if (prefill != null) {
       return ByteSize.parse("--prefill", prefill);
     }

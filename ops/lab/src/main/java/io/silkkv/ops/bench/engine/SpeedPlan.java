@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one call of {@code bench speed} measures.
@@ -16,10 +17,15 @@ import java.util.Set;
  * @param keys of the data with values of 100 B
  * @param largeKeys of the data with values of 1 KiB
  * @param seconds length of a turn that reads
- * @param directory on the disk to measure
+ * @param directory on the disk to measure; null for that of temporary files
  */
-record SpeedPlan(
-    Set<SpeedStep> steps, int rounds, long keys, long largeKeys, double seconds, Path directory) {
+public record SpeedPlan(
+    Set<SpeedStep> steps,
+    int rounds,
+    long keys,
+    long largeKeys,
+    double seconds,
+    @Nullable Path directory) {
   private static final long MIB = 1 << 20;
   private static final int MEMTABLES = 2;
 
@@ -29,7 +35,7 @@ record SpeedPlan(
   /** Filters, indexes and the bookkeeping of blocks come on top of keys and values. */
   private static final double CACHE_FOR_ALL = 1.5;
 
-  SpeedPlan {
+  public SpeedPlan {
     if (rounds < 1 || rounds > 100 || !(seconds >= 0.1 && seconds <= 3600)) {
       throw Flags.bad("--rounds must be 1 to 100 and --seconds 0.1 to 3600");
     }
@@ -44,8 +50,13 @@ record SpeedPlan(
    * @param labels of steps; none for all
    * @throws OpsException naming the option that is unknown or out of range
    */
-  static SpeedPlan of(
-      List<String> labels, int rounds, long keys, long largeKeys, double seconds, Path directory) {
+  public static SpeedPlan of(
+      List<String> labels,
+      int rounds,
+      long keys,
+      long largeKeys,
+      double seconds,
+      @Nullable Path directory) {
     Set<SpeedStep> steps = EnumSet.noneOf(SpeedStep.class);
     labels.forEach(label -> steps.add(Choice.of("--only", label, SpeedStep.byLabel())));
     return new SpeedPlan(

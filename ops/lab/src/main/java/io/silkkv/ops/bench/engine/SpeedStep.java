@@ -26,7 +26,7 @@ public enum SpeedStep {
   }
 
   /** Name on the command line and in the table. */
-  String label() {
+  public String label() {
     return label;
   }
 
@@ -36,7 +36,7 @@ public enum SpeedStep {
   }
 
   /** Least ratio of throughput, SilkKV to RocksDB. */
-  double target() {
+  public double target() {
     return target;
   }
 

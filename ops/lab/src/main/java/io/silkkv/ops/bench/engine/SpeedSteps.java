@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The steps of a {@link SpeedPlan}. Reads follow the fill whose data they need. For one thread. */
-final class SpeedSteps {
+public final class SpeedSteps {
   private static final Map<SpeedStep, Reads> READS =
       Map.of(
           SpeedStep.READ_ABSENT,
@@ -64,7 +64,7 @@ final class SpeedSteps {
     }
   }
 
-  static Benchmark<?, ?> benchmark(SpeedPlan plan) {
+  public static Benchmark<?, ?> benchmark(SpeedPlan plan) {
     return Benchmark.of(
         SteppedEngine.scenario(plan.directory(), plan.cached(), new SpeedSteps(plan).steps),
         SpeedSteps::result);

@@ -27,7 +27,7 @@ final class BenchSpaceCommand extends BenchmarkCommand {
       names = "--packages",
       paramLabel = "FILE",
       description =
-          "A load file, as 'silkkv load' reads it: Debian's package index, made as ops/lab/docs/commands.md"
+          "A load file, as 'silkkv load' reads it: Debian's package index, made as the lab's manual"
               + " says, or your own data. Without it that set is left out.")
   private @Nullable Path packages;
 

@@ -67,4 +67,26 @@ class BenchPeaksIT {
     assertThat(Files.readString(Path.of("/proc/mounts"))).doesNotContain(dir.toString());
     assertThat(Path.of("/sys/fs/cgroup/blkio/silkkv-bench-" + process.pid() + "-0")).doesNotExist();
   }
+
+  @Test
+  void aSliceReportsItsBurstsAndThenASteadyRate() throws Exception {
+    String arguments =
+        "bench cluster --workload small-slice --prefill 8MB --peak-seconds 2 --valley-seconds 1 --rounds 1 --max-rounds 1 --warm-up-seconds 2 --rate 6 --climb 10 --tail-limit 3000 --device-limit 2MiB/s";
+    ProcessBuilder bench = TestCluster.launcher().command(List.of(arguments.split(" ")));
+    bench
+        .command()
+        .addAll(List.of("--json=" + dir.resolve("a.json"), "--markdown=" + dir.resolve("a.md")));
+
+    assertThat(Programs.output(bench)).contains("Highest steady rate", "Highest burst");
+
+    RunReport report = ReportJson.read(dir.resolve("a.json"));
+    assertThat(report.rows())
+        .extracting(row -> row.workload().replaceFirst("-.*", ""))
+        .containsSubsequence("burst", "steady");
+    assertThat(report.rows().get(0).workload())
+        .isEqualTo("burst-6/s-1024B-batch32-cloud-300iops-1024MiB");
+    assertThat(report.rows().get(0).figure(Metric.MEMORY_LIMIT_BYTES).isKnown()).isTrue();
+    assertThat(dir.resolve("a.md")).content().contains("](slice.svg)");
+    assertThat(dir.resolve("slice.svg")).isNotEmptyFile();
+  }
 }

@@ -30,6 +30,8 @@ class PeakOptionsTest {
         "--workload burst --max-rounds 2 | must be 3 to 100",
         "--workload burst --compressed-share 1 | needs --profile cloud",
         "--workload burst --tail-limit 0 | --tail-limit",
+        "--workload slice --valley-seconds 0 | --valley-seconds is 0",
+        "--workload slice --volumes 2 | --volumes does not go with --profile",
         "--workload ycsb-a | choose from burst",
         "--workload burst --seconds 5 | --seconds does not go with --workload",
         "--workload burst --fault kill-leader | choose catch-up or checkpoint",

@@ -41,7 +41,7 @@ class ComparisonTest {
             report(1, Map.of(Metric.P99_US, Figure.of(3_000))),
             100);
 
-    assertThat(text).contains("1.50 +worse (one round: no range)");
+    assertThat(text).contains("1.50  worse (one round: no range)");
   }
 
   @Test

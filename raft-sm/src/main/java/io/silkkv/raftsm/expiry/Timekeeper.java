@@ -102,10 +102,17 @@ public final class Timekeeper {
 
   /** A command with the stamp that it needs; null when it must wait for {@link #catchUp}. */
   public @Nullable Command timed(Command command) {
-    if (!command.needsTime()
-        && command.time() == null
-        && !(command.dependsOnTime() && (mayShowExpiredKeys.getAsBoolean() || isBehind()))) {
-      return command;
+    if (!command.needsTime() && command.time() == null) {
+      if (!command.dependsOnTime()) {
+        return command;
+      }
+      // Entries of earlier leaders that are not applied yet may hold keys that have expired.
+      if (!log.leaderReady()) {
+        return null;
+      }
+      if (!mayShowExpiredKeys.getAsBoolean() && !isBehind()) {
+        return command;
+      }
     }
     TimeStamp stamp = stamp();
     // In this order: origins that were taken after a suspend would hide it.

@@ -41,7 +41,7 @@ public record EventfulResult(
             2,
             "Event",
             "System",
-            "Seconds",
+            "Took",
             "First time, ms",
             "Worst p99 (range)",
             "Times calm",
@@ -57,7 +57,7 @@ public record EventfulResult(
           sheet.row(
               event.optionName(),
               system,
-              own.cell(Sample::seconds),
+              Unit.SECONDS.text(own.median(Sample::seconds).value()),
               own.firstTimes().cell(Sample::worstP99Millis),
               Cell.range(p99, own.invalid()),
               Cell.number(

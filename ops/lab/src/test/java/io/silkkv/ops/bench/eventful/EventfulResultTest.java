@@ -40,8 +40,8 @@ class EventfulResultTest {
     add("etcd", "kill", 1, 800, "", 3);
     assertThat(result.document().text(200).lines().map(line -> line.replaceAll(" +", " ")))
         .contains(
-            "split silkkv 1.0 40 10 (6.0-40) 2.5 100 apply 0 0",
-            "kill etcd 1.0 800 800 100 8,000 - 3 0")
+            "split silkkv 1.00s 40 10 (6.0-40) 2.5 100 apply 0 0",
+            "kill etcd 1.00s 800 800 100 8,000 - 3 0")
         .hasSize(5);
     assertThat(result.document().html("a run"))
         .contains("\"total\":5", "<b>split</b>", "<td>apply</td>");

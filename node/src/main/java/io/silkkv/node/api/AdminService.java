@@ -11,7 +11,7 @@ import io.silkkv.node.backup.LastBackups;
 import io.silkkv.node.cluster.Peers;
 import io.silkkv.node.health.Successors;
 import io.silkkv.node.rpc.DataPlane;
-import io.silkkv.node.rpc.Failures;
+import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;

@@ -2,7 +2,7 @@ package io.silkkv.node.api;
 
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
-import io.silkkv.node.rpc.Failures;
+import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Group;

@@ -4,7 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.cluster.Peers;
 import io.silkkv.node.member.StatusSnapshot;
-import io.silkkv.node.rpc.Failures;
+import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.MetaStore;
 import io.silkkv.node.shard.ReplicaDirectory;

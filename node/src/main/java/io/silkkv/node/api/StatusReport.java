@@ -11,7 +11,7 @@ import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.admission.Overload;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.rpc.DataPlane;
-import io.silkkv.node.rpc.NodeHealth;
+import io.silkkv.node.rpc.wait.NodeHealth;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DiskFigures;

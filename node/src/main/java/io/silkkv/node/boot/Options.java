@@ -6,7 +6,7 @@ import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.request.RequestOptions;
-import io.silkkv.node.rpc.RequestPathOptions;
+import io.silkkv.node.rpc.call.RequestPathOptions;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.view.ViewOptions;
 import io.silkkv.raftsm.ProposalOptions;

@@ -4,7 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.silkkv.node.admin.Health;
 import io.silkkv.node.api.StatusReport;
 import io.silkkv.node.recorder.Recorder;
-import io.silkkv.node.rpc.CallCounters;
+import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.v1.ConsoleGrpc;
 import io.silkkv.v1.GetEventsResponse;
 import io.silkkv.v1.GetVitalsRequest;

@@ -4,7 +4,7 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.node.admin.Health;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.health.Verdicts;
-import io.silkkv.node.rpc.NodeHealth;
+import io.silkkv.node.rpc.wait.NodeHealth;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DiskFigures;

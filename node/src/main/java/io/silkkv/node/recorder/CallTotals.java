@@ -2,9 +2,9 @@ package io.silkkv.node.recorder;
 
 import io.silkkv.node.admission.Shed;
 import io.silkkv.node.diagnosis.Figure;
-import io.silkkv.node.rpc.CallCounters;
-import io.silkkv.node.rpc.CallKind;
-import io.silkkv.node.rpc.LatencyHistogram;
+import io.silkkv.node.latency.LatencyHistogram;
+import io.silkkv.node.rpc.call.CallKind;
+import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.Reason;
 import java.util.Arrays;

@@ -10,7 +10,7 @@ import io.silkkv.node.health.Sensors;
 import io.silkkv.node.health.SyncTimes;
 import io.silkkv.node.latency.Pauses;
 import io.silkkv.node.latency.SlowTotals;
-import io.silkkv.node.rpc.CallCounters;
+import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.NodeStatus;

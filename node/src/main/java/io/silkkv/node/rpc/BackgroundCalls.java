@@ -5,6 +5,8 @@ import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.Admission.Load;
 import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.admission.Priority;
+import io.silkkv.node.rpc.call.InFlight;
+import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.v1.StreamCall;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -198,7 +200,7 @@ public final class BackgroundCalls {
     }
   }
 
-  /** What they give way to. */
+  /** The load that background calls give way to. */
   public Foreground foreground() {
     return foreground;
   }

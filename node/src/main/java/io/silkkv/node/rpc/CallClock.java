@@ -18,7 +18,7 @@ record CallClock(LongSupplier nanoTime, Duration defaultTimeout) {
     return deadlineAfter(nanoTime.getAsLong(), timeoutMillis);
   }
 
-  /** The same, for a clock that was read before. */
+  /** The deadline of a caller that waits from {@code nowNanos} on. */
   long deadlineAfter(long nowNanos, int timeoutMillis) {
     return timeoutMillis == 0
         ? nowNanos + defaultTimeout.toNanos()

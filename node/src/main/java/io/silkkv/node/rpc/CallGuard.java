@@ -2,6 +2,7 @@ package io.silkkv.node.rpc;
 
 import io.silkkv.node.access.Caller;
 import io.silkkv.node.admission.Priority;
+import io.silkkv.node.rpc.call.StreamCalls;
 import io.silkkv.node.view.PinnedViews;
 import io.silkkv.v1.CloseSession;
 import io.silkkv.v1.ErrorDetail;
@@ -25,7 +26,7 @@ record CallGuard(@Nullable Caller caller, PinnedViews views) {
     if (caller == null) {
       return null;
     }
-    RequestHeader header = PendingCall.header(call);
+    RequestHeader header = StreamCalls.header(call);
     ErrorDetail refusal = caller.refusal(call, header);
     if (refusal == null) {
       refusal = foreignView(caller, call, header);
@@ -64,9 +65,9 @@ record CallGuard(@Nullable Caller caller, PinnedViews views) {
     }
     StreamCall bound = bind(call, user);
     return caller.isBackground()
-            && Priority.of(call, PendingCall.header(call)) == Priority.FOREGROUND
-        ? PendingCall.withHeader(
-                bound, PendingCall.header(bound).toBuilder().setBackground(true).build())
+            && Priority.of(call, StreamCalls.header(call)) == Priority.FOREGROUND
+        ? StreamCalls.withHeader(
+                bound, StreamCalls.header(bound).toBuilder().setBackground(true).build())
             .build()
         : bound;
   }
@@ -103,6 +104,6 @@ record CallGuard(@Nullable Caller caller, PinnedViews views) {
   }
 
   private static RequestHeader.Builder header(StreamCall call, String user) {
-    return PendingCall.header(call).toBuilder().setUser(user);
+    return StreamCalls.header(call).toBuilder().setUser(user);
   }
 }

@@ -16,9 +16,36 @@ import io.silkkv.node.latency.SlowLog;
 import io.silkkv.node.latency.SlowTotals;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.request.RequestQueues;
+import io.silkkv.node.rpc.call.Failures;
+import io.silkkv.node.rpc.call.InFlight;
+import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.call.RequestPathOptions;
+import io.silkkv.node.rpc.commit.StepProposer;
+import io.silkkv.node.rpc.commit.TransactionCalls;
+import io.silkkv.node.rpc.commit.TransactionPath;
+import io.silkkv.node.rpc.count.CallCounters;
+import io.silkkv.node.rpc.count.CallWaits;
+import io.silkkv.node.rpc.read.CacheWarmer;
+import io.silkkv.node.rpc.read.FollowerReadTotals;
+import io.silkkv.node.rpc.read.GetPath;
+import io.silkkv.node.rpc.read.ReadLocks;
+import io.silkkv.node.rpc.read.ReadSites;
+import io.silkkv.node.rpc.read.RecentReads;
+import io.silkkv.node.rpc.read.ScanPages;
+import io.silkkv.node.rpc.read.ScanPath;
+import io.silkkv.node.rpc.route.Forwarder;
+import io.silkkv.node.rpc.route.Retries;
+import io.silkkv.node.rpc.route.ServingMap;
+import io.silkkv.node.rpc.route.ShardLocator;
+import io.silkkv.node.rpc.wait.CallWork;
+import io.silkkv.node.rpc.wait.LockWaits;
+import io.silkkv.node.rpc.wait.NodeHealth;
+import io.silkkv.node.rpc.write.Proposer;
+import io.silkkv.node.rpc.write.WritePath;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.MapBootstrap;
+import io.silkkv.node.shard.MapPolling;
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.MetaStore;
 import io.silkkv.node.shard.ReplicaDirectory;
@@ -37,9 +64,7 @@ import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.Reason;
-import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.time.Duration;
@@ -88,7 +113,7 @@ public final class DataPlane implements AutoCloseable {
   private final ReadSites reads;
   private final LockQueue lockQueue;
   private final Transactions transactions;
-  private final ReadTotals readTotals;
+  private final FollowerReadTotals readTotals;
   private final ShardLoads loads = new ShardLoads();
   private final PinnedViews views;
   private final MetaStore meta;
@@ -144,7 +169,7 @@ public final class DataPlane implements AutoCloseable {
     this.retries = new Retries(inFlight, channels.threads().loops(), nanoTime, this::dispatch);
     ShardLocator locator =
         new ShardLocator(new ServingMap(maps, replicas), retries, bootstrap::refreshSoon);
-    ReadWork work = new ReadWork(queues, inFlight, locator, health, nanoTime);
+    CallWork work = new CallWork(queues, inFlight, locator, health, nanoTime);
     CallClock clock = new CallClock(nanoTime, options.defaultTimeout());
     LeaderHints leaders = new LeaderHints(nodeId, replicas);
     maps.onUpdate(leaders::retain);
@@ -152,13 +177,14 @@ public final class DataPlane implements AutoCloseable {
     maps.onUpdate(map -> retries.wake());
     this.forwarder = new Forwarder(nodeId, locator, leaders, inFlight, channels, nanoTime);
     this.warmer = new CacheWarmer(new RecentReads(), maps, replicas, forwarder, nanoTime);
-    InnerCalls inner = new InnerCalls(this::dispatch, channels.threads(), nanoTime);
+    TransactionCalls inner = new TransactionCalls(this::dispatch, channels.threads(), nanoTime);
     this.transactions = new Transactions(nodeId, inner, locator::map, replicas, loop);
     this.lockQueue = new LockQueue(channels.threads(), nanoTime, transactions.report());
-    LockWaits locks = new LockWaits(lockQueue, transactions, work, forwarder, this::dispatch);
+    LockWaits locks = new LockWaits(lockQueue, work, this::dispatch);
+    ReadLocks readLocks = new ReadLocks(locks, transactions.ages(), work, forwarder);
     this.reads =
-        new ReadSites(replicas, locator, forwarder, work, loads, locks, channels.threads());
-    this.readTotals = new ReadTotals(replicas);
+        new ReadSites(replicas, locator, forwarder, work, loads, readLocks, channels.threads());
+    this.readTotals = new FollowerReadTotals(replicas);
     this.views =
         new PinnedViews(options.views(), nanoTime, new SplittableRandom(nanoTime.getAsLong()));
     this.background =
@@ -179,18 +205,22 @@ public final class DataPlane implements AutoCloseable {
   private RequestPath.Branches branches(
       RequestPathOptions options,
       ShardLocator locator,
-      ReadWork work,
+      CallWork work,
       LockWaits locks,
-      InnerCalls inner,
+      TransactionCalls inner,
       Executor loops) {
     Limits limits = options.limits();
-    WritePath writes = new WritePath(limits, locator, replicas, forwarder, work, loads, locks);
+    Proposer plain = new Proposer(locator, forwarder, work, locks, loads.hotKeys());
+    WritePath writes = new WritePath(limits, locator, replicas, forwarder, work, loads, plain);
+    Proposer step =
+        new StepProposer(locator, forwarder, work, locks, loads.hotKeys(), transactions.budget());
+    WritePath steps = new WritePath(limits, locator, replicas, forwarder, work, loads, step);
     return new RequestPath.Branches(
         new GetPath(limits, locator, reads, work, warmer.recent(), loops),
         writes,
         new ScanPath(
             limits, locator, reads, work, new ScanPages(options, nanoTime), views, forwarder),
-        new TransactionPath(limits, locator, writes, work, transactions, inner));
+        new TransactionPath(limits, locator, writes, steps, work, transactions, inner));
   }
 
   private void tellHealth() {
@@ -256,7 +286,7 @@ public final class DataPlane implements AutoCloseable {
     return warmer.warm(group, peerId, limit);
   }
 
-  /** The same within the usual limit. */
+  /** Fills a future leader's cache within the usual limit. */
   public CompletableFuture<Void> warm(long group, String peerId) {
     return warm(group, peerId, CacheWarmer.LIMIT);
   }
@@ -324,7 +354,7 @@ public final class DataPlane implements AutoCloseable {
     return reads.stale();
   }
 
-  /** What these reads cost. */
+  /** What reads at followers cost. */
   public ReadFigures readFigures() {
     return readTotals.get();
   }
@@ -415,27 +445,20 @@ public final class DataPlane implements AutoCloseable {
   private CompletableFuture<Optional<ByteString>> readMeta(
       ByteString key, Consumer<PendingCall> way) {
     CompletableFuture<Optional<ByteString>> result = new CompletableFuture<>();
-    StreamCall call =
-        StreamCall.newBuilder()
-            .setGet(
-                GetRequest.newBuilder()
-                    .setHeader(RequestHeader.newBuilder().setShardId(ShardMap.META_SHARD_ID))
-                    .setKey(key))
-            .build();
-    long now = nanoTime.getAsLong();
-    way.accept(
-        new PendingCall(call, now, now + META_READ_TIMEOUT.toNanos()) {
-          @Override
-          void deliver(StreamReply.Builder reply) {
-            if (reply.hasError()) {
-              result.completeExceptionally(KvErrors.toStatus(reply.getError()));
-            } else if (reply.getGet().getFound()) {
-              result.complete(Optional.of(reply.getGet().getValue()));
-            } else {
-              result.complete(Optional.empty());
-            }
+    StreamCall.Builder get = StreamCall.newBuilder();
+    get.getGetBuilder().setKey(key).getHeaderBuilder().setShardId(ShardMap.META_SHARD_ID);
+    Consumer<StreamReply.Builder> answered =
+        reply -> {
+          if (reply.hasError()) {
+            result.completeExceptionally(KvErrors.toStatus(reply.getError()));
+          } else if (reply.getGet().getFound()) {
+            result.complete(Optional.of(reply.getGet().getValue()));
+          } else {
+            result.complete(Optional.empty());
           }
-        });
+        };
+    long now = nanoTime.getAsLong();
+    way.accept(PendingCall.own(get.build(), now, now + META_READ_TIMEOUT.toNanos(), answered));
     return result;
   }
 }

@@ -5,6 +5,9 @@ import io.grpc.Deadline;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.access.Caller;
+import io.silkkv.node.rpc.call.RequestPathOptions;
+import io.silkkv.node.rpc.call.StreamCalls;
+import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.node.runtime.EventLoops;
 import io.silkkv.node.transport.InboundCall;
 import io.silkkv.node.view.PinnedViews;
@@ -128,10 +131,10 @@ final class KvService extends KvGrpc.KvImplBase {
   /** In the header, the trace id also reaches the node that the call is forwarded to. */
   private static StreamCall traced(StreamCall call) {
     String traceId = InboundCall.current().traceId();
-    RequestHeader header = PendingCall.header(call);
+    RequestHeader header = StreamCalls.header(call);
     return traceId.isEmpty() || !header.getTraceId().isEmpty()
         ? call
-        : PendingCall.withHeader(call, header.toBuilder().setTraceId(traceId).build()).build();
+        : StreamCalls.withHeader(call, header.toBuilder().setTraceId(traceId).build()).build();
   }
 
   private CallGuard guard() {

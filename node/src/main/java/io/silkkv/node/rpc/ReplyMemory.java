@@ -1,6 +1,9 @@
 package io.silkkv.node.rpc;
 
 import io.silkkv.node.admission.Account;
+import io.silkkv.node.rpc.call.Footprint;
+import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
@@ -11,33 +14,12 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * The memory of one gRPC call's replies, from their answer until the connection has their bytes and
  * charges those. Thread-safe.
+ *
+ * @param loop of the connection
  */
-final class ReplyMemory {
+record ReplyMemory(Account account, Executor loop, CallCounters counters, CallGuard guard) {
   /** A reply and what is reserved for it. */
   record Reserved(StreamReply reply, Account.Reservation memory) {}
-
-  private final Account account;
-  private final Executor loop;
-  private final CallCounters counters;
-  private final CallGuard guard;
-
-  /**
-   * @param loop of the connection
-   */
-  ReplyMemory(Account account, Executor loop, CallCounters counters, CallGuard guard) {
-    this.account = account;
-    this.loop = loop;
-    this.counters = counters;
-    this.guard = guard;
-  }
-
-  Account account() {
-    return account;
-  }
-
-  Executor loop() {
-    return loop;
-  }
 
   /**
    * Counts the answer of a call and reserves for it. Values that have no reservation yet, such as

@@ -3,6 +3,14 @@ package io.silkkv.node.rpc;
 import io.silkkv.node.admission.Admission.Load;
 import io.silkkv.node.admission.Overload;
 import io.silkkv.node.admission.Shed;
+import io.silkkv.node.rpc.call.Failures;
+import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.commit.TransactionPath;
+import io.silkkv.node.rpc.count.CallCounters;
+import io.silkkv.node.rpc.count.CallWaits;
+import io.silkkv.node.rpc.read.GetPath;
+import io.silkkv.node.rpc.read.ScanPath;
+import io.silkkv.node.rpc.write.WritePath;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Shard;
@@ -12,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The door of the request path: every call of every kind enters here. Thread-safe. */
+/** Admits or sheds every call, and passes it to the path for its kind. Thread-safe. */
 final class RequestPath {
   private static final Logger LOG = LoggerFactory.getLogger(RequestPath.class);
 
@@ -58,7 +66,7 @@ final class RequestPath {
     admit(call, background.arrived(call));
   }
 
-  /** The same for a background call that has its turn. */
+  /** Handles a background call whose delay is over. */
   void start(PendingCall call) {
     admit(call, Load.NONE);
   }

@@ -3,6 +3,8 @@ package io.silkkv.node.rpc;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.silkkv.node.admission.Account;
+import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.PinnedView;
@@ -171,7 +173,7 @@ final class ScanStream {
     }
 
     @Override
-    void deliver(StreamReply.Builder reply) {
+    protected void deliver(StreamReply.Builder reply) {
       // When it does not get there, the lease ends the view.
       counters.count(this, guard.caller(), reply);
     }
@@ -187,12 +189,12 @@ final class ScanStream {
     }
 
     @Override
-    boolean isAbandoned() {
+    protected boolean isAbandoned() {
       return out.isCancelled();
     }
 
     @Override
-    void deliver(StreamReply.Builder reply) {
+    protected void deliver(StreamReply.Builder reply) {
       ReplyMemory.Reserved page = replies.reserve(this, reply);
       try {
         take(request, page.reply());

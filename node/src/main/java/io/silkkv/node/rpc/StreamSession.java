@@ -7,6 +7,12 @@ import io.silkkv.node.admission.Admission;
 import io.silkkv.node.admission.Admission.Decision;
 import io.silkkv.node.admission.Admission.Load;
 import io.silkkv.node.admission.Priority;
+import io.silkkv.node.rpc.call.Failures;
+import io.silkkv.node.rpc.call.Outbox;
+import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.call.RequestPathOptions;
+import io.silkkv.node.rpc.call.StreamCalls;
+import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.node.transport.InboundCall;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
@@ -152,7 +158,7 @@ final class StreamSession
     if (load == Load.NONE) {
       return false;
     }
-    RequestHeader header = PendingCall.header(call);
+    RequestHeader header = StreamCalls.header(call);
     long timeout = clock.deadlineAfter(0, header.getTimeoutMillis());
     Decision decision =
         Admission.decide(Priority.of(call, header), load, timeout, inbound.socketNanos(), 0, null);
@@ -169,7 +175,7 @@ final class StreamSession
     if (refusals.isEmpty()) {
       memory.loop().execute(this::sendRefusals);
     }
-    RequestHeader header = PendingCall.header(call);
+    RequestHeader header = StreamCalls.header(call);
     String leader =
         header.getRead() == ReadMode.READ_LEADER ? path.otherLeader(header.getShardId()) : null;
     unsent.incrementAndGet();
@@ -323,12 +329,12 @@ final class StreamSession
           message,
           memory.account(),
           now,
-          clock.deadlineAfter(now, PendingCall.header(message).getTimeoutMillis()),
+          clock.deadlineAfter(now, StreamCalls.header(message).getTimeoutMillis()),
           inbound.socketNanos());
     }
 
     @Override
-    void keepAlive(long nowNanos) {
+    protected void keepAlive(long nowNanos) {
       if (nowNanos - keptAliveNanos < KEEPALIVE_NANOS || !inbound.takesKeepalives()) {
         return;
       }
@@ -345,18 +351,18 @@ final class StreamSession
     }
 
     @Override
-    boolean isAbandoned() {
+    protected boolean isAbandoned() {
       return ended;
     }
 
     /** Views that another node asked for stay: their scans do not end with its connection. */
     @Override
-    @Nullable Object owner() {
+    public @Nullable Object owner() {
       return header().getHops() == 0 ? StreamSession.this : null;
     }
 
     @Override
-    void deliver(StreamReply.Builder reply) {
+    protected void deliver(StreamReply.Builder reply) {
       inFlight.decrementAndGet();
       if (outbox.queuedBytes() >= outboundBytes && !isWrite()) {
         reply.setError(

@@ -1,6 +1,7 @@
 package io.silkkv.node.rpc;
 
 import io.grpc.stub.StreamObserver;
+import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
@@ -44,7 +45,7 @@ final class UnaryCall<R> extends PendingCall {
   }
 
   @Override
-  boolean hadBacklog() {
+  public boolean hadBacklog() {
     return backlog;
   }
 
@@ -53,12 +54,12 @@ final class UnaryCall<R> extends PendingCall {
   }
 
   @Override
-  boolean isAbandoned() {
+  protected boolean isAbandoned() {
     return cancelled;
   }
 
   @Override
-  void deliver(StreamReply.Builder answer) {
+  protected void deliver(StreamReply.Builder answer) {
     ReplyMemory.Reserved reply = replies.reserve(this, answer);
     if (!isWrite()) {
       send(reply);

@@ -1,8 +1,7 @@
 /**
- * The request path. A call arrives here from a client or from a node that forwards it (gRPC), is
- * checked, finds its shard in {@code node.shard}'s map, and is either served by the local replica
- * ({@code raftsm} for writes, the engine's read side for gets and scans) or forwarded to the node
- * that leads the shard.
+ * The entrance of the request path: the gRPC service, its streams and admission. Each package uses
+ * only those after it: this one, {@code commit}, {@code read} and {@code write}, {@code wait},
+ * {@code route} and {@code count}, {@code call}.
  */
 @NullMarked
 package io.silkkv.node.rpc;

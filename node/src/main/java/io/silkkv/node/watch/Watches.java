@@ -1,6 +1,6 @@
 package io.silkkv.node.watch;
 
-import io.silkkv.node.rpc.Failures;
+import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Plural;
 import io.silkkv.router.Shard;

@@ -3,7 +3,7 @@ package io.silkkv.node.latency;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.node.rpc.CallKind;
+import io.silkkv.node.rpc.call.CallKind;
 import io.silkkv.raftsm.EntryTimes;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.Mutation;

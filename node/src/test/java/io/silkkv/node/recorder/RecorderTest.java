@@ -3,7 +3,7 @@ package io.silkkv.node.recorder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.silkkv.node.rpc.LatencyHistogram;
+import io.silkkv.node.latency.LatencyHistogram;
 import io.silkkv.node.runtime.LocalMount;
 import io.silkkv.v1.ClientLoad;
 import io.silkkv.v1.Event;

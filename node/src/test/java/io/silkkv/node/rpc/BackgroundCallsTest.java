@@ -7,6 +7,8 @@ import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.Admission.Decision;
 import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.admission.MemoryPool;
+import io.silkkv.node.rpc.call.InFlight;
+import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.router.ShardMap;
@@ -102,7 +104,7 @@ class BackgroundCallsTest {
       PendingCall pending =
           new PendingCall(call, account, sent, sent + timeout.toNanos(), 0) {
             @Override
-            void deliver(StreamReply.Builder reply) {
+            protected void deliver(StreamReply.Builder reply) {
               slowestNanos = Math.max(slowestNanos, world.now() - sent);
               if (reply.hasError()) {
                 errors.add(reply.getError());
@@ -215,7 +217,7 @@ class BackgroundCallsTest {
               inFlight.admit(
                   new PendingCall(Requests.getCall(i, "k"), live, 0, 1, 0) {
                     @Override
-                    void deliver(StreamReply.Builder reply) {}
+                    protected void deliver(StreamReply.Builder reply) {}
                   }))
           .isTrue();
     }

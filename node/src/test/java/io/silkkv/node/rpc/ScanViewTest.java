@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.node.rpc.call.RequestPathOptions;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.view.ViewOptions;
 import io.silkkv.v1.Entry;

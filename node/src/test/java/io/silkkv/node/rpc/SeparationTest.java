@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.request.RequestOptions;
+import io.silkkv.node.rpc.call.RequestPathOptions;
 import io.silkkv.raftsm.LaneFigures;
 import io.silkkv.raftsm.Waits;
 import io.silkkv.raftsm.WriteLanes;

@@ -9,6 +9,7 @@ import static io.silkkv.node.rpc.Requests.scanCall;
 import static io.silkkv.node.rpc.Requests.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.node.rpc.call.Bytes;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.Refusals;

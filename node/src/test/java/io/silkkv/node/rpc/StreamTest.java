@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import io.silkkv.node.rpc.call.RequestPathOptions;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.router.Link;
 import io.silkkv.v1.Applied;

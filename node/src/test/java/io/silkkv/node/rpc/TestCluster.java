@@ -20,6 +20,8 @@ import io.silkkv.node.backup.LastBackups;
 import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.request.RequestOptions;
+import io.silkkv.node.rpc.call.RequestPathOptions;
+import io.silkkv.node.rpc.wait.NodeHealth;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
@@ -56,7 +58,7 @@ import java.util.function.UnaryOperator;
  * the meta shard, shards 2 and 3 meet at the key "m". Leaders: shard 2 on n1, shard 3 on the last
  * node.
  */
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
   static final long TIMEOUT_SECONDS = 180;
 
   /** The memory of the smallest node. */
@@ -89,7 +91,7 @@ final class TestCluster implements AutoCloseable {
   final GrpcThreads clientThreads = new GrpcThreads(1);
   final ShardMap map;
 
-  static TestCluster of(int nodes) throws IOException {
+  public static TestCluster of(int nodes) throws IOException {
     return new TestCluster(nodes, options -> options);
   }
 
@@ -99,7 +101,7 @@ final class TestCluster implements AutoCloseable {
         true, 64 << 10, 1, 1, diskWorkers, queueRequests, 16 << 20, 1000, Duration.ofMillis(1));
   }
 
-  static RequestPathOptions options() {
+  public static RequestPathOptions options() {
     return RequestPathOptions.of(
         Limits.DEFAULT, requests(2, 16), ViewOptions.DEFAULT, Duration.ZERO);
   }
@@ -123,7 +125,7 @@ final class TestCluster implements AutoCloseable {
         options.slowCall());
   }
 
-  TestCluster(int count, UnaryOperator<RequestPathOptions> change) throws IOException {
+  public TestCluster(int count, UnaryOperator<RequestPathOptions> change) throws IOException {
     // Known before any node starts: one that reads its map again at once finds the others.
     int port = TestPorts.inARow(count);
     List<NodeInfo> members = new ArrayList<>();
@@ -147,11 +149,11 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  Node node(int number) {
+  public Node node(int number) {
     return nodes.get(number - 1);
   }
 
-  FakeShard shard(long shardId) {
+  public FakeShard shard(long shardId) {
     return shards.get(shardId);
   }
 
@@ -168,16 +170,16 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** One node and a client of it. */
-  final class Node implements AutoCloseable {
+  public final class Node implements AutoCloseable {
     final String nodeId;
     final ShardMapHolder maps;
     final FakeReplicas replicas = new FakeReplicas();
-    final GrpcThreads threads = new GrpcThreads(1);
+    public final GrpcThreads threads = new GrpcThreads(1);
     final NodeChannels channels;
-    final DataPlane services;
+    public final DataPlane services;
     final Connections connections = new Connections(CLIENTS);
     final GrpcEndpoint endpoint;
-    final ManagedChannel client;
+    public final ManagedChannel client;
     final List<Long> corrupt = new ArrayList<>();
 
     /** Why this node refuses writes that need room. */
@@ -245,7 +247,7 @@ final class TestCluster implements AutoCloseable {
               .build();
     }
 
-    KvGrpc.KvBlockingStub kv() {
+    public KvGrpc.KvBlockingStub kv() {
       return KvGrpc.newBlockingStub(client).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -253,7 +255,7 @@ final class TestCluster implements AutoCloseable {
       return AdminGrpc.newBlockingStub(client).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
-    TestStream stream() {
+    public TestStream stream() {
       return new TestStream(KvGrpc.newStub(client));
     }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A client's end of a Kv stream. */
-final class TestStream implements ClientResponseObserver<StreamRequest, StreamResponse> {
+public final class TestStream implements ClientResponseObserver<StreamRequest, StreamResponse> {
   private static final StreamResponse END = StreamResponse.getDefaultInstance();
 
   private final BlockingQueue<StreamResponse> received = new LinkedBlockingQueue<>();
@@ -33,15 +33,15 @@ final class TestStream implements ClientResponseObserver<StreamRequest, StreamRe
     out = requests;
   }
 
-  void send(List<StreamCall> calls) {
+  public void send(List<StreamCall> calls) {
     out.onNext(StreamRequest.newBuilder().addAllCalls(calls).build());
   }
 
-  void send(StreamCall... calls) {
+  public void send(StreamCall... calls) {
     send(List.of(calls));
   }
 
-  void halfClose() {
+  public void halfClose() {
     out.onCompleted();
   }
 
@@ -61,7 +61,7 @@ final class TestStream implements ClientResponseObserver<StreamRequest, StreamRe
   }
 
   /** The replies of the next messages, until there are {@code count}. */
-  List<StreamReply> next(int count) throws InterruptedException {
+  public List<StreamReply> next(int count) throws InterruptedException {
     List<StreamReply> replies = new ArrayList<>();
     while (replies.size() < count) {
       replies.addAll(next());
@@ -70,12 +70,12 @@ final class TestStream implements ClientResponseObserver<StreamRequest, StreamRe
     return replies;
   }
 
-  StreamReply call(StreamCall call) throws InterruptedException {
+  public StreamReply call(StreamCall call) throws InterruptedException {
     send(call);
     return next(1).get(0);
   }
 
-  void awaitEnd() throws InterruptedException {
+  public void awaitEnd() throws InterruptedException {
     assertThat(next()).isEmpty();
     assertThat(failure).isNull();
   }

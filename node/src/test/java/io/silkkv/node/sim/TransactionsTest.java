@@ -3,7 +3,7 @@ package io.silkkv.node.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.node.latency.Stage;
-import io.silkkv.node.rpc.CallKind;
+import io.silkkv.node.rpc.call.CallKind;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Span;

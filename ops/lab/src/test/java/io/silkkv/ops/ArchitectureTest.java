@@ -18,9 +18,11 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import io.silkkv.engine.NativeLibraries;
 import io.silkkv.engine.NativeLibraryException;
 import io.silkkv.engine.api.Quantities;
+import java.util.Arrays;
 import java.util.Timer;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -36,6 +38,7 @@ class ArchitectureTest {
   private static final String ROUTER = "io.silkkv.router..";
   private static final String WIRE = "io.silkkv.v1..";
   private static final String NODE = "io.silkkv.node..";
+  private static final String REQUEST_PATH = "io.silkkv.node.rpc";
   private static final String CLIENT = "io.silkkv.client..";
   private static final String RESP = "io.silkkv.resp..";
   private static final String TEST_CLUSTER = "io.silkkv.testkit.cluster..";
@@ -219,10 +222,28 @@ class ArchitectureTest {
   static final ArchRule theRequestPathKnowsNeitherMembershipNorPlacement =
       noClasses()
           .that()
-          .resideInAPackage("io.silkkv.node.rpc")
+          .resideInAPackage(REQUEST_PATH + "..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.silkkv.node.member", "io.silkkv.node.placement");
+
+  @ArchTest
+  static final ArchRule eachPackageOfTheRequestPathUsesOnlyThoseBelowIt =
+      layers(REQUEST_PATH, "", "commit", "read write", "wait", "route count", "call");
+
+  /** The two exceptions are for calls that have met a lock. */
+  @ArchTest
+  static final ArchRule plainReadsAndWritesKnowNoTransactions =
+      noClasses()
+          .that()
+          .resideInAPackage(REQUEST_PATH + ".*")
+          .and()
+          .resideOutsideOfPackage(REQUEST_PATH + ".commit")
+          .and()
+          .haveNameNotMatching(".*\\.(LockWaits|ReadLocks)")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.silkkv.node.transaction");
 
   /** What is wired beside it would escape the simulation. */
   @ArchTest
@@ -261,6 +282,43 @@ class ArchitectureTest {
     public boolean includes(Location location) {
       return !location.contains("-tests.jar");
     }
+  }
+
+  /**
+   * Each package under a root may use only itself and those of later layers.
+   *
+   * @param layers the names in each, separated by spaces; the empty name is the root itself
+   */
+  private static ArchRule layers(String root, String... layers) {
+    ArchRule rule =
+        classes()
+            .that()
+            .resideInAPackage(root + "..")
+            .should()
+            .resideInAnyPackage(packages(root, layers, 0));
+    CompositeArchRule all = CompositeArchRule.of(rule);
+    for (int i = 0; i < layers.length; i++) {
+      for (String own : packages(root, new String[] {layers[i]}, 0)) {
+        all =
+            all.and(
+                classes()
+                    .that()
+                    .resideInAPackage(own)
+                    .should()
+                    .onlyDependOnClassesThat(
+                        DescribedPredicate.not(resideInAPackage(root + ".."))
+                            .or(resideInAPackage(own))
+                            .or(resideInAnyPackage(packages(root, layers, i + 1)))));
+      }
+    }
+    return all;
+  }
+
+  private static String[] packages(String root, String[] layers, int from) {
+    return Arrays.stream(layers, from, layers.length)
+        .flatMap(layer -> Arrays.stream(layer.split(" ")))
+        .map(name -> name.isEmpty() ? root : root + "." + name)
+        .toArray(String[]::new);
   }
 
   /** Classes of the module may depend on the module, on the given ones and on what is not ours. */

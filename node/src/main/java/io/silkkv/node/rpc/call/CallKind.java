@@ -1,0 +1,43 @@
+package io.silkkv.node.rpc.call;
+
+import io.silkkv.node.request.RequestClass;
+import io.silkkv.v1.StreamCall;
+import java.util.Locale;
+
+/** The label of a call in metrics: its request class, or that another node answered it. */
+public enum CallKind {
+  SHORT_WRITE,
+  LONG_WRITE,
+  SHORT_READ,
+  LONG_READ,
+  DISK_READ,
+  /** Many keys, whatever their classes. */
+  BATCH_READ,
+  /** Another node did the work. */
+  FORWARDED;
+
+  /** What a call is taken for until it proves to be something else. */
+  static CallKind first(StreamCall call) {
+    return switch (call.getCallCase()) {
+      case WRITE, COMMIT, PART -> SHORT_WRITE;
+      case BATCH_GET, SNAPSHOT_GET -> BATCH_READ;
+      case SCAN -> DISK_READ;
+      case GET, READ_INDEX, RELEASE_VIEW, CALL_NOT_SET -> SHORT_READ;
+    };
+  }
+
+  public static CallKind of(RequestClass kind) {
+    return switch (kind) {
+      case SHORT_WRITE -> SHORT_WRITE;
+      case LONG_WRITE -> LONG_WRITE;
+      case SHORT_READ -> SHORT_READ;
+      case LONG_READ -> LONG_READ;
+      case DISK_READ -> DISK_READ;
+    };
+  }
+
+  /** The name in metrics. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,169 @@
+package io.silkkv.node.rpc.route;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.node.latency.Stage;
+import io.silkkv.node.rpc.call.InFlight;
+import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.v1.ErrorDetail;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Parks calls whose shard is between two leaders or owners, and routes them again, in order, when
+ * one has changed. That lasts less than a client's backoff, and is no reason to fail a caller
+ * without retries. {@link InFlight} bounds the calls that wait. Thread-safe; the lock is a leaf.
+ */
+public final class Retries {
+  /** From a call's arrival. After that, its caller may be better off at another node. */
+  private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** A refusal must beat the deadline, which would leave the outcome of a write unknown. */
+  private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** Between looks, for what no event tells: the end of patience, or a node that is back. */
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** More for each call of the last look, so that thousands do not keep an event loop busy. */
+  private static final long LOOK_NANOS_PER_CALL = TimeUnit.MICROSECONDS.toNanos(20);
+
+  private record Parked(PendingCall call, ErrorDetail refusal) {}
+
+  private final InFlight inFlight;
+  private final ScheduledExecutorService loops;
+  private final LongSupplier nanoTime;
+  private final Consumer<PendingCall> route;
+
+  @GuardedBy("this")
+  private List<Parked> parked = new ArrayList<>();
+
+  /** Whether the parked calls are about to be routed. */
+  @GuardedBy("this")
+  private boolean woken;
+
+  /** Whether a look is to come. One timer serves all calls. */
+  @GuardedBy("this")
+  private boolean looking;
+
+  @GuardedBy("this")
+  private long changedNanos;
+
+  @GuardedBy("this")
+  private long lookNanos = LOOK_NANOS;
+
+  public Retries(
+      InFlight inFlight,
+      ScheduledExecutorService loops,
+      LongSupplier nanoTime,
+      Consumer<PendingCall> route) {
+    this.inFlight = inFlight;
+    this.loops = loops;
+    this.nanoTime = nanoTime;
+    this.route = route;
+    this.changedNanos = nanoTime.getAsLong();
+  }
+
+  /**
+   * Takes a call that has changed nothing.
+   *
+   * @param stage what it waits for
+   * @param refusal its answer when it has waited long enough
+   */
+  void retry(PendingCall call, Stage stage, ErrorDetail refusal) {
+    long now = nanoTime.getAsLong();
+    if ((call.retries() > 0 && now - call.arrivalNanos() > PATIENCE_NANOS)
+        || call.deadlineNanos() - now < MARGIN_NANOS + LOOK_NANOS) {
+      call.fail(refusal);
+    } else {
+      retryUntilDeadline(call, stage, refusal);
+    }
+  }
+
+  /**
+   * Takes a read that no other node could answer sooner. It needs no margin, since a read that
+   * meets its deadline leaves nothing unknown.
+   *
+   * @param refusal its answer when the node stops
+   */
+  void retryUntilDeadline(PendingCall call, Stage stage, ErrorDetail refusal) {
+    if (inFlight.admit(call) && call.hold()) {
+      call.timeline().enter(stage, nanoTime.getAsLong());
+      park(new Parked(call, refusal));
+    }
+  }
+
+  /** A leader, a roster, the map or a shard's logged time has changed. Returns at once. */
+  public void wake() {
+    synchronized (this) {
+      changedNanos = nanoTime.getAsLong();
+      if (woken || parked.isEmpty()) {
+        return;
+      }
+      woken = true;
+    }
+    schedule(this::resume, 0);
+  }
+
+  private void park(Parked next) {
+    boolean atOnce;
+    boolean look;
+    long pause;
+    synchronized (this) {
+      parked.add(next);
+      // What it waits for may have happened while it was being refused.
+      atOnce = !woken && changedNanos - next.call().routedNanos() > 0;
+      woken |= atOnce;
+      look = !woken && !looking;
+      looking |= look;
+      pause = lookNanos;
+    }
+    if (atOnce) {
+      schedule(this::resume, 0);
+    } else if (look) {
+      schedule(this::look, pause);
+    }
+  }
+
+  private void look() {
+    synchronized (this) {
+      looking = false;
+    }
+    resume();
+  }
+
+  private void schedule(Runnable task, long nanos) {
+    try {
+      var unused = loops.schedule(task, nanos, TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException stopping) {
+      for (Parked each : take()) {
+        each.call().letGo();
+        each.call().fail(each.refusal());
+      }
+    }
+  }
+
+  private void resume() {
+    for (Parked each : take()) {
+      PendingCall call = each.call();
+      if (!call.isAnswered()) {
+        long now = nanoTime.getAsLong();
+        call.startOver(now);
+        call.timeline().enter(Stage.OTHER, now);
+        route.accept(call);
+      }
+      call.letGo();
+    }
+  }
+
+  private synchronized List<Parked> take() {
+    List<Parked> taken = parked;
+    parked = new ArrayList<>();
+    woken = false;
+    lookNanos = LOOK_NANOS + taken.size() * LOOK_NANOS_PER_CALL;
+    return taken;
+  }
+}

@@ -1,0 +1,178 @@
+package io.silkkv.node.rpc.write;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.node.figures.ShardLoads;
+import io.silkkv.node.request.RequestClass;
+import io.silkkv.node.rpc.call.CallKind;
+import io.silkkv.node.rpc.call.CallRefusedException;
+import io.silkkv.node.rpc.call.Failures;
+import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.route.Forwarder;
+import io.silkkv.node.rpc.route.ShardLocator;
+import io.silkkv.node.rpc.wait.CallWork;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.Feature;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
+import io.silkkv.router.Routing;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.WriteRequest;
+import io.silkkv.v1.WriteResponse;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks a write, finds its shard's leader, and admits it. A write that is large, or whose
+ * conditions need a file, passes a worker first. Then a {@link Proposer} takes it. Thread-safe.
+ */
+public record WritePath(
+    Limits limits,
+    ShardLocator locator,
+    ReplicaDirectory replicas,
+    Forwarder forwarder,
+    CallWork work,
+    ShardLoads loads,
+    Proposer proposer) {
+
+  public void write(PendingCall call) {
+    WriteRequest request = call.call().getWrite();
+    ErrorDetail fault = Commands.check(request, limits);
+    if (fault != null) {
+      call.fail(fault);
+      return;
+    }
+    if (request.hasCloseSession()) {
+      closeSession(call, request.getCloseSession().getKey());
+      return;
+    }
+    ShardMap map = locator.map();
+    ByteString firstKey = Routing.key(request.getMutations(0));
+    Shard first = map.find(firstKey);
+    if (!locator.fits(call, map, first, firstKey)) {
+      return;
+    }
+    Routing.WriteRoute route = Routing.route(map, request);
+    if (route instanceof Routing.WriteRoute.Refused refused) {
+      if (map.merge(first.shardId()) == null) {
+        call.fail(refused.error());
+      } else {
+        // The boundary that it crosses may be gone already.
+        locator.refreshSoon();
+        locator.notServed(call, first.shardId(), refused.error());
+      }
+    } else if (route instanceof Routing.WriteRoute.InShard inShard) {
+      write(call, inShard.shard());
+    }
+  }
+
+  private void closeSession(PendingCall call, ByteString key) {
+    if (!locator.map().allows(Feature.CLOSE_SESSION)) {
+      // Some replica may be unable to read the entry. The session expires by itself.
+      WriteReplies.reply(call, WriteResponse.newBuilder());
+      return;
+    }
+    Shard shard = locator.shardOf(call, key);
+    if (shard != null) {
+      write(call, shard);
+    }
+  }
+
+  /** The replica, if it leads. Otherwise null, and the call is forwarded. */
+  public @Nullable Replica leaderHere(PendingCall call, Shard shard) {
+    Replica replica = replicas.replica(shard.shardId());
+    if (replica == null || !replica.leads()) {
+      forwarder.forward(call, shard);
+      return null;
+    }
+    return replica;
+  }
+
+  /** For a write, commit or step that has passed its checks, and whose keys are in the shard. */
+  public void write(PendingCall call, Shard shard) {
+    Replica replica = leaderHere(call, shard);
+    if (replica == null) {
+      return;
+    }
+    WriteRequest request = call.write();
+    ErrorDetail unsupported = UpdateErrors.unsupported(request, locator.map());
+    if (unsupported != null) {
+      locator.refreshSoon();
+      call.fail(unsupported);
+      return;
+    }
+    String noRoom = work.noRoom(shard);
+    if (!noRoom.isEmpty() && Commands.needsRoom(request)) {
+      call.fail(Failures.diskFull(noRoom));
+      return;
+    }
+    if (Commands.deletesRange(request) && !replica.engine().acceptsRangeDeletes()) {
+      call.fail(KvErrors.tooManyRangeDeletes(shard.shardId()));
+      return;
+    }
+    if (request.getMutationsCount() > 0) {
+      loads.written(shard, Routing.key(request.getMutations(0)));
+    }
+    List<ByteString> keys = Commands.keysRead(request);
+    if (keys.isEmpty() && !call.givesWay()) {
+      submit(call, shard, replica);
+    } else {
+      work.run(
+          call,
+          shard.shardId(),
+          () -> {
+            refuseNearStall(call, replica);
+            prefetch(call, shard, replica, keys, noRoom);
+          });
+    }
+  }
+
+  /** What an engine can still take is for foreground writes. */
+  private static void refuseNearStall(PendingCall call, Replica replica) {
+    if (call.givesWay() && replica.engine().nearsStall()) {
+      throw new CallRefusedException(
+          Failures.overloaded(
+              "shard "
+                  + replica.shardId()
+                  + ": flushes or compactions are behind, so background writes wait; retry later"));
+    }
+  }
+
+  private void prefetch(
+      PendingCall call, Shard shard, Replica replica, List<ByteString> keys, String noRoom) {
+    Prefetch prefetch = new Prefetch(call, replica.engine(), noRoom);
+    if (!prefetch.isNeeded(keys)) {
+      submit(call, shard, replica);
+      return;
+    }
+    work.submit(
+        call,
+        shard.shardId(),
+        RequestClass.DISK_READ,
+        call.call().getSerializedSize(),
+        () -> {
+          call.became(CallKind.SHORT_WRITE);
+          prefetch.run(work.queues());
+          if (!call.isAnswered()) {
+            submit(call, shard, replica);
+          }
+        });
+  }
+
+  private void submit(PendingCall call, Shard shard, Replica replica) {
+    int bytes = call.call().getSerializedSize();
+    if (work.queues().options().queuesWrite(bytes)) {
+      // To make a log entry's bytes of so many takes as long as hundreds of small calls.
+      work.submit(
+          call,
+          shard.shardId(),
+          RequestClass.LONG_WRITE,
+          bytes,
+          () -> proposer.propose(call, shard, replica));
+    } else if (work.admit(call)) {
+      proposer.propose(call, shard, replica);
+    }
+  }
+}

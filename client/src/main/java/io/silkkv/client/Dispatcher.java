@@ -144,7 +144,9 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     keepTicking();
     loader.refreshIfOld();
     if (operation instanceof WriteOperation<?> write && this == threads.main()) {
-      order.enter(write);
+      if (order.enter(write)) {
+        release(write);
+      }
     } else {
       dispatch(operation);
     }

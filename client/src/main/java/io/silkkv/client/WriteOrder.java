@@ -106,8 +106,12 @@ final class WriteOrder {
     this.loop = loop;
   }
 
-  /** Dispatches a new write, now or when its turn has come. */
-  void enter(WriteOperation<?> write) {
+  /**
+   * Gives a new write its place.
+   *
+   * @return true if the caller may send it now; else {@link Calls#release} gets it in its turn
+   */
+  boolean enter(WriteOperation<?> write) {
     write.started(calls.now());
     Turn turn = new Turn(++lastNumber, write);
     turns.put(write, turn);
@@ -118,7 +122,13 @@ final class WriteOrder {
     } else {
       ranges.add(turn);
     }
+    // It is the newest write, so there is none to join it.
+    turn.sent = write.lastFailure() == null && holdingUp(turn) == null;
+    if (turn.sent) {
+      return true;
+    }
     advance(turn);
+    return false;
   }
 
   /**

@@ -75,7 +75,7 @@ final class Expirer {
     for (Duty duty : List.copyOf(duties.values())) {
       if (!duty.isCurrent()) {
         duties.remove(duty.replica);
-        duty.store.sweepBy(null);
+        duty.store.expiry().sweepBy(null);
         duty.replica.time().resign();
       }
     }
@@ -85,7 +85,7 @@ final class Expirer {
       shared.debt().fade();
     }
     for (ShardReplica replica : replicas) {
-      if (replica.store().clock().logged().inUse() && serves(replica)) {
+      if (replica.store().expiry().clock().logged().inUse() && serves(replica)) {
         duties.computeIfAbsent(replica, Duty::new).tick();
       }
     }
@@ -110,20 +110,20 @@ final class Expirer {
     Duty(ShardReplica replica) {
       this.replica = replica;
       this.store = replica.store();
-      this.clock = store.clock();
+      this.clock = store.expiry().clock();
       this.sweep = new Sweep(store.engine(), shared);
-      store.sweepBy(sweep);
+      store.expiry().sweepBy(sweep);
     }
 
     boolean isCurrent() {
-      return !failed && store.isSweptBy(sweep) && serves(replica);
+      return !failed && store.expiry().isSweptBy(sweep) && serves(replica);
     }
 
     void tick() {
       replica.time().tick(() -> sweep.isIdle() && store.intents().isEmpty());
       // A damaged shard is about to be replaced; until then each scan would fail again.
       if (sweep.hasWork(clock.millis())
-          && store.damage() == null
+          && store.health().damage() == null
           && sweeping.compareAndSet(false, true)) {
         schedule();
       }
@@ -146,7 +146,7 @@ final class Expirer {
         }
       } catch (CorruptionException cause) {
         failed = true;
-        store.damaged(cause);
+        store.health().damaged(cause);
       } catch (EngineClosedException replaced) {
         failed = true;
       } catch (RuntimeException e) {

@@ -104,6 +104,6 @@ record GroupRefusals(
 
   /** See {@link io.silkkv.raftsm.expiry.Timekeeper}. */
   boolean doubtsClock(ReplicaStore store) {
-    return store.clock().isInDoubt(raft.peerId(), clock.millis());
+    return store.expiry().clock().isInDoubt(raft.peerId(), clock.millis());
   }
 }

@@ -301,10 +301,10 @@ public final class ReplicaServer implements AutoCloseable {
         ? null
         : new CheckpointSource(
             store.engine(),
-            () -> store.damage() != null,
+            () -> store.health().damage() != null,
             () -> replica != null && replica.group().missesVoters(),
-            store::flush,
-            store::check);
+            store.flushes()::flush,
+            store.health()::check);
   }
 
   /**

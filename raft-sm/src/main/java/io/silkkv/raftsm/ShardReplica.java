@@ -66,8 +66,10 @@ public final class ShardReplica implements Replica, AutoCloseable {
     this.group = group;
     this.name = "shard " + store.shardId();
     this.reads = new FollowerReads(this::appliedIndex, READ_WAIT, means.nanoTime());
-    this.time = new Timekeeper(store.clock(), new StampLog(), means, store::mayShowExpiredKeys);
-    store.tellApplied(reads::applied);
+    this.time =
+        new Timekeeper(
+            store.expiry().clock(), new StampLog(), means, store.expiry()::mayShowExpiredKeys);
+    store.steps().tellApplied(reads::applied);
   }
 
   @Override
@@ -110,7 +112,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
                   + " keeps no versions of keys (engine.key-versions is false), which ifVersion"
                   + " and a transact that writes need; compare values instead");
     }
-    if (refusal == null && !store.expiryAdmits(command)) {
+    if (refusal == null && !store.expiry().admits(command)) {
       refusal =
           ProposalException.retryAfter(
               Reason.OVERLOADED,
@@ -265,7 +267,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
   /** The time by which the shard's keys expire, in milliseconds, as this replica counts it now. */
   @Override
   public long clockMillis() {
-    return store.clock().millis();
+    return store.expiry().clock().millis();
   }
 
   @Override
@@ -402,13 +404,13 @@ public final class ShardReplica implements Replica, AutoCloseable {
   /** A read met damaged data: the replica is to be healed. */
   @Override
   public void damaged(CorruptionException cause) {
-    store.damaged(cause);
+    store.health().damaged(cause);
   }
 
   /** Makes everything that is applied now durable in files; completes with the shard's clock. */
   @Override
   public CompletableFuture<LogPosition> flush() {
-    return store.flush();
+    return store.flushes().flush();
   }
 
   ReplicaStore store() {

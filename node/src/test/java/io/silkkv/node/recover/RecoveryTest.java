@@ -115,8 +115,10 @@ class RecoveryTest {
         batch.put(Slice.utf8((shardId == 2 ? "a" : "z") + (1000 + i)), Slice.wrap(value));
       }
       var unused =
-          store.apply(new ShardEntry(0, 0, List.of(Command.of(batch))), new Step(-1, 1, keys));
-      store.flush().join();
+          store
+              .steps()
+              .apply(new ShardEntry(0, 0, List.of(Command.of(batch))), new Step(-1, 1, keys));
+      store.flushes().flush().join();
     }
     return root;
   }
@@ -164,14 +166,14 @@ class RecoveryTest {
         ReplicaStore store = store(root, 2)) {
       var origins = new WallOrigins(Map.of(directory.identity().peerId(), 4711L, "lost", 5L));
       Command stamp = Command.of(new WriteBatch()).at(new TimeStamp(1, 0, 100, origins));
-      var unused = store.apply(new ShardEntry(0, 0, List.of(stamp)), new Step(3, 1, 4));
-      store.flush().join();
+      var unused = store.steps().apply(new ShardEntry(0, 0, List.of(stamp)), new Step(3, 1, 4));
+      store.flushes().flush().join();
     }
 
     RecoveryPlan plan = recover(files, List.of(), root);
 
     try (ReplicaStore store = store(root, 2)) {
-      assertThat(store.clock().logged().origins().byPeer())
+      assertThat(store.expiry().clock().logged().origins().byPeer())
           .containsEntry(plan.after().node("n1").peerId(), 4711L);
     }
   }

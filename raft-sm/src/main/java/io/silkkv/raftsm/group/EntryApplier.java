@@ -175,7 +175,7 @@ final class EntryApplier {
     List<CommandResult> result =
         offer(listed, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), split), at);
     if (first) {
-      parent.flushSoon();
+      parent.flushes().flushSoon();
       owner.split(listed.shardId(), split.newShardId());
     }
     return result == null ? null : result.get(0);
@@ -206,7 +206,7 @@ final class EntryApplier {
               adopt.shardId(), released.plus(new Position(0, 1)), released.index(), released, 0),
           at);
       // Not at the release: calls wait from there to here, and the logs need the disk.
-      stores.get(adopt.shardId()).flushSoon();
+      stores.get(adopt.shardId()).flushes().flushSoon();
     } else {
       drop(listed(((RosterChange.Drop) change).shardId()), at);
     }
@@ -217,7 +217,7 @@ final class EntryApplier {
     ReplicaStore store = stores.get(listed.shardId());
     if (store.reaches(listed.last().index()) && store.flushed().index() < listed.last().index()) {
       // A store reports its own failures.
-      owner.keepLog(at.index(), store.flush());
+      owner.keepLog(at.index(), store.flushes().flush());
     }
     roster.remove(listed.shardId());
   }
@@ -225,8 +225,8 @@ final class EntryApplier {
   private void found(List<Long> shardIds, Position at) {
     RosterEntry founder = listed(roster.group());
     ReplicaStore store = stores.get(founder.shardId());
-    store.share(founder.step(at));
-    store.flushSoon();
+    store.steps().share(founder.step(at));
+    store.flushes().flushSoon();
     passed(founder, at);
     if (!shardIds.contains(founder.shardId())) {
       roster.remove(founder.shardId());
@@ -287,17 +287,18 @@ final class EntryApplier {
 
   @CanIgnoreReturnValue
   private @Nullable List<CommandResult> offer(RosterEntry listed, ShardEntry entry, Position at) {
-    List<CommandResult> results = stores.get(listed.shardId()).apply(entry, listed.step(at));
+    List<CommandResult> results =
+        stores.get(listed.shardId()).steps().apply(entry, listed.step(at));
     ReplicaStore child = earlyChildren.get(listed.shardId());
     if (child != null) {
-      var unused = child.apply(entry, listed.step(at).mirror());
+      var unused = child.steps().apply(entry, listed.step(at).mirror());
     }
     passed(listed, at);
     return results;
   }
 
   private void skip(RosterEntry listed, Position at) {
-    stores.get(listed.shardId()).skip(listed.step(at));
+    stores.get(listed.shardId()).steps().skip(listed.step(at));
     passed(listed, at);
   }
 

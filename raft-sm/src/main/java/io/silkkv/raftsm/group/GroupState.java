@@ -227,7 +227,8 @@ public final class GroupState implements AutoCloseable {
     List<ReplicaStore> found = new ArrayList<>();
     for (RosterEntry listed : roster.entries()) {
       ReplicaStore store = stores.find(listed.shardId());
-      if (store != null && (store.damage() != null || !store.reaches(listed.last().index()))) {
+      if (store != null
+          && (store.health().damage() != null || !store.reaches(listed.last().index()))) {
         found.add(store);
       }
     }

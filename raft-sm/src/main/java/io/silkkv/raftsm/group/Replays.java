@@ -131,7 +131,7 @@ final class Replays {
     ReplicaStore store = stores.find(shardId);
     return store == null
         || (store.reaches(gap.needs())
-            && !store.isPaused()
+            && !store.steps().isPaused()
             && !stores.waitsForTable(store)
             && !pausesForRoom(store));
   }

@@ -257,7 +257,8 @@ public final class Snapshots {
   void flushOverdue() {
     for (ReplicaStore store : overdue()) {
       flushing.add(store.shardId());
-      var unused = store.flush().whenComplete((done, failure) -> flushing.remove(store.shardId()));
+      var unused =
+          store.flushes().flush().whenComplete((done, failure) -> flushing.remove(store.shardId()));
     }
   }
 

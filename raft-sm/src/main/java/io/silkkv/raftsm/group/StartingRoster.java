@@ -70,8 +70,8 @@ public record StartingRoster(
     for (RosterEntry listed : roster.entries()) {
       ReplicaStore store = stores.get(listed.shardId());
       if (alone && !store.reaches(listed.last().index())) {
-        store.share(new Step(-1, listed.last().term(), listed.last().index()));
-        LogPosition unused = store.flush().join();
+        store.steps().share(new Step(-1, listed.last().term(), listed.last().index()));
+        LogPosition unused = store.flushes().flush().join();
       }
     }
     files.write(roster);

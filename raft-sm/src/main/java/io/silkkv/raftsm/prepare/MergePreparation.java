@@ -43,7 +43,7 @@ record MergePreparation(
   }
 
   private CompletableFuture<?> trim(long shardId, Slice start, Slice end) {
-    return on(shardId, ReplicaStore::flush)
+    return on(shardId, store -> store.flushes().flush())
         .thenCompose(flushed -> on(shardId, store -> store.engine().trim(start, end)));
   }
 
@@ -78,7 +78,8 @@ record MergePreparation(
 
   private CompletableFuture<?> flushParents() {
     return CompletableFuture.allOf(
-        on(merge.left(), ReplicaStore::flush), on(merge.right(), ReplicaStore::flush));
+        on(merge.left(), store -> store.flushes().flush()),
+        on(merge.right(), store -> store.flushes().flush()));
   }
 
   private CompletableFuture<?> on(long shardId, Function<ReplicaStore, CompletableFuture<?>> work) {

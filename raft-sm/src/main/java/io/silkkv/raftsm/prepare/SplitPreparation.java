@@ -37,11 +37,11 @@ record SplitPreparation(
   public CompletableFuture<?> start() {
     // The first flush may take seconds. The second leaves little log for the child to replay.
     return CompletableFuture.allOf()
-        .thenComposeAsync(none -> parent().flush(), executor)
+        .thenComposeAsync(none -> parent().flushes().flush(), executor)
         .thenComposeAsync(
             flushed -> {
               Roster from = state.copy();
-              return parent().flush().thenRunAsync(() -> openChild(from), executor);
+              return parent().flushes().flush().thenRunAsync(() -> openChild(from), executor);
             },
             executor);
   }

@@ -153,7 +153,7 @@ public final class Salvage {
   private static void flush(ReplicaStore store, @Nullable StorageEngine engine) {
 
     if (store.reaches(0)) {
-      LogPosition unused = store.flush().join();
+      LogPosition unused = store.flushes().flush().join();
     } else if (engine != null && engine.applied().isAfter(engine.flushed())) {
       // A condition met a corrupt block. The entries before it are whole, but the sessions are not.
       LogPosition unused = engine.rotate(engine.attachment()).join();

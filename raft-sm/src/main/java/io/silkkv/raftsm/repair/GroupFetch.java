@@ -96,7 +96,7 @@ public final class GroupFetch {
               copies.verify(store, peerId, directory);
               return position;
             });
-    if (store.flushed().index() < index && store.flush().join().index() < index) {
+    if (store.flushed().index() < index && store.flushes().flush().join().index() < index) {
       throw new IOException("the copy of shard " + shardId + " ends before index " + index);
     }
     return store;

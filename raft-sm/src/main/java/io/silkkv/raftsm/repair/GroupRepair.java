@@ -192,7 +192,7 @@ public final class GroupRepair {
       int ticks =
           before == null || before.index() != index || state.isReplaying() ? 0 : before.ticks() + 1;
       next.put(store.shardId(), new Stall(index, ticks));
-      String damage = store.damage();
+      String damage = store.health().damage();
       if (damage != null) {
         board.damaged(store.shardId(), damage);
       } else if (state.installs() > 0 && state.snapshots().hasPassed(store)) {
@@ -216,7 +216,7 @@ public final class GroupRepair {
 
   /** What keeps a sound store from its next step. */
   private String lack(ReplicaStore store) {
-    Ingest missing = store.missingTable();
+    Ingest missing = store.ingests().missingTable();
     if (missing != null) {
       return "the ingested SST file " + missing.id() + " is not on this node";
     }
@@ -231,7 +231,7 @@ public final class GroupRepair {
     return state.isCurrent()
         && (listed == null
             || store == null
-            || (store.damage() == null && state.isUpToDate(listed)));
+            || (store.health().damage() == null && state.isUpToDate(listed)));
   }
 
   private void attempt() {
@@ -299,7 +299,7 @@ public final class GroupRepair {
     List<String> failures = new ArrayList<>(List.of(whyNoCopy));
     String advice = "";
     long replayed = 0;
-    rebuilds.keySet().removeIf(store -> store.damage() == null);
+    rebuilds.keySet().removeIf(store -> store.health().damage() == null);
     for (ReplicaStore store : damagedSources(shardId)) {
       ShardRebuild rebuild =
           rebuilds.computeIfAbsent(store, key -> new ShardRebuild(state, member, copies, store));
@@ -333,7 +333,7 @@ public final class GroupRepair {
    */
   private boolean isStuck(long shardId) {
     ReplicaStore store = state.stores().find(shardId);
-    return store != null && store.damage() != null && !store.reaches(0);
+    return store != null && store.health().damage() != null && !store.reaches(0);
   }
 
   /** The store of a shard or, while that is empty, those that a merge may still have to read. */
@@ -343,14 +343,14 @@ public final class GroupRepair {
       return List.of();
     }
     Stream<ReplicaStore> sources =
-        own.applied().index() >= 0 || own.isHalted()
+        own.applied().index() >= 0 || own.health().isHalted()
             ? Stream.of(own)
             : state.stores().all().stream()
                 .filter(
                     store ->
                         state.roster().entry(store.shardId()) == null
                             && store.applied().index() >= 0);
-    return sources.filter(store -> store.damage() != null).toList();
+    return sources.filter(store -> store.health().damage() != null).toList();
   }
 
   private void fetchShard(long shardId, String peer) throws IOException, InterruptedException {
@@ -410,7 +410,7 @@ public final class GroupRepair {
   private void passIngests() throws InterruptedException {
     for (ReplicaStore store : state.stores().all()) {
       for (String peer : member.otherVoters()) {
-        if (state.isClosed() || !store.missesIngest()) {
+        if (state.isClosed() || !store.ingests().missesIngest()) {
           break;
         }
         try {

@@ -120,17 +120,18 @@ final class ShardRebuild {
     // This fails soon for a dead peer, for whose timeout the shard must not be paused.
     var unused = copies.progress(state.roster().group(), peer).join();
     boolean aligns =
-        store.isHalted() || (!member.leads() && state.roster().served(store.shardId()) != null);
+        store.health().isHalted()
+            || (!member.leads() && state.roster().served(store.shardId()) != null);
     if (aligns) {
-      store.pauseAt(store.applied().index());
+      store.steps().pauseAt(store.applied().index());
     }
-    long least = (store.isHalted() ? store.flushed() : store.applied()).index();
+    long least = (store.health().isHalted() ? store.flushed() : store.applied()).index();
     try (RemoteCheckpoint remote = copies.borrow(store.shardId(), peer, least)) {
       if (aligns) {
         advanceTo(remote.position().index());
       }
       try (StoreRebuild rebuild = begin()) {
-        store.resume();
+        store.steps().resume();
         rebuild.patchBy(remote);
         List<KeyRange> left = rebuild.unreadable(unreadable);
         if (left.isEmpty()) {
@@ -142,7 +143,7 @@ final class ShardRebuild {
         return left;
       }
     } finally {
-      store.resume();
+      store.steps().resume();
     }
   }
 
@@ -167,12 +168,14 @@ final class ShardRebuild {
   }
 
   private void advanceTo(long index) throws IOException, InterruptedException {
-    store.pauseAt(index);
-    if (store.isHalted() && store.flushed().index() < index && index <= store.applied().index()) {
+    store.steps().pauseAt(index);
+    if (store.health().isHalted()
+        && store.flushed().index() < index
+        && index <= store.applied().index()) {
       store.rebuilds().reopen(this::isReplayable);
       long unused = state.catchUp(store.shardId(), state.snapshots().durable());
     }
-    store.awaitPause(LAG);
+    store.steps().awaitPause(LAG);
   }
 
   /** Whether this group's log holds all steps of the shard after an index. */
@@ -199,7 +202,7 @@ final class ShardRebuild {
 
   private boolean takesDeletes() {
     long shardId = store.shardId();
-    return !store.isHalted()
+    return !store.health().isHalted()
         && state.roster().entry(shardId) != null
         && shardId != ShardMap.META_SHARD_ID;
   }

@@ -57,11 +57,11 @@ public final class EarlyChild {
    * Swaps in a checkpoint of the parent if it is ahead. The parent has all the data, so a failure
    * leaves the store empty, and does not end the node.
    *
-   * @param parentRepaired the parent's {@link ReplicaStore#repaired} before the checkpoint
+   * @param parentRepaired the parent's {@link StoreHealth#repaired} before the checkpoint
    */
   void open(Path checkpoint, long index, @Nullable CorruptionException parentRepaired)
       throws IOException {
-    try (ReplicaStore.Held held = store.hold()) {
+    try (StoreEngine.Held held = store.engines().hold()) {
       if (!held.isClosed() && (held.engine() == null || !store.canStore(index))) {
         repairedBeforeCopy = parentRepaired;
         held.swapInOrEmpty(checkpoint);
@@ -71,10 +71,10 @@ public final class EarlyChild {
 
   /** The child links its parent's files, also those that the parent has replaced since. */
   void inheritDamage(ReplicaStore parent) {
-    parent.corruption().ifPresent(store::damaged);
-    CorruptionException replaced = parent.repaired();
+    parent.health().corruption().ifPresent(store.health()::damaged);
+    CorruptionException replaced = parent.health().repaired();
     if (early && replaced != null && !replaced.equals(repairedBeforeCopy)) {
-      store.damaged(replaced);
+      store.health().damaged(replaced);
     }
   }
 
@@ -86,6 +86,7 @@ public final class EarlyChild {
    */
   CompletableFuture<EarlyMark> takeOver(long index) {
     return store
+        .flushes()
         .flushUpTo(index)
         .thenApply(
             position -> {

@@ -47,17 +47,17 @@ public final class EarlyMerge {
    */
   private record Linked(Part part, LogPosition flushed, @Nullable CorruptionException repaired) {
     static Linked now(Part part) {
-      return new Linked(part, part.parent.flushed(), part.parent.repaired());
+      return new Linked(part, part.parent.flushed(), part.parent.health().repaired());
     }
 
     /** Null unless those files are sound, and one memtable leads from them to the index. */
-    @Nullable UnflushedChanges upTo(long index, ReplicaStore.Held held) {
+    @Nullable UnflushedChanges upTo(long index, StoreEngine.Held held) {
       ReplicaStore parent = part.parent;
       StorageEngine engine = held.engine();
       return engine == null
               || parent.applied().index() != index
-              || parent.corruption().isPresent()
-              || !Objects.equals(parent.repaired(), repaired)
+              || parent.health().corruption().isPresent()
+              || !Objects.equals(parent.health().repaired(), repaired)
           ? null
           : engine.changesSince(flushed, part.start, part.end);
     }
@@ -77,7 +77,8 @@ public final class EarlyMerge {
   public void open(Part left, Part right) throws IOException {
     CheckpointSwap directories = store.directories();
     directories.createDirectory();
-    if (left.parent.clock().logged().inUse() && right.parent.clock().logged().inUse()) {
+    if (left.parent.expiry().clock().logged().inUse()
+        && right.parent.expiry().clock().logged().inUse()) {
       // The TTLs of one must move to the other's clock, by a time that only the entry tells.
       return;
     }
@@ -90,7 +91,7 @@ public final class EarlyMerge {
         Linked first = Linked.now(left);
         Linked second = Linked.now(right);
         link(left, right, made);
-        try (ReplicaStore.Held held = store.hold()) {
+        try (StoreEngine.Held held = store.engines().hold()) {
           if (!held.isClosed() && !store.reaches(0)) {
             held.swapInOrEmpty(made);
             opened = new Opened(Objects.requireNonNull(held.engine()), first, second);
@@ -132,9 +133,9 @@ public final class EarlyMerge {
       return false;
     }
     // Only here are several stores held at once, and each is the parent of one merge.
-    try (ReplicaStore.Held first = early.left.part.parent.hold();
-        ReplicaStore.Held second = early.right.part.parent.hold();
-        ReplicaStore.Held own = store.hold()) {
+    try (StoreEngine.Held first = early.left.part.parent.engines().hold();
+        StoreEngine.Held second = early.right.part.parent.engines().hold();
+        StoreEngine.Held own = store.engines().hold()) {
       opened = null;
       UnflushedChanges leftChanges = early.left.upTo(left, first);
       UnflushedChanges rightChanges = early.right.upTo(right, second);
@@ -143,7 +144,7 @@ public final class EarlyMerge {
           || leftChanges.bytes() + rightChanges.bytes() > MOST_COPIED_BYTES
           || own.engine() != early.engine
           || store.reaches(0)
-          || store.corruption().isPresent()
+          || store.health().corruption().isPresent()
           // A wait for memory would need the parents to flush.
           || !early.engine.acceptsWrites()) {
         return false;
@@ -165,26 +166,30 @@ public final class EarlyMerge {
               retire(early.left.part.parent, leftState, early, sequence),
               retire(early.right.part.parent, rightState, early, sequence));
       own.goOnWith(state.encode());
-      store.clock().inherit(state.clock().stamps(), passed);
+      store.expiry().clock().inherit(state.clock().stamps(), passed);
     }
-    store.announceApplied();
+    store.steps().announceApplied();
     return true;
   }
 
   /** Ends a parent's history; returns the milliseconds since its last time stamp. */
   private long retire(ReplicaStore parent, ShardState last, Opened early, long sequence) {
     if (last.watched()) {
-      store.beforeNextFlush(
-          parent.endHistory(
-              parent.applied().sequence(),
-              after ->
-                  HistoryRecords.merged(
-                      after,
-                      early.left.part.start,
-                      early.right.part.end,
-                      store.shardId(),
-                      sequence)));
+      store
+          .flushes()
+          .beforeNextFlush(
+              parent
+                  .history()
+                  .end(
+                      parent.applied().sequence(),
+                      after ->
+                          HistoryRecords.merged(
+                              after,
+                              early.left.part.start,
+                              early.right.part.end,
+                              store.shardId(),
+                              sequence)));
     }
-    return parent.clock().millisSince(last.clock());
+    return parent.expiry().clock().millisSince(last.clock());
   }
 }

@@ -50,7 +50,7 @@ public final class NewShards {
     synchronized (child.earlyChild().copying) {
       Path made = directories.scratch(MADE);
       try {
-        CorruptionException repaired = parent.repaired();
+        CorruptionException repaired = parent.health().repaired();
         LogPosition position = parent.engine().checkpoint(made);
         // Asked afterwards: a checkpoint from behind the split lacks the child's keys.
         if (parent.holds(at)) {
@@ -80,10 +80,10 @@ public final class NewShards {
     }
     if (child.applied().index() == before) {
       child.earlyChild().inheritDamage(parent);
-      ShardClock logged = child.clock().logged();
-      child.clock().inherit(logged.stamps(), parent.clock().millisSince(logged));
+      ShardClock logged = child.expiry().clock().logged();
+      child.expiry().clock().inherit(logged.stamps(), parent.expiry().clock().millisSince(logged));
     }
-    return parent.giveAway(entry, step, child.earlyChild().takeOver(before));
+    return parent.steps().giveAway(entry, step, child.earlyChild().takeOver(before));
   }
 
   /** Makes a store equal to its parent; does nothing unless that is just at the index. */
@@ -98,7 +98,7 @@ public final class NewShards {
         child.checkpoints().replace(made, index, false);
         // Both have the same files. The parent must keep its keys until the child can open them.
         if (!child.reaches(index)) {
-          child.corruption().ifPresent(parent::halt);
+          child.health().corruption().ifPresent(parent.health()::halt);
         }
       }
     }
@@ -136,7 +136,7 @@ public final class NewShards {
   private boolean mergeFiles(Parent left, Parent right, ReplicaStore child, long term, long index)
       throws IOException {
     // It flushes while this thread waits for the left one.
-    right.store().flushSoon();
+    right.store().flushes().flushSoon();
     try (Source first = Source.pin(left);
         Source second = Source.pin(right)) {
       if (first == null || second == null) {
@@ -146,7 +146,7 @@ public final class NewShards {
         return false;
       }
     } catch (CorruptionException cause) {
-      child.damaged(cause);
+      child.health().damaged(cause);
     } catch (EngineClosedException replaced) {
       LOG.info("shard {} is left to the repair: {}", child.shardId(), replaced.getMessage());
     } finally {
@@ -154,8 +154,8 @@ public final class NewShards {
     }
     if (!child.reaches(index)) {
       // If no replica could merge them, a rebuild finds out which parent is damaged.
-      child.corruption().ifPresent(left.store()::damaged);
-      child.corruption().ifPresent(right.store()::damaged);
+      child.health().corruption().ifPresent(left.store().health()::damaged);
+      child.health().corruption().ifPresent(right.store().health()::damaged);
     }
     return true;
   }
@@ -169,7 +169,7 @@ public final class NewShards {
                 after, left.parent.start(), right.parent.end(), child.shardId(), sequence);
     for (Source source : List.of(left, right)) {
       if (source.copy.state().watched()) {
-        source.store().endHistory(source.copy.position().sequence(), end).run();
+        source.store().history().end(source.copy.position().sequence(), end).run();
       }
     }
     ShardState state = ShardState.merged(left.copy.state(), right.copy.state());
@@ -191,10 +191,14 @@ public final class NewShards {
     }
     child.checkpoints().replace(made, index, false);
     if (child.reaches(index)) {
-      left.store().corruption().or(right.store()::corruption).ifPresent(child::damaged);
+      left.store()
+          .health()
+          .corruption()
+          .or(right.store().health()::corruption)
+          .ifPresent(child.health()::damaged);
     }
     long passed = Math.min(left.millisSinceStamp(), right.millisSinceStamp());
-    child.clock().inherit(state.clock().stamps(), passed);
+    child.expiry().clock().inherit(state.clock().stamps(), passed);
     return true;
   }
 
@@ -217,7 +221,7 @@ public final class NewShards {
     }
 
     long millisSinceStamp() {
-      return store().clock().millisSince(copy.state().clock());
+      return store().expiry().clock().millisSince(copy.state().clock());
     }
 
     @Override

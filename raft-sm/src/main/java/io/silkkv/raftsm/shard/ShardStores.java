@@ -131,13 +131,13 @@ public final class ShardStores implements AutoCloseable {
     public @Nullable CommandResult ingest(LogEntry.Ingestion entry, long logIndex, Step step) {
       ReplicaStore store = get(entry.shardId());
       Path file = staged.use(entry.ingest(), store, step.index());
-      return store.ingest(entry, file, () -> giveUp(entry, logIndex), step);
+      return store.ingests().apply(entry, file, () -> giveUp(entry, logIndex), step);
     }
 
     /** Offers an early child an ingest of its parent. It stays behind if the table is missing. */
     public void mirrorIngest(LogEntry.Ingestion entry, ReplicaStore child, Step step) {
       Path file = staged.use(entry.ingest(), child, step.index());
-      var unused = child.ingest(entry, file, () -> false, step.mirror());
+      var unused = child.ingests().apply(entry, file, () -> false, step.mirror());
     }
 
     private boolean giveUp(LogEntry.Ingestion entry, long logIndex) {
@@ -152,7 +152,7 @@ public final class ShardStores implements AutoCloseable {
 
     /** Whether the next step of a store needs a table that is still not staged. Never waits. */
     public boolean waitsForTable(ReplicaStore store) {
-      Ingest missing = store.missingTable();
+      Ingest missing = store.ingests().missingTable();
       return missing != null && !staged.has(missing);
     }
 

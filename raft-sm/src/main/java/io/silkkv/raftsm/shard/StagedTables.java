@@ -352,7 +352,8 @@ public final class StagedTables {
         .forEach(
             (file, uses) -> {
               if (uses.stream().allMatch(use -> use.store().hasFlushed(use.index()))) {
-                boolean ingested = uses.stream().anyMatch(use -> use.store().hasIngested(use.id()));
+                boolean ingested =
+                    uses.stream().anyMatch(use -> use.store().ingests().hasIngested(use.id()));
                 synchronized (naming) {
                   if (release(file, uses, ingested)) {
                     delete(file);

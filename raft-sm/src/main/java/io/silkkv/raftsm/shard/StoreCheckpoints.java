@@ -41,9 +41,9 @@ public final class StoreCheckpoints {
    * all its files.
    */
   <T> @Nullable Copy<T> copyAt(long index, Function<StorageEngine, T> keepFiles) {
-    try (ReplicaStore.Held held = store.hold()) {
+    try (StoreEngine.Held held = store.engines().hold()) {
       StorageEngine engine = held.engine();
-      if (engine == null || store.isHalted() || store.applied().index() != index) {
+      if (engine == null || store.health().isHalted() || store.applied().index() != index) {
         return null;
       }
       // Caught under the mutex, so that no step is taken before the halt.
@@ -54,7 +54,7 @@ public final class StoreCheckpoints {
             ShardState.decode(engine.attachment(), setup.sessions()),
             keepFiles.apply(engine));
       } catch (CorruptionException cause) {
-        store.halt(cause);
+        store.health().halt(cause);
         return null;
       }
     }
@@ -74,7 +74,7 @@ public final class StoreCheckpoints {
       throws IOException, InterruptedException {
     receiving.lockInterruptibly();
     try {
-      if (store.damage() != null || !store.reaches(index)) {
+      if (store.health().damage() != null || !store.reaches(index)) {
         long least = Math.max(index, store.applied().index());
         LogPosition position;
         try {
@@ -86,7 +86,7 @@ public final class StoreCheckpoints {
         } finally {
           SpareTables.withdraw(setup.files(), swap.incoming());
         }
-        replace(swap.incoming(), position.index(), store.damage() != null);
+        replace(swap.incoming(), position.index(), store.health().damage() != null);
       }
     } finally {
       receiving.unlock();
@@ -103,7 +103,7 @@ public final class StoreCheckpoints {
   }
 
   private void empty() throws IOException {
-    try (ReplicaStore.Held held = store.hold()) {
+    try (StoreEngine.Held held = store.engines().hold()) {
       if (!held.isClosed()) {
         held.empty();
       }
@@ -140,13 +140,13 @@ public final class StoreCheckpoints {
 
   /** Swaps in a complete and durable checkpoint if it is ahead, or in any case. */
   void replace(Path checkpoint, long index, boolean always) throws IOException {
-    try (ReplicaStore.Held held = store.hold()) {
+    try (StoreEngine.Held held = store.engines().hold()) {
       if (held.isClosed() || (!always && held.engine() != null && store.canStore(index))) {
         swap.deleteDirectory(checkpoint);
       } else {
         held.swapInOrEnd(checkpoint);
       }
     }
-    store.announceApplied();
+    store.steps().announceApplied();
   }
 }

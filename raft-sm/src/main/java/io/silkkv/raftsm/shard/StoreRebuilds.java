@@ -30,12 +30,12 @@ public final class StoreRebuilds {
    */
   public StoreRebuild begin(Slice start) throws IOException, InterruptedException {
     store.checkpoints().receiving.lockInterruptibly();
-    try (ReplicaStore.Held held = store.hold()) {
+    try (StoreEngine.Held held = store.engines().hold()) {
       StorageEngine engine = held.engine();
       if (engine == null) {
         throw new EngineClosedException(swap.engine().toString());
       }
-      if (!store.isHalted()) {
+      if (!store.health().isHalted()) {
         held.awaitFlush();
       }
       return new StoreRebuild(store, setup, engine, start);
@@ -55,7 +55,7 @@ public final class StoreRebuilds {
 
   /** Swaps in a checkpoint of the store's past. No other replica may have the steps since. */
   void goBackTo(Path checkpoint, long index, LongPredicate replayable) throws IOException {
-    try (ReplicaStore.Held held = store.hold()) {
+    try (StoreEngine.Held held = store.engines().hold()) {
       checkReplayable(held, index, replayable);
       held.swapInOrEnd(checkpoint);
     }
@@ -69,7 +69,7 @@ public final class StoreRebuilds {
    */
   public void reopen(LongPredicate replayable) throws IOException, InterruptedException {
     store.checkpoints().receiving.lockInterruptibly();
-    try (ReplicaStore.Held held = store.hold()) {
+    try (StoreEngine.Held held = store.engines().hold()) {
       checkReplayable(held, store.flushed().index(), replayable);
       StorageEngine engine = held.engine();
       if (engine != null && wouldOpen(held, engine)) {
@@ -80,7 +80,7 @@ public final class StoreRebuilds {
     }
   }
 
-  private boolean wouldOpen(ReplicaStore.Held held, StorageEngine engine) throws IOException {
+  private boolean wouldOpen(StoreEngine.Held held, StorageEngine engine) throws IOException {
     Path trial = swap.scratch(CheckpointSwap.FLAWED);
     try {
       LogPosition unused = engine.checkpoint(trial);
@@ -96,7 +96,7 @@ public final class StoreRebuilds {
     return swap.hasSetAside();
   }
 
-  private void checkReplayable(ReplicaStore.Held held, long index, LongPredicate replayable)
+  private void checkReplayable(StoreEngine.Held held, long index, LongPredicate replayable)
       throws IOException {
     if (held.isClosed() || (index < store.applied().index() && !replayable.test(index))) {
       throw new IOException(

@@ -189,7 +189,7 @@ class CommandApplierTest {
   @Test
   void raftsOwnEntriesOnlyMoveThePosition() {
     replica.apply(put(KEY, ONE));
-    replica.store.skip(Stores.step(1, replica.nextIndex++));
+    replica.store.steps().skip(Stores.step(1, replica.nextIndex++));
     assertThat(replica.engine.applied().sequence()).isEqualTo(1);
     assertThat(replica.engine.applied().index()).isEqualTo(1);
     assertThat(replica.apply(put(KEY, TWO))).containsExactly(new Applied(2));
@@ -214,7 +214,7 @@ class CommandApplierTest {
 
       if (random.nextInt(7) == 0) {
         restless.engine.flushAtOnce = random.nextBoolean();
-        CompletableFuture<LogPosition> unused = restless.store.flush();
+        CompletableFuture<LogPosition> unused = restless.store.flushes().flush();
       }
       if (random.nextInt(20) == 0) {
         // What was not flushed is gone and comes back from the log.
@@ -232,7 +232,7 @@ class CommandApplierTest {
   }
 
   private static byte[] flushedTable(Replica replica) {
-    CompletableFuture<LogPosition> unused = replica.store.flush();
+    CompletableFuture<LogPosition> unused = replica.store.flushes().flush();
     replica.engine.finishFlushes();
     return replica.engine.attachment();
   }
@@ -276,7 +276,7 @@ class CommandApplierTest {
     }
 
     List<CommandResult> apply(ShardEntry entry) {
-      return store.apply(entry, Stores.step(1, nextIndex++));
+      return store.steps().apply(entry, Stores.step(1, nextIndex++));
     }
   }
 }

@@ -143,9 +143,9 @@ class ReplicaSimulationTest {
       int index = index() + 1;
       Logged entry = log.get(index);
       if (entry.commands() == null) {
-        store.skip(Stores.step(entry.term(), index));
+        store.steps().skip(Stores.step(entry.term(), index));
       } else {
-        assertThat(store.apply(entry.commands(), Stores.step(entry.term(), index)))
+        assertThat(store.steps().apply(entry.commands(), Stores.step(entry.term(), index)))
             .as("answers of entry %d", index)
             .isEqualTo(entry.answers());
       }
@@ -161,7 +161,7 @@ class ReplicaSimulationTest {
 
     /** Copies a checkpoint of another replica here; durable, as the transfer makes it. */
     private LogPosition receive(Replica from, Path into) throws IOException {
-      LogPosition flushed = from.store.flush().join();
+      LogPosition flushed = from.store.flushes().flush().join();
       Path pinned = SHARD.resolve("checkpoints-" + from.files.list(SHARD).size());
       LogPosition position = from.store.engine().checkpoint(pinned);
       assertThat(position).isEqualTo(flushed);
@@ -192,9 +192,9 @@ class ReplicaSimulationTest {
     /** What a repair does; the copy may be older or newer than this replica. */
     void replace(Replica from) throws Exception {
       int before = index();
-      store.damaged(new CorruptionException("000001.sst", 0, "played"));
+      store.health().damaged(new CorruptionException("000001.sst", 0, "played"));
       store.checkpoints().receive(before, (into, minIndex) -> receive(from, into));
-      assertThat(store.damage()).isNull();
+      assertThat(store.health().damage()).isNull();
       assertThat(index()).isEqualTo(from.index());
       while (index() < before) {
         applyNext();
@@ -203,7 +203,8 @@ class ReplicaSimulationTest {
       for (int index = Math.max(0, before); index <= index(); index++) {
         Logged entry = log.get(index);
         if (entry.commands() != null) {
-          assertThat(store.apply(entry.commands(), Stores.step(entry.term(), index))).isNull();
+          assertThat(store.steps().apply(entry.commands(), Stores.step(entry.term(), index)))
+              .isNull();
         }
       }
     }
@@ -222,7 +223,7 @@ class ReplicaSimulationTest {
     }
 
     byte[] sessions() throws Exception {
-      LogPosition unused = store.flush().get();
+      LogPosition unused = store.flushes().flush().get();
       return store.engine().attachment();
     }
   }
@@ -257,7 +258,7 @@ class ReplicaSimulationTest {
         }
         switch (random.nextInt(60)) {
           case 0, 1, 2, 3 -> {
-            CompletableFuture<LogPosition> unused = one.store.flush();
+            CompletableFuture<LogPosition> unused = one.store.flushes().flush();
           }
           case 4, 5 -> one.crash(random);
           case 6 -> {

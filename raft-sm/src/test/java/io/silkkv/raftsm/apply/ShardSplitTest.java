@@ -182,7 +182,7 @@ class ShardSplitTest {
       var unused = recorder.take();
       log.add(SPLIT);
       parent.replay();
-      parent.store.flush().join();
+      parent.store.flushes().flush().join();
     }
     List<MemFileSystem> crashes = recorder.take();
     assertThat(crashes).hasSizeGreaterThan(20);

@@ -29,8 +29,8 @@ class UpdateResolverTest {
 
   private List<CommandResult> apply(Slice value, Command... commands) {
     Command put = Command.of(new WriteBatch().put(KEY, value));
-    var unused = store.apply(new ShardEntry(0, 0, List.of(put)), Stores.step(1, 0));
-    return store.apply(new ShardEntry(0, 0, List.of(commands)), Stores.step(1, 1));
+    var unused = store.steps().apply(new ShardEntry(0, 0, List.of(put)), Stores.step(1, 0));
+    return store.steps().apply(new ShardEntry(0, 0, List.of(commands)), Stores.step(1, 1));
   }
 
   private static Command touches(int count) {

@@ -70,7 +70,7 @@ class SweepTest {
         }
       }
       if (now % 150 == 0) {
-        store.flush().join();
+        store.flushes().flush().join();
       }
       drain(sweep, now);
       for (int i = 0; i < KEYS; i++) {
@@ -83,7 +83,7 @@ class SweepTest {
   @Test
   void neitherTheSweepNorItsDeletesReadLargeValues() {
     apply(store, 0, puts(0, 500, 8 << 10));
-    store.flush().join();
+    store.flushes().flush().join();
 
     assertThat(drain(sweep(LITTLE_MEMORY, true), 10)).isEqualTo(500);
 
@@ -94,7 +94,7 @@ class SweepTest {
   @Test
   void aBacklogIsReadInOrderAndAppliedWithoutReads() {
     apply(store, 0, puts(0, 4_000, 2 << 10));
-    store.flush().join();
+    store.flushes().flush().join();
 
     assertThat(drain(sweep(LITTLE_MEMORY, true), 10)).isEqualTo(4_000);
 
@@ -108,7 +108,7 @@ class SweepTest {
     Sweep sweep = sweep(Long.MAX_VALUE, true);
     drain(sweep, 0);
     apply(store, 0, puts(0, 4_000, 2 << 10));
-    store.flush().join();
+    store.flushes().flush().join();
 
     assertThat(drain(sweep, 5_000)).isEqualTo(4_000);
 
@@ -127,7 +127,7 @@ class SweepTest {
         apply(store, now, between);
         apply(plain, now, between);
         if (random.nextInt(8) == 0) {
-          store.flush().join();
+          store.flushes().flush().join();
         }
         List<Update> inSameEntry = changes(random);
         List<Update> bare =
@@ -191,7 +191,7 @@ class SweepTest {
   private Sweep sweep(long memoryBytes, boolean hints) {
     var shared = new Sweep.Shared(() -> memoryBytes, new ExpiryDebt(), () -> hints, this::nanoTime);
     Sweep sweep = new Sweep(store.engine(), shared);
-    store.sweepBy(sweep);
+    store.expiry().sweepBy(sweep);
     return sweep;
   }
 
@@ -257,8 +257,10 @@ class SweepTest {
 
   private static void apply(ReplicaStore to, Command... commands) {
     assertThat(
-            to.apply(
-                new ShardEntry(0, 0, List.of(commands)), Stores.step(1, to.applied().index() + 1)))
+            to.steps()
+                .apply(
+                    new ShardEntry(0, 0, List.of(commands)),
+                    Stores.step(1, to.applied().index() + 1)))
         .isNotNull();
   }
 

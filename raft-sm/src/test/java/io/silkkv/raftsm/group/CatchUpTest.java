@@ -70,7 +70,7 @@ class CatchUpTest {
     node.catchUp(seeded.random());
     group.stores().all().stream()
         .filter(store -> store.reaches(0))
-        .forEach(store -> store.flush().join());
+        .forEach(store -> store.flushes().flush().join());
     group.snapshot();
   }
 

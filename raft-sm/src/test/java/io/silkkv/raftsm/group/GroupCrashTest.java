@@ -53,7 +53,7 @@ class GroupCrashTest {
           history.prepareSplit(10, () -> history.put(2, 12));
           history.put(5, 13);
           history.split(10);
-          history.leader.stores.find(2).flush().join();
+          history.leader.stores.find(2).flushes().flush().join();
         }
         case "prepared merge" -> {
           history.prepareMerge(25);

@@ -91,10 +91,10 @@ class PreparedChangesTest {
     history.put(4, 14);
     blockSyncsIn(CHILD);
     history.split(10);
-    CompletableFuture<LogPosition> parentFlush = store(2).flush();
+    CompletableFuture<LogPosition> parentFlush = store(2).flushes().flush();
     history.put(5, 16, 26);
     // This flush has queued behind the parent's.
-    store(4).flush().join();
+    store(4).flushes().flush().join();
 
     assertThat(parentFlush).isNotDone();
     assertSurvivesAPowerCut();
@@ -111,7 +111,7 @@ class PreparedChangesTest {
     store(5).close();
     history.split(10);
 
-    assertThat(store(2).flush().handle((done, failure) -> failure.getCause()).join())
+    assertThat(store(2).flushes().flush().handle((done, failure) -> failure.getCause()).join())
         .isInstanceOf(CorruptionException.class);
     assertThat(store(2).flushed()).isEqualTo(before);
     assertSurvivesAPowerCut();
@@ -121,7 +121,7 @@ class PreparedChangesTest {
   void aPreparationThatComesAfterTheSplitLeavesTheChildAlone() throws IOException {
     history.split(10);
     history.put(4);
-    store(2).flush().join();
+    store(2).flushes().flush().join();
 
     history
         .leader
@@ -148,7 +148,7 @@ class PreparedChangesTest {
   void theMarkIsDurablyGoneBeforeTheParentFlushesPastTheSplit() throws IOException {
     history.prepareSplit(10, () -> {});
     history.split(10);
-    store(2).flush().join();
+    store(2).flushes().flush().join();
     assertThat(disk.crashCloneLosingAll().exists(MARK)).isFalse();
   }
 
@@ -170,16 +170,16 @@ class PreparedChangesTest {
     splitWhileTheChildCannotFlush();
     repair(5);
 
-    assertThat(store(2).flush().join()).isEqualTo(store(2).applied());
+    assertThat(store(2).flushes().flush().join()).isEqualTo(store(2).applied());
     history.verify(history.leader);
   }
 
   @Test
   void aStopRightAfterASplitReportsNoDamage() throws IOException {
     splitWhileTheChildCannotFlush();
-    store(2).flushSoon();
+    store(2).flushes().flushSoon();
     history.leader.stores.close();
-    assertThat(store(2).damage()).isNull();
+    assertThat(store(2).health().damage()).isNull();
   }
 
   /** The child's flush queues behind another, which goes on only when its engine closes. */
@@ -196,7 +196,7 @@ class PreparedChangesTest {
           return false;
         });
     history.put(14);
-    store(5).flushSoon();
+    store(5).flushes().flushSoon();
     history.put(16);
     history.split(10);
   }
@@ -206,7 +206,7 @@ class PreparedChangesTest {
   void aChildThatCannotBeOpenedEarlyIsCopiedAtTheSplit(Operation failing) throws IOException {
     files.failWhen(call -> call.operation() == failing && call.path().startsWith(MARK.getParent()));
     history.prepareSplit(10, () -> {});
-    assertThat(store(5).isHalted()).isFalse();
+    assertThat(store(5).health().isHalted()).isFalse();
     assertThat(disk.exists(MARK)).isFalse();
 
     files.heal();
@@ -257,15 +257,15 @@ class PreparedChangesTest {
     history.prepareSplit(10, () -> {});
     history.split(10);
 
-    assertThat(store(2).damage()).isNull();
-    assertThat(store(5).damage() != null).isEqualTo(linksThem);
+    assertThat(store(2).health().damage()).isNull();
+    assertThat(store(5).health().damage() != null).isEqualTo(linksThem);
   }
 
   private void repair(long shardId) throws IOException, InterruptedException {
     try (SimulatedNode peer = new SimulatedNode(new MemFileSystem(), history.logs)) {
       peer.catchUp(seeded.random());
       history.leader.peer = peer;
-      store(shardId).damaged(new CorruptionException("1.sst", 0, "a flipped bit"));
+      store(shardId).health().damaged(new CorruptionException("1.sst", 0, "a flipped bit"));
       store(shardId)
           .checkpoints()
           .receive(0, (into, least) -> history.leader.shard(shardId, "peer", least, into, true));
@@ -327,7 +327,7 @@ class PreparedChangesTest {
     assertThat(calls).isEmpty();
     assertSurvivesAPowerCut();
     unblocked.complete(null);
-    store(6).flush().join();
+    store(6).flushes().flush().join();
     assertSurvivesAPowerCut();
     history.verify(history.leader);
   }
@@ -340,7 +340,7 @@ class PreparedChangesTest {
     switch (cause) {
       case "flush" -> {
         history.put(4, 14);
-        store(5).flush().join();
+        store(5).flushes().flush().join();
       }
       case "ingest" -> history.ingest(2, history.stage(2), false);
       default -> repair(2);

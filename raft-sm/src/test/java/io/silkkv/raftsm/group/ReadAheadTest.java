@@ -269,7 +269,7 @@ class ReadAheadTest {
           var filled = new ShardStores(Stores.setup(this, Stores.lsm(first)));
           GroupState state = Stores.solo(this, filled, SHARD)) {
         var unused = state.apply(entry(commands), new Position(1, 0), 0, false);
-        filled.find(SHARD).flush().join();
+        filled.find(SHARD).flushes().flush().join();
       }
     }
 

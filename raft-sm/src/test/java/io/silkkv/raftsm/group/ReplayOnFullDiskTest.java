@@ -97,7 +97,7 @@ class ReplayOnFullDiskTest {
   void aPowerCutWhileItWaitsLosesNothing() throws IOException {
     history.put(5, 15, 25);
     node.catchUp(seeded.random());
-    node.stores.find(4).flush().join();
+    node.stores.find(4).flushes().flush().join();
     tick(TICKS_PER_MINUTE);
 
     try (var restarted = new SimulatedNode(disk.crashCloneLosingAll(), history.logs)) {

@@ -212,7 +212,10 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   void settle() throws IOException {
     preparations.values().forEach(Preparations::tick);
     for (GroupState group : groups.values()) {
-      group.roster().entries().forEach(listed -> stores.find(listed.shardId()).flush().join());
+      group
+          .roster()
+          .entries()
+          .forEach(listed -> stores.find(listed.shardId()).flushes().flush().join());
       while (group.snapshots().isHeldBefore(Long.MAX_VALUE)) {
         LockSupport.parkNanos(100_000);
       }
@@ -270,7 +273,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     if (source == null || !source.reaches(minIndex)) {
       throw new IOException("shard " + shardId + " is behind " + minIndex);
     }
-    source.flush().join();
+    source.flushes().flush().join();
     Path checkpoint = Path.of("/data/checkpoint-" + peer.checkpoints++);
     LogPosition position = source.engine().checkpoint(checkpoint);
     duringCopy.run(shardId);

@@ -25,7 +25,7 @@ class SnapshotsTest {
   }
 
   private long snapshotAfterFlushOf(long shardId) {
-    node.stores.find(shardId).flush().join();
+    node.stores.find(shardId).flushes().flush().join();
     node.tick();
     return node.group(2).snapshots().durable().index();
   }

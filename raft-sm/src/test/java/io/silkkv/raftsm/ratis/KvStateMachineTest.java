@@ -190,7 +190,7 @@ class KvStateMachineTest {
     apply(3, 1);
     assertThat(takeSnapshot()).isEqualTo(-1);
 
-    stores.find(7).flush().get();
+    stores.find(7).flushes().flush().get();
     assertThat(machine.getLatestSnapshot()).isNull();
     assertThat(takeSnapshot()).isEqualTo(1);
     assertThat(machine.getLatestSnapshot().getTermIndex()).isEqualTo(TermIndex.valueOf(3, 1));
@@ -199,7 +199,7 @@ class KvStateMachineTest {
     machine.notifyTermIndexUpdated(4, 2);
     assertThat(machine.getLastAppliedTermIndex()).isEqualTo(TermIndex.valueOf(4, 2));
     assertThat(takeSnapshot()).isEqualTo(1);
-    stores.find(7).flush().get();
+    stores.find(7).flushes().flush().get();
     assertThat(takeSnapshot()).isEqualTo(2);
     assertThat(fatals).isEmpty();
   }
@@ -208,7 +208,7 @@ class KvStateMachineTest {
   void theLogIsKeptWhileAnotherNodeFetchesACheckpoint() throws Exception {
     apply(3, 0);
     serving.set(true);
-    stores.find(7).flush().get();
+    stores.find(7).flushes().flush().get();
 
     assertThat(takeSnapshot()).isEqualTo(-1);
 
@@ -221,7 +221,7 @@ class KvStateMachineTest {
   void theLogThatNamesTheMembersIsKeptUntilTheirFileIsWhole() throws Exception {
     apply(3, 0);
     apply(3, 1);
-    stores.find(7).flush().get();
+    stores.find(7).flushes().flush().get();
     // Ratis has tried to write its file, and the disk was full.
     disk.failWhen(call -> call.path().getFileName().toString().startsWith("raft-meta.conf"));
     machine.notifyConfigurationChanged(
@@ -257,7 +257,7 @@ class KvStateMachineTest {
   @Test
   void aRestartContinuesAtTheFlushedPosition() throws Exception {
     apply(3, 0);
-    stores.find(7).flush().get();
+    stores.find(7).flushes().flush().get();
     apply(3, 1);
     machine.close();
 

@@ -51,9 +51,9 @@ class ReplicaStoreCrashTest {
       ShardEntry entry = Entries.decode(Entries.encode(1_000 + step, 0, commands));
       log.add(entry);
       answers.add(model.apply(entry));
-      assertThat(store.apply(entry, Stores.step(1, step))).isEqualTo(answers.get(step));
+      assertThat(store.steps().apply(entry, Stores.step(1, step))).isEqualTo(answers.get(step));
       if (random.nextInt(10) == 0) {
-        CompletableFuture<LogPosition> flush = store.flush();
+        CompletableFuture<LogPosition> flush = store.flushes().flush();
         if (random.nextBoolean()) {
           assertThat(flush.get().index()).isEqualTo(step);
         }
@@ -65,7 +65,7 @@ class ReplicaStoreCrashTest {
         files = survivor;
         LogPosition flushed = open();
         for (int index = (int) flushed.index() + 1; index < log.size(); index++) {
-          assertThat(store.apply(log.get(index), Stores.step(1, index)))
+          assertThat(store.steps().apply(log.get(index), Stores.step(1, index)))
               .isEqualTo(answers.get(index));
         }
         assertThat(content()).isEqualTo(model.data());

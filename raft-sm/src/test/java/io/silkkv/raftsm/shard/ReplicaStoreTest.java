@@ -90,18 +90,18 @@ class ReplicaStoreTest {
 
     engineListener.failed(new CorruptionException("ingested.sst", 0, "bad footer"));
 
-    assertThat(store.damage()).contains("ingested.sst");
+    assertThat(store.health().damage()).contains("ingested.sst");
   }
 
   @Test
   void aPausedStoreTakesItsStepsAfterItResumes() {
-    store.pauseAt(0);
+    store.steps().pauseAt(0);
     apply(0, 1);
-    assertThat(store.apply(entry(2), new Step(0, 3, 1))).isNull();
+    assertThat(store.steps().apply(entry(2), new Step(0, 3, 1))).isNull();
 
-    store.resume();
+    store.steps().resume();
 
-    assertThat(store.apply(entry(2), new Step(0, 3, 1))).containsExactly(new Applied(2));
+    assertThat(store.steps().apply(entry(2), new Step(0, 3, 1))).containsExactly(new Applied(2));
   }
 
   @Test
@@ -120,8 +120,8 @@ class ReplicaStoreTest {
     MemFileSystem real = new MemFileSystem();
     try (var resources = EngineResources.create(real, 16L << 20, 1L << 20, System::nanoTime, 1);
         ReplicaStore damaged = Stores.open(Stores.setup(real, Stores.lsm(resources)))) {
-      assertThat(damaged.apply(entry(1), Stores.step(3, 0))).isNotNull();
-      LogPosition flushed = damaged.flush().join();
+      assertThat(damaged.steps().apply(entry(1), Stores.step(3, 0))).isNotNull();
+      LogPosition flushed = damaged.flushes().flush().join();
       Path directory = Path.of("/data/shards/7/engine");
       Path table =
           real.list(directory).stream()
@@ -142,10 +142,10 @@ class ReplicaStoreTest {
   void aStepIsTakenOnceAndOnlyAfterTheOneBefore() {
     apply(0, 1);
 
-    assertThat(store.apply(entry(2), new Step(-1, 3, 0))).isNull();
-    assertThat(store.apply(entry(3), new Step(5, 3, 9))).isNull();
-    assertThat(store.apply(entry(2), new Step(0, 3, 5))).containsExactly(new Applied(2));
-    assertThat(store.apply(entry(3), new Step(5, 3, 9))).containsExactly(new Applied(3));
+    assertThat(store.steps().apply(entry(2), new Step(-1, 3, 0))).isNull();
+    assertThat(store.steps().apply(entry(3), new Step(5, 3, 9))).isNull();
+    assertThat(store.steps().apply(entry(2), new Step(0, 3, 5))).containsExactly(new Applied(2));
+    assertThat(store.steps().apply(entry(3), new Step(5, 3, 9))).containsExactly(new Applied(3));
   }
 
   @Test
@@ -176,8 +176,8 @@ class ReplicaStoreTest {
     Command command =
         new Command(stamp, List.of(), new WriteBatch().put(Slice.utf8("k"), Slice.utf8("v")));
     ShardEntry entry = new ShardEntry(10, 0, List.of(command));
-    assertThat(store.apply(entry, Stores.step(3, 0))).containsExactly(new Applied(1));
-    assertThat(store.flush()).isCompletedWithValue(new LogPosition(3, 0, 1));
+    assertThat(store.steps().apply(entry, Stores.step(3, 0))).containsExactly(new Applied(1));
+    assertThat(store.flushes().flush()).isCompletedWithValue(new LogPosition(3, 0, 1));
     apply(1, 2);
     store.close();
 
@@ -186,7 +186,7 @@ class ReplicaStoreTest {
 
     assertThat(store.sessionCount()).isEqualTo(1);
     assertThat(store.applied()).isEqualTo(new LogPosition(3, 0, 1));
-    assertThat(store.apply(entry, Stores.step(3, 1))).containsExactly(new Applied(1));
+    assertThat(store.steps().apply(entry, Stores.step(3, 1))).containsExactly(new Applied(1));
     assertThat(engine.applied().sequence()).isEqualTo(1);
   }
 
@@ -214,13 +214,13 @@ class ReplicaStoreTest {
   @Test
   void readersNeverSeeAnEngineThatIsBehindWhatTheyHaveSeen() throws Exception {
     apply(0, 1);
-    assertThat(store.flush()).isCompleted();
+    assertThat(store.flushes().flush()).isCompleted();
     apply(1, 2);
     apply(2, 3);
     var reader = store.engine();
     assertThat(reader.get(Slice.utf8("key3"))).isNotNull();
 
-    store.damaged(new CorruptionException("000001.sst", 0, "played"));
+    store.health().damaged(new CorruptionException("000001.sst", 0, "played"));
     assertThat(receive()).as("what is durable").isEqualTo(new LogPosition(3, 0, 1));
 
     assertThatThrownBy(() -> reader.get(Slice.utf8("key3")))
@@ -247,8 +247,8 @@ class ReplicaStoreTest {
     store.close();
     assertThatThrownBy(() -> store.engine().get(Slice.utf8("k")))
         .isInstanceOf(EngineClosedException.class);
-    assertThat(store.apply(entry(1), Stores.step(3, 0))).isNull();
-    assertThat(store.flush()).isCompletedExceptionally();
+    assertThat(store.steps().apply(entry(1), Stores.step(3, 0))).isNull();
+    assertThat(store.flushes().flush()).isCompletedExceptionally();
     engineListener.flushWanted();
   }
 
@@ -266,10 +266,10 @@ class ReplicaStoreTest {
   @Test
   void aRetryAtALeaderWhoseClockIsHoursAheadIsStillRecognized() {
     ShardEntry write = stamped(1_000_000, CLIENT, 1);
-    List<CommandResult> first = store.apply(write, Stores.step(3, 0));
+    List<CommandResult> first = store.steps().apply(write, Stores.step(3, 0));
 
     long ahead = 1_000_000 + Duration.ofHours(5).toMillis();
-    List<CommandResult> retry = store.apply(stamped(ahead, CLIENT, 1), Stores.step(4, 1));
+    List<CommandResult> retry = store.steps().apply(stamped(ahead, CLIENT, 1), Stores.step(4, 1));
 
     assertThat(retry).isEqualTo(first);
     assertThat(engine.applied().sequence()).isEqualTo(1);
@@ -277,19 +277,19 @@ class ReplicaStoreTest {
 
   @Test
   void clientsThatNeverAcknowledgeDoNotMakeAnotherClientsRetryApplyTwice() {
-    List<CommandResult> first = store.apply(stamped(10, CLIENT, 1), Stores.step(3, 0));
+    List<CommandResult> first = store.steps().apply(stamped(10, CLIENT, 1), Stores.step(3, 0));
     long index = 1;
     for (int other = 2; other < 200; other++) {
       List<Command> commands = new ArrayList<>();
       for (int sequence = 1; sequence <= 1_024; sequence++) {
         commands.add(command(new UUID(9, other), sequence));
       }
-      assertThat(store.apply(new ShardEntry(10, 0, commands), Stores.step(3, index++)))
+      assertThat(store.steps().apply(new ShardEntry(10, 0, commands), Stores.step(3, index++)))
           .hasSize(1_024);
     }
     long written = engine.applied().sequence();
 
-    assertThat(store.apply(stamped(10, CLIENT, 1), Stores.step(3, index))).isEqualTo(first);
+    assertThat(store.steps().apply(stamped(10, CLIENT, 1), Stores.step(3, index))).isEqualTo(first);
     assertThat(engine.applied().sequence()).isEqualTo(written);
   }
 
@@ -310,20 +310,20 @@ class ReplicaStoreTest {
           CompletableFuture.runAsync(engineListener::flushWanted).join();
           throw new EngineIoException("reading a block", new IOException("the disk is gone"));
         };
-    assertThatThrownBy(() -> store.apply(entry, Stores.step(3, 0)))
+    assertThatThrownBy(() -> store.steps().apply(entry, Stores.step(3, 0)))
         .isInstanceOf(EngineIoException.class);
     engineListener.flushWanted();
-    assertThat(store.flush()).isCompletedExceptionally();
+    assertThat(store.flushes().flush()).isCompletedExceptionally();
     assertThat(engine.rotations).isZero();
     duringGet = () -> {};
     store.close();
     open();
 
-    assertThat(store.apply(entry, Stores.step(3, 0)))
+    assertThat(store.steps().apply(entry, Stores.step(3, 0)))
         .containsExactly(new Applied(1), new Applied(2));
 
     assertThat(store.engine().get(Slice.utf8("key1"))).isNotNull();
-    assertThat(store.flush()).isCompletedWithValue(new LogPosition(3, 0, 2));
+    assertThat(store.flushes().flush()).isCompletedWithValue(new LogPosition(3, 0, 2));
   }
 
   private static ShardEntry stamped(long leaderMillis, UUID client, long sequence) {
@@ -338,7 +338,7 @@ class ReplicaStoreTest {
   }
 
   private void apply(long index, long version) {
-    List<CommandResult> results = store.apply(entry(version), Stores.step(3, index));
+    List<CommandResult> results = store.steps().apply(entry(version), Stores.step(3, index));
     assertThat(results).containsExactly(new Applied(version));
   }
 

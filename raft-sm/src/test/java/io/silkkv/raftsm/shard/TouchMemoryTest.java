@@ -75,7 +75,7 @@ class TouchMemoryTest {
     }
     try (ReplicaStore store = open(1, scarce)) {
       assertThat(scarce.intents().usedBytes()).isLessThan(2000);
-      store.flush().join();
+      store.flushes().flush().join();
       assertThat(store.engine().attachment().length).isLessThan(2000);
     }
     try (ReplicaStore store = open(1, scarce)) {
@@ -111,7 +111,7 @@ class TouchMemoryTest {
   }
 
   private static int flushedVersion(ReplicaStore store) {
-    store.flush().join();
+    store.flushes().flush().join();
     return store.engine().attachment()[0];
   }
 
@@ -129,6 +129,7 @@ class TouchMemoryTest {
 
   private static CommandResult apply(ReplicaStore store, Command command) {
     return store
+        .steps()
         .apply(new ShardEntry(0, 0, List.of(command)), Stores.step(1, store.applied().index() + 1))
         .get(0);
   }

@@ -42,7 +42,7 @@ public final class SabotageAgent {
 
   private static final long HOLE_POLL_MILLIS = 10;
 
-  private static final String STORE = "io.silkkv.raftsm.shard.ReplicaStore";
+  private static final String STORES = "io.silkkv.raftsm.shard.";
 
   /** The second data shard. */
   private static final long OVERLOOKED_SHARD = 3;
@@ -74,11 +74,12 @@ public final class SabotageAgent {
         change(instrumentation, table, named("begin"), Forgotten.class);
         change(instrumentation, table, named("record"), Skipped.class);
       }
-      case SESSIONS_LOST_IN_A_SPLIT ->
-          change(
-              instrumentation, STORE, named("giveAway").or(named("flushUpTo")), NotHandedOn.class);
+      case SESSIONS_LOST_IN_A_SPLIT -> {
+        change(instrumentation, STORES + "StoreSteps", named("giveAway"), NotHandedOn.class);
+        change(instrumentation, STORES + "StoreFlushes", named("flushUpTo"), NotHandedOn.class);
+      }
       case NEEDED_LOG_PURGED -> {
-        change(instrumentation, STORE, named("hasFlushed"), NeedsNoLog.class);
+        change(instrumentation, STORES + "ReplicaStore", named("hasFlushed"), NeedsNoLog.class);
         change(
             instrumentation,
             "io.silkkv.raftsm.group.Snapshots",
@@ -213,15 +214,18 @@ public final class SabotageAgent {
     private NotHandedOn() {}
 
     @Advice.OnMethodEnter
-    static void enter(@Advice.FieldValue("open") Object open) throws ReflectiveOperationException {
-      if (open != null) {
-        forgetOutcomes(open);
-      }
+    static void enter(@Advice.FieldValue("store") Object store)
+        throws ReflectiveOperationException {
+      forgetOutcomes(store);
     }
   }
 
   /** The engine's owner keeps its classes to itself. */
-  public static void forgetOutcomes(Object open) throws ReflectiveOperationException {
+  public static void forgetOutcomes(Object store) throws ReflectiveOperationException {
+    Object open = read(read(store, "engines"), "open");
+    if (open == null) {
+      return;
+    }
     Object table = read(read(open, "state"), "sessions");
     for (Object session : ((Map<?, ?>) read(table, "sessions")).values()) {
       ((Map<?, ?>) read(session, "results")).clear();

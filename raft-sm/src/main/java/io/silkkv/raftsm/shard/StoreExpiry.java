@@ -1,0 +1,66 @@
+package io.silkkv.raftsm.shard;
+
+import io.silkkv.raftsm.apply.CommandApplier;
+import io.silkkv.raftsm.apply.RunningClock;
+import io.silkkv.raftsm.apply.ShardClock;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.expiry.Sweep;
+import io.silkkv.raftsm.runtime.Platform;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/** A store's part in the expiry of keys: its clock, and the leader's sweep. Thread-safe. */
+public final class StoreExpiry {
+  private final ReplicaStore store;
+  private final RunningClock clock;
+
+  /** Written by any thread. */
+  private volatile @Nullable Sweep sweep;
+
+  StoreExpiry(ReplicaStore store, Platform platform) {
+    this.store = store;
+    SplittableRandom random = new SplittableRandom(platform.newId().getLeastSignificantBits());
+    this.clock = new RunningClock(platform.nanoTime(), random);
+  }
+
+  /** The time by which the shard's keys expire. */
+  public RunningClock clock() {
+    return clock;
+  }
+
+  /** Shows a sweep each batch from now on, until the engine is replaced; null for none. */
+  public void sweepBy(@Nullable Sweep next) {
+    sweep = next;
+  }
+
+  public boolean isSweptBy(Sweep one) {
+    return sweep == one;
+  }
+
+  /**
+   * False while the command would add to a backlog of expired keys. A damaged shard is not swept.
+   */
+  public boolean admits(Command command) {
+    Sweep now = sweep;
+    return now == null || now.admits(command) || store.health().damage() != null;
+  }
+
+  /** False only if no key has expired since the last stamp. For the leader; reads no file. */
+  public boolean mayShowExpiredKeys() {
+    ShardClock logged = clock.logged();
+    Sweep now = sweep;
+    // The sweep learns of a transaction's TTLs only at the commit.
+    return logged.inUse()
+        && (now == null
+            || !store.locks().isEmpty()
+            || now.mayHaveExpired(logged.millis(), clock.millis()));
+  }
+
+  void passOnWritten(CommandApplier applier) {
+    Sweep now = sweep;
+    if (now != null) {
+      now.written(applier.written());
+    }
+    applier.forget();
+  }
+}

@@ -1,0 +1,194 @@
+package io.silkkv.raftsm.shard;
+
+import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.ShardEntry;
+import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.history.HistoryRecords;
+import io.silkkv.raftsm.shard.StoreEngine.Open;
+import io.silkkv.v1.HistoryRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the steps of the log to a store. It takes a {@link Step} only if it has taken the one
+ * before and not this one. So any thread may offer it any step, again or too early. Thread-safe.
+ */
+public final class StoreSteps {
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  private final ReplicaStore store;
+  private final StoreSetup setup;
+
+  // Written by any thread.
+  private volatile long pauseIndex = Long.MAX_VALUE;
+  private volatile LongConsumer appliedUpTo = index -> {};
+
+  StoreSteps(ReplicaStore store, StoreSetup setup) {
+    this.store = store;
+    this.setup = setup;
+  }
+
+  /**
+   * Applies the shard's part of an entry.
+   *
+   * @return one result per command, in order; null when the step is not taken now
+   */
+  public @Nullable List<CommandResult> apply(ShardEntry entry, Step step) {
+    Open now = store.engines().current();
+    return now != null && now.applier().touchesValues(entry)
+        ? setup.memory().<@Nullable List<CommandResult>>inTurn(() -> applyNow(entry, step))
+        : applyNow(entry, step);
+  }
+
+  private @Nullable List<CommandResult> applyNow(ShardEntry entry, Step step) {
+    return take(step, now -> applyTo(now, entry, step));
+  }
+
+  private List<CommandResult> applyTo(Open now, ShardEntry entry, Step step) {
+    Split split = entry.split();
+    if (split != null) {
+      // Before the keys are deleted: readers look at it after they have read.
+      store.endAt(split.at());
+    }
+    List<CommandResult> results = now.applier().apply(entry, step.term(), step.index());
+    BiFunction<Long, Long, HistoryRecord> change =
+        (after, upTo) ->
+            split == null
+                ? HistoryRecords.written(after, now.applier().written())
+                : HistoryRecords.split(after, upTo, split);
+    store.history().add(now, step, change);
+    return results;
+  }
+
+  /**
+   * Applies a split to the parent, in memory. Its files keep the child's keys until the child has
+   * stored them.
+   *
+   * @return whether the step was taken now
+   */
+  boolean giveAway(ShardEntry split, Step step, CompletableFuture<EarlyMark> childStored) {
+    Consumer<EarlyMark> syncFirst = mark -> store.flushes().beforeNextFlush(mark::syncDeletion);
+    Function<Open, @Nullable List<CommandResult>> work =
+        now -> {
+          now.engine().flushAfter(childStored.thenAccept(syncFirst));
+          return applyTo(now, split, step);
+        };
+    return take(step, work) != null;
+  }
+
+  /** Takes a step that changes no data. */
+  public void skip(Step step) {
+    var unused = take(step, now -> skip(now, step));
+  }
+
+  private static List<CommandResult> skip(Open now, Step step) {
+    now.applier().skip(step.term(), step.index());
+    return List.of();
+  }
+
+  /** Takes the step from which on it is {@link ReplicaStore#shared}. */
+  public void share(Step step) {
+    var unused =
+        take(
+            step,
+            now -> {
+              now.state().share();
+              store.setShared(true);
+              return skip(now, step);
+            });
+  }
+
+  /** Does a step's work under the mutex, if it is the next step; else returns null. */
+  @Nullable List<CommandResult> take(
+      Step step, Function<Open, @Nullable List<CommandResult>> work) {
+    if (step.after() < 0) {
+      store.open(true);
+    }
+    // The mutex of a store that is behind may be held for the fsyncs of a swap.
+    if (!isNext(step)) {
+      return null;
+    }
+    List<CommandResult> results;
+    store.mutex.lock();
+    try {
+      Open now = store.engines().current();
+      if (now == null || !isNext(step) || isPaused()) {
+        return null;
+      }
+      results = work.apply(now);
+      if (results == null) {
+        return null;
+      }
+      store.expiry().passOnWritten(now.applier());
+      store.publish(now);
+      if (now.engine().wantsRotation()) {
+        store.flushes().wantRotation(true);
+      }
+    } catch (CorruptionException cause) {
+      store.health().halt(cause);
+      return null;
+    } catch (RuntimeException | Error failure) {
+      store.health().setHalted(true);
+      throw failure;
+    } finally {
+      store.mutex.unlock();
+      store.flushes().rotateIfWanted();
+    }
+    appliedUpTo.accept(step.index());
+    return results;
+  }
+
+  private boolean isNext(Step step) {
+    return store.reaches(step.after())
+        && !store.reaches(step.index())
+        && (!step.mirrored() || store.earlyChild().isEarly());
+  }
+
+  /**
+   * Takes no step after an index until {@link #resume}. Waits for the step that is being applied.
+   */
+  public void pauseAt(long index) {
+    store.mutex.lock();
+    try {
+      pauseIndex = index;
+    } finally {
+      store.mutex.unlock();
+      store.flushes().rotateIfWanted();
+    }
+  }
+
+  /** Never waits. A replay brings the steps that the store has missed. */
+  public void resume() {
+    pauseIndex = Long.MAX_VALUE;
+  }
+
+  public boolean isPaused() {
+    return store.applied().index() >= pauseIndex;
+  }
+
+  /** Waits until the store is paused or halted, or the time is over. */
+  public void awaitPause(Duration limit) throws InterruptedException {
+    for (long left = limit.dividedBy(POLL);
+        left > 0 && !store.health().isHalted() && !isPaused();
+        left--) {
+      setup.platform().sleep(POLL);
+    }
+  }
+
+  /** Whom to tell the index of each step; must be quick. */
+  public void tellApplied(LongConsumer listener) {
+    appliedUpTo = listener;
+  }
+
+  /** The engine has been replaced by one that may be ahead. */
+  void announceApplied() {
+    appliedUpTo.accept(store.applied().index());
+  }
+}

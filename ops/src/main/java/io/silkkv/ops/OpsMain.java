@@ -7,16 +7,44 @@ import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.fault.UncaughtErrors;
 import io.silkkv.node.output.StandardStreams;
 import io.silkkv.node.version.Version;
+import io.silkkv.ops.access.AuthCommand;
+import io.silkkv.ops.access.RoleCommand;
+import io.silkkv.ops.access.TokenCommand;
+import io.silkkv.ops.access.UserCommand;
+import io.silkkv.ops.admin.ClusterOptions;
 import io.silkkv.ops.admin.FailedCalls;
+import io.silkkv.ops.admin.OptionsCommand;
+import io.silkkv.ops.backup.BackupCommand;
+import io.silkkv.ops.backup.RestoreCommand;
+import io.silkkv.ops.backup.SilenceCommand;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.CommandSet;
 import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.DataArgument;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
+import io.silkkv.ops.certs.CertsCommand;
 import io.silkkv.ops.engine.EngineCommand;
+import io.silkkv.ops.kv.KvCommand;
+import io.silkkv.ops.kv.LockCommand;
+import io.silkkv.ops.load.DigestCommand;
+import io.silkkv.ops.load.LoadCommand;
+import io.silkkv.ops.local.ClassArchiveCommand;
+import io.silkkv.ops.local.DemoCommand;
+import io.silkkv.ops.local.UpCommand;
+import io.silkkv.ops.placement.DrainCommand;
+import io.silkkv.ops.placement.PlacementCommand;
+import io.silkkv.ops.placement.ShardCommand;
 import io.silkkv.ops.recover.ReaddressCommand;
 import io.silkkv.ops.recover.RecoverCommand;
+import io.silkkv.ops.server.NodeCommand;
+import io.silkkv.ops.server.RespCommand;
+import io.silkkv.ops.server.VolumeCommand;
+import io.silkkv.ops.status.EventsCommand;
+import io.silkkv.ops.status.StatusCommand;
+import io.silkkv.ops.why.SlowCommand;
+import io.silkkv.ops.why.WhyCommand;
 import io.silkkv.router.SuppressForbidden;
 import io.silkkv.router.tls.CredentialFileException;
 import java.io.PrintStream;
@@ -133,7 +161,7 @@ public final class OpsMain {
   public static CommandLine commandLine(Console console) {
     CommandLine commands = new CommandLine(new OpsMain());
     standalone(console).forEach((name, command) -> commands.addSubcommand(name, command.get()));
-    commands.addSubcommand(new ArchiveCommand(console));
+    commands.addSubcommand(new ClassArchiveCommand(console));
     ServiceLoader.load(CommandSet.class).forEach(set -> set.addTo(commands, console));
     commands.addSubcommand(new CompletionCommand(commands));
     commands.addSubcommand(new HelpCommand(commands));
@@ -150,7 +178,7 @@ public final class OpsMain {
         parsed -> {
           KvCommand.refuseHelpAsValue(parsed);
           for (CommandLine command : parsed.asCommandLineList()) {
-            Cluster.supply(command.getCommandSpec(), console.environment());
+            ClusterOptions.supply(command.getCommandSpec(), console.environment());
           }
           return new CommandLine.RunLast().execute(parsed);
         });
@@ -161,7 +189,7 @@ public final class OpsMain {
 
   private static Exception explain(Exception failure, CommandLine command) {
     if (failure instanceof KvException call) {
-      return Cluster.explain(call, command);
+      return ClusterOptions.explain(call, command);
     }
     if (failure instanceof StatusRuntimeException call) {
       return FailedCalls.explain(call);

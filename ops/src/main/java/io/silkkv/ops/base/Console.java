@@ -57,4 +57,11 @@ public record Console(
   public void report(String message) {
     err.println("silkkv: " + ByteText.printable(message));
   }
+
+  /** Makes room for a message where a progress line may stand. */
+  public void clearLine() {
+    if (interactive()) {
+      err().print("\r\u001b[K");
+    }
+  }
 }

@@ -27,10 +27,10 @@ public record ClusterWish(
     Supplier<UUID> clusterId,
     boolean tls) {
   /** Nodes of a new cluster. */
-  public static final int DEFAULT_NODES = 3;
+  private static final int DEFAULT_NODES = 3;
 
   /** First port of a new cluster. */
-  public static final int DEFAULT_BASE_PORT = 7400;
+  static final int DEFAULT_BASE_PORT = 7400;
 
   /** The settings that make nodes one local cluster, each with the options that choose it. */
   private static final Map<String, String> DECIDED_BY =
@@ -73,11 +73,6 @@ public record ClusterWish(
   /** Also asks for TLS and access control. */
   public ClusterWish withTls() {
     return new ClusterWish(nodes, basePort, shards, splitAt, groups, clusterId, true);
-  }
-
-  /** Client addresses of a cluster that was created without any wish. */
-  public static List<String> defaultEndpoints() {
-    return new ClusterWish(null, null, null, null, () -> new UUID(0, 0)).create().endpoints();
   }
 
   ClusterDirectory.Stored resolve(ClusterDirectory directory) throws IOException {

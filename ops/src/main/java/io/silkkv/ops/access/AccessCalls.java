@@ -1,0 +1,31 @@
+package io.silkkv.ops.access;
+
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.base.Console;
+import io.silkkv.v1.ChangeRulesRequest;
+import java.util.List;
+import java.util.function.Function;
+
+/** How the commands for users, roles and tokens call a cluster. */
+final class AccessCalls {
+  private static final int DEADLINE_SECONDS = 10;
+
+  private AccessCalls() {}
+
+  static <R> R ask(ClusterOptions cluster, Function<AccessClient, R> call) {
+    try (AdminClient admin = cluster.admin(DEADLINE_SECONDS)) {
+      return call.apply(new AccessClient(admin));
+    }
+  }
+
+  /** Makes a change, and prints {@code done}. */
+  static void change(
+      Console console, ClusterOptions cluster, ChangeRulesRequest.Builder change, String done) {
+    List<String> unreached = ask(cluster, access -> access.change(change));
+    console.out().println(done);
+    for (String node : unreached) {
+      console.report("node " + node + " did not confirm; it follows when it reaches the others");
+    }
+  }
+}

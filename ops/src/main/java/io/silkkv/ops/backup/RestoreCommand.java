@@ -1,0 +1,335 @@
+package io.silkkv.ops.backup;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.client.KvClient;
+import io.silkkv.client.KvException;
+import io.silkkv.ops.access.AccessClient;
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.BackupReports;
+import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.take.ClusterClock;
+import io.silkkv.ops.base.ByteSize;
+import io.silkkv.ops.base.Confirmation;
+import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.DataArgument;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.ProgressLine;
+import io.silkkv.ops.base.UserFiles;
+import io.silkkv.ops.ingest.Ingester;
+import io.silkkv.ops.ingest.KeyRange;
+import io.silkkv.ops.load.Progress;
+import io.silkkv.ops.restore.BackupReader;
+import io.silkkv.ops.restore.Lanes;
+import io.silkkv.ops.restore.Renaming;
+import io.silkkv.ops.restore.Restore;
+import io.silkkv.ops.restore.Selection;
+import io.silkkv.ops.restore.Shaping;
+import io.silkkv.ops.restore.Source;
+import io.silkkv.router.KeyText;
+import io.silkkv.router.Plural;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Brings a backup or a restore point, or one range of it, into a cluster. */
+@Command(
+    name = "restore",
+    description = {
+      "Restores a backup or a point in time into an empty cluster, or one prefix into a live cluster.",
+      "Asks before it changes a live cluster."
+    },
+    mixinStandardHelpOptions = true)
+public final class RestoreCommand implements Callable<Integer> {
+  private static final int DEADLINE_SECONDS = 60;
+
+  /** So many deadlines long, a store may fail. */
+  private static final int STORE_DEADLINES = 5;
+
+  private static final long MAX_BUMP = 1L << 48;
+
+  /** Each has two uploads under way, and a node takes eight. */
+  private static final int USUAL_LANES = 4;
+
+  private final Console console;
+  private final Clock clock;
+
+  @Mixin private Destination destination = new Destination();
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  @Mixin private SourceOptions what = new SourceOptions();
+
+  @Option(
+      names = "--to-prefix",
+      paramLabel = "TEXT",
+      description = "Restore the keys of --prefix under this prefix instead.")
+  private @Nullable DataArgument toPrefix;
+
+  @Option(
+      names = "--only-missing",
+      description = "Add the keys that a live cluster lacks. Delete and change none.")
+  private boolean onlyMissing;
+
+  @Option(names = "--overwrite", description = "Replace all keys of a live cluster. Asks first.")
+  private boolean overwrite;
+
+  @Option(
+      names = "--bump-versions",
+      paramLabel = "N",
+      description =
+          "Versions go on this far above the largest in DEST. Must exceed the writes to any shard"
+              + " since the last backup (default: 2^32).")
+  private long bump = 1L << 32;
+
+  @Option(
+      names = "--parallel",
+      paramLabel = "N",
+      description = "Shards to restore at once (default: 4). Each takes up to 80 MiB of the heap.")
+  private @Nullable Integer parallel;
+
+  public RestoreCommand(Console console, Clock clock) {
+    this.console = console;
+    this.clock = clock;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    checkOptions();
+    Lanes lanes = lanes();
+    Renaming names =
+        new Renaming(
+            what.prefix(), toPrefix == null ? what.prefix() : what.bytes("--to-prefix", toPrefix));
+    Path scratch = destination.scratch(console);
+    Duration patience = cluster.deadline(DEADLINE_SECONDS).multipliedBy(STORE_DEADLINES);
+    try (Catalog catalog = destination.open(console, patience);
+        AdminClient admin = cluster.admin(DEADLINE_SECONDS);
+        Selection chosen = what.choose(catalog, clock, console)) {
+      Source source = what.source(chosen, console);
+      var options =
+          Ingester.Options.DEFAULT
+              .withFloor(chosen.highestVersion() + bump)
+              .withScratch(scratch)
+              .withPatience(admin.deadline());
+      Supplier<Duration> age = what.keepTtl() ? () -> Duration.ZERO : age(source, admin);
+      try (var reader =
+              new BackupReader(catalog, source, KeyRange.ofPrefix(names.from()), scratch);
+          KvClient client = cluster.connect(DEADLINE_SECONDS)) {
+        Restore restore = new Restore(reader, admin, client, options, age, lanes);
+        if (what.hasPrefix() || overwrite || onlyMissing) {
+          intoLive(restore, reader, names, new AccessClient(admin));
+        } else {
+          catalog.checkComplete(source.backup());
+          intoEmpty(restore, reader, admin);
+        }
+        report(restore, source);
+      }
+      if (!what.hasPrefix() && chosen.lastPointDate().isPresent()) {
+        new BackupReports(admin, console::report).expectPoints();
+        tell(
+            "RestorePointOld fires unless 'silkkv backup follow' runs for this cluster; 'silkkv backup silence --points' ends that");
+      }
+      return ExitCode.OK;
+    } catch (IOException e) {
+      throw new OpsException(
+          ExitCode.UNAVAILABLE,
+          "temporary files in " + scratch + ": " + UserFiles.reason(e) + "; see --temp-dir",
+          e);
+    }
+  }
+
+  private void report(Restore restore, Source source) {
+    if (restore.expired() > 0) {
+      tell(
+          Plural.of(restore.expired(), "key has", "keys have")
+              + " expired since "
+              + source.taken().truncatedTo(ChronoUnit.SECONDS)
+              + (restore.expired() == 1
+                  ? " and was left out; --keep-ttl restores it"
+                  : " and were left out; --keep-ttl restores them"));
+    }
+    Ingester.Totals totals = restore.restored();
+    console
+        .out()
+        .println(
+            "restored "
+                + Plural.of(totals.records(), "key")
+                + ", "
+                + ByteSize.rounded(totals.bytes()));
+  }
+
+  /** Reads the wall clocks once, so that no later jump counts. */
+  private Supplier<Duration> age(Source source, AdminClient admin) throws InterruptedException {
+    ClusterClock time = ClusterClock.read(admin, admin.map().shards(), InstantSource.system());
+    time.warning().ifPresent(console::report);
+    long began = console.nanoClock().getAsLong();
+    // A backup that is dated in the future lengthens no lifetime.
+    Duration age =
+        Collections.max(List.of(Duration.ZERO, Duration.between(source.taken(), time.earliest())));
+    return () -> age.plusNanos(console.nanoClock().getAsLong() - began);
+  }
+
+  private void checkOptions() {
+    if (what.hasPrefix() && overwrite) {
+      throw new OpsException(ExitCode.BAD_INPUT, "give --prefix or --overwrite, not both");
+    }
+    if (what.hasPrefix() && what.prefix().isEmpty()) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "--prefix is empty; --overwrite replaces all keys");
+    }
+    if (onlyMissing && overwrite) {
+      throw new OpsException(ExitCode.BAD_INPUT, "give --only-missing or --overwrite, not both");
+    }
+    if (toPrefix != null && (!what.hasPrefix() || what.bytes("--to-prefix", toPrefix).isEmpty())) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "--to-prefix needs --prefix, and must not be empty");
+    }
+    if (bump < 1 || bump > MAX_BUMP) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "--bump-versions is " + bump + ", but must be from 1 to 2^48");
+    }
+  }
+
+  private Lanes lanes() {
+    int most = Lanes.most(Runtime.getRuntime().maxMemory());
+    if (parallel != null && (parallel < 1 || parallel > most)) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "--parallel is "
+              + parallel
+              + ", but must be from 1 to "
+              + most
+              + " with this heap; each further shard needs "
+              + ByteSize.rounded(Lanes.LANE_BYTES)
+              + " more of -Xmx in SILKKV_JAVA_OPTS");
+    }
+    return new Lanes(parallel != null ? parallel : Math.min(USUAL_LANES, most));
+  }
+
+  private void intoEmpty(Restore restore, BackupReader reader, AdminClient admin)
+      throws IOException, InterruptedException {
+    Source source = reader.source();
+    boolean isNew = checking(reader, restore::checkUnused);
+    // Before the keys, so that these are never open to everyone.
+    tell(new AccessClient(admin).restore(source.access()));
+    if (!isNew) {
+      tell(
+          "resuming behind "
+              + Plural.of(restore.keys(), "key that is restored", "keys that are restored")
+              + " already");
+    }
+    writing(
+        restore,
+        reader,
+        source.backup().bytes(),
+        () -> {
+          Shaping shaping = new Shaping(admin, console.nanoClock(), this::tell);
+          if (isNew) {
+            shaping.spread(source.backup().shards());
+          }
+          shaping.split(source.starts());
+          restore.fill();
+        });
+  }
+
+  private void tell(String text) {
+    if (!text.isEmpty()) {
+      console.err().println(text);
+    }
+  }
+
+  private void intoLive(Restore restore, BackupReader reader, Renaming names, AccessClient access)
+      throws IOException, InterruptedException {
+    // Read twice, so that a damaged backup changes nothing.
+    tell(plan(names.to(), checking(reader, () -> restore.compare(names))));
+    // Rules of the cluster's own are newer: a merge would bring revoked tokens back.
+    boolean withUsers = overwrite && access.export().isEmpty();
+    if (!withUsers) {
+      tell(access.compare(reader.source().access()));
+    }
+    confirmation.ask(console, "Continue?");
+    if (withUsers) {
+      tell(access.restore(reader.source().access()));
+    }
+    writing(
+        restore,
+        reader,
+        reader.fetched(),
+        onlyMissing ? () -> restore.addMissing(names) : () -> restore.replace(names));
+  }
+
+  private String plan(ByteString prefix, Restore.Difference found) {
+    String which =
+        prefix.isEmpty() ? "all keys" : "the keys that start with " + KeyText.show(prefix);
+    if (onlyMissing) {
+      return "among "
+          + which
+          + ", this adds "
+          + Plural.of(found.missing(), "that is", "that are")
+          + " missing, and leaves the "
+          + Plural.of(
+              found.common() + found.newer(), "that exists as it is", "that exist as they are");
+    }
+    return "this deletes "
+        + which
+        + ", and puts the backup's "
+        + (found.common() + found.missing())
+        + " in their place: "
+        + Plural.of(found.newer(), "newer key is", "newer keys are")
+        + " lost, "
+        + Plural.of(found.common(), "is", "are")
+        + " reset, and "
+        + Plural.of(found.missing(), "comes", "come")
+        + " back";
+  }
+
+  private interface Change {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private interface Step<T> {
+    T run() throws IOException, InterruptedException;
+  }
+
+  private <T> T checking(BackupReader reader, Step<T> step)
+      throws IOException, InterruptedException {
+    ProgressLine line =
+        new ProgressLine(console, () -> "checked " + ByteSize.rounded(reader.fetched()));
+    try (line) {
+      return step.run();
+    }
+  }
+
+  private void writing(Restore restore, BackupReader reader, long bytes, Change change)
+      throws IOException, InterruptedException {
+    LongSupplier nanos = console.nanoClock();
+    long before = reader.fetched();
+    Progress progress = new Progress(bytes, 0, nanos.getAsLong());
+    ProgressLine line =
+        new ProgressLine(
+            console,
+            () -> progress.line(nanos.getAsLong(), reader.fetched() - before, restore.keys()));
+    try (line) {
+      change.run();
+    } catch (OpsException | KvException | IOException e) {
+      // A time such as "latest" may choose another point by then.
+      Source source = reader.source();
+      String same = source.point() == null ? "" : " with --at " + source.taken();
+      console.report("the restore is incomplete; run it again" + same + " once this is fixed:");
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.silkkv.ops.kv;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.client.KvClient;
+import io.silkkv.client.KvEntry;
+import io.silkkv.client.KvException;
+import io.silkkv.client.KvScan;
+import io.silkkv.client.ScanOptions;
+import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.DataArgument;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.PriorityOption;
+import io.silkkv.router.KeyOrder;
+import io.silkkv.router.Plural;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Prints or counts a range of keys. */
+@Command(
+    name = "scan",
+    description =
+        "Prints keys and values in key order, as 'load' reads them (with --hex: 'load --hex').",
+    mixinStandardHelpOptions = true)
+final class KvScanCommand implements Callable<Integer> {
+  private static final int DEADLINE_SECONDS = 5;
+
+  /** A scan of more keys gives way to other clients. */
+  private static final int SMALL_SCAN = 1_000;
+
+  private static final int WRITE_BYTES = 64 << 10;
+
+  private final Console console;
+
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ReadModeOption read = new ReadModeOption();
+
+  @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.")
+  private @Nullable DataArgument prefix;
+
+  @Option(names = "--start", paramLabel = "KEY", description = "First key, inclusive.")
+  private @Nullable DataArgument start;
+
+  @Option(names = "--end", paramLabel = "KEY", description = "Last key, exclusive.")
+  private @Nullable DataArgument end;
+
+  @Option(
+      names = "--after",
+      paramLabel = "HEX",
+      description = "Resume after this key, given in hex. A failed scan prints the key to use.")
+  private @Nullable DataArgument after;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "Maximum number of keys; 0 is no limit.")
+  private long limit;
+
+  @Option(names = "--reverse", description = "From the last key to the first.")
+  private boolean reverse;
+
+  @Option(names = "--keys-only", description = "Print no values.")
+  private boolean keysOnly;
+
+  @Option(names = "--count", description = "Print only how many there are.")
+  private boolean count;
+
+  @Mixin private Notation notation = new Notation();
+
+  @Option(
+      names = "--snapshot",
+      description = "Read each shard from one snapshot, however long that takes.")
+  private boolean snapshot;
+
+  @Mixin private PriorityOption priority = new PriorityOption();
+
+  KvScanCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    ScanOptions options = options();
+    boolean large = limit == 0 || limit > SMALL_SCAN;
+    try (KvClient client = cluster.connect(DEADLINE_SECONDS, large && priority.isBackground())) {
+      if (count) {
+        printCount(read.of(client).count(options));
+      } else {
+        try (KvScan scan = read.of(client).scan(options)) {
+          print(scan);
+        }
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private ScanOptions options() {
+    if (prefix != null && (start != null || end != null)) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "--prefix names a range already; leave --start and --end out");
+    }
+    if (limit < 0) {
+      throw new OpsException(ExitCode.BAD_INPUT, "--limit must be 0 or more but is " + limit);
+    }
+    ByteString from = bytes(prefix != null ? prefix : start);
+    ByteString to =
+        prefix != null
+            ? Objects.requireNonNullElse(KeyOrder.endOfPrefix(from), ByteString.EMPTY)
+            : bytes(end);
+    if (after != null) {
+      ByteString last = ByteString.copyFrom(after.bytes(true));
+      if (last.isEmpty() || !KeyOrder.inRange(last, from, to.isEmpty() ? null : to)) {
+        throw new OpsException(
+            ExitCode.BAD_INPUT,
+            "--after '"
+                + after.typed()
+                + "' is no key of this range; give the range of the scan that failed");
+      }
+      from = reverse ? from : KeyOrder.next(last);
+      to = reverse ? last : to;
+    }
+    ScanOptions options = ScanOptions.range(from.toByteArray(), to.toByteArray());
+    options = reverse ? options.reversed() : options;
+    options = snapshot ? options.snapshotUntilClosed() : options;
+    options = keysOnly ? options.keysOnly() : options;
+    return options.limit(limit);
+  }
+
+  private ByteString bytes(@Nullable DataArgument key) {
+    return key == null ? ByteString.EMPTY : ByteString.copyFrom(notation.bytes(key));
+  }
+
+  private void printCount(long keys) throws IOException {
+    if (notation.json()) {
+      notation.line().number("count", keys).print(console.out());
+    } else {
+      console.out().println(keys);
+    }
+  }
+
+  /** Writes whole lines only: a line that is cut would load as a shorter value. */
+  private void print(KvScan scan) throws IOException {
+    EntryLines format = new EntryLines(console, notation);
+    ByteArrayOutputStream lines = new ByteArrayOutputStream();
+    KvEntry last = null;
+    long printed = 0;
+    try {
+      while (scan.hasNext()) {
+        last = scan.next();
+        format.print(lines, last, !keysOnly);
+        printed++;
+        if (lines.size() >= WRITE_BYTES) {
+          write(lines);
+        }
+      }
+    } catch (KvException failure) {
+      write(lines);
+      if (last != null) {
+        console.report(howToGoOn(last, printed));
+      }
+      throw failure;
+    }
+    write(lines);
+  }
+
+  private String howToGoOn(KvEntry last, long printed) {
+    return "the scan stopped after "
+        + Plural.of(printed, "key")
+        + "; go on with --after "
+        + HexFormat.of().formatHex(last.key())
+        + (limit == 0 ? "" : " --limit " + (limit - printed))
+        + (snapshot ? ", which shows a later state" : "");
+  }
+
+  private void write(ByteArrayOutputStream lines) throws IOException {
+    lines.writeTo(console.out());
+    lines.reset();
+    if (console.out().checkError()) {
+      throw new OpsException(ExitCode.FAULT, "standard output was closed before the scan ended");
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.silkkv.ops.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+class ClusterOptionsTest {
+  @Command
+  private static final class AnyCommand {
+    @Mixin private ClusterOptions cluster = new ClusterOptions();
+  }
+
+  private static ClusterOptions of(String... arguments) {
+    return withVariable("", arguments);
+  }
+
+  private static ClusterOptions withVariable(String endpoint, String... arguments) {
+    AnyCommand command = new AnyCommand();
+    ClusterOptions.supply(
+        new CommandLine(command).parseArgs(arguments).commandSpec(),
+        Map.of("SILKKV_ENDPOINT", endpoint));
+    return command.cluster;
+  }
+
+  @Test
+  void byDefaultAnyNodeOfUpWillDoSoThatOneMayBeDown() {
+    assertThat(of().endpoints())
+        .containsExactly("127.0.0.1:7400", "127.0.0.1:7410", "127.0.0.1:7420");
+  }
+
+  @Test
+  void endPointsThatAreNamedTakeThePlaceOfTheDefault() {
+    assertThat(of("--endpoint", "a:1,b:2", "--endpoint", "c:3").endpoints())
+        .containsExactly("a:1", "b:2", "c:3");
+  }
+
+  @Test
+  void theVariableNamesEndpointsUnlessTheOptionDoes() {
+    assertThat(withVariable("a:1, b:2").endpoints()).containsExactly("a:1", "b:2");
+    assertThat(withVariable("nonsense", "--endpoint", "c:3").endpoints()).containsExactly("c:3");
+    assertThatThrownBy(withVariable("nonsense")::endpoints)
+        .hasMessageContainingAll("SILKKV_ENDPOINT", "nonsense");
+  }
+}

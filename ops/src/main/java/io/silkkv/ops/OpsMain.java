@@ -11,7 +11,7 @@ import io.silkkv.ops.access.AuthCommand;
 import io.silkkv.ops.access.RoleCommand;
 import io.silkkv.ops.access.TokenCommand;
 import io.silkkv.ops.access.UserCommand;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.admin.OptionsCommand;
 import io.silkkv.ops.backup.BackupCommand;
@@ -178,7 +178,7 @@ public final class OpsMain {
         parsed -> {
           KvCommand.refuseHelpAsValue(parsed);
           for (CommandLine command : parsed.asCommandLineList()) {
-            ClusterOptions.supply(command.getCommandSpec(), console.environment());
+            ConnectionOptions.supply(command.getCommandSpec(), console.environment());
           }
           return new CommandLine.RunLast().execute(parsed);
         });
@@ -189,7 +189,7 @@ public final class OpsMain {
 
   private static Exception explain(Exception failure, CommandLine command) {
     if (failure instanceof KvException call) {
-      return ClusterOptions.explain(call, command);
+      return ConnectionOptions.explain(call, command);
     }
     if (failure instanceof StatusRuntimeException call) {
       return FailedCalls.explain(call);

@@ -40,8 +40,8 @@ import io.silkkv.node.rpc.route.ShardLocator;
 import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.rpc.wait.LockWaits;
 import io.silkkv.node.rpc.wait.NodeHealth;
-import io.silkkv.node.rpc.write.Proposer;
 import io.silkkv.node.rpc.write.WritePath;
+import io.silkkv.node.rpc.write.WriteProposer;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.MapBootstrap;
@@ -210,9 +210,9 @@ public final class DataPlane implements AutoCloseable {
       TransactionCalls inner,
       Executor loops) {
     Limits limits = options.limits();
-    Proposer plain = new Proposer(locator, forwarder, work, locks, loads.hotKeys());
+    WriteProposer plain = new WriteProposer(locator, forwarder, work, locks, loads.hotKeys());
     WritePath writes = new WritePath(limits, locator, replicas, forwarder, work, loads, plain);
-    Proposer step =
+    WriteProposer step =
         new StepProposer(locator, forwarder, work, locks, loads.hotKeys(), transactions.budget());
     WritePath steps = new WritePath(limits, locator, replicas, forwarder, work, loads, step);
     return new RequestPath.Branches(

@@ -1,7 +1,7 @@
 package io.silkkv.ops.access;
 
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.v1.ChangeRulesRequest;
 import java.util.List;
@@ -13,7 +13,7 @@ final class AccessCalls {
 
   private AccessCalls() {}
 
-  static <R> R ask(ClusterOptions cluster, Function<AccessClient, R> call) {
+  static <R> R ask(ConnectionOptions cluster, Function<AccessClient, R> call) {
     try (AdminClient admin = cluster.admin(DEADLINE_SECONDS)) {
       return call.apply(new AccessClient(admin));
     }
@@ -21,7 +21,7 @@ final class AccessCalls {
 
   /** Makes a change, and prints {@code done}. */
   static void change(
-      Console console, ClusterOptions cluster, ChangeRulesRequest.Builder change, String done) {
+      Console console, ConnectionOptions cluster, ChangeRulesRequest.Builder change, String done) {
     List<String> unreached = ask(cluster, access -> access.change(change));
     console.out().println(done);
     for (String node : unreached) {

@@ -1,6 +1,6 @@
 package io.silkkv.ops.access;
 
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.Table;
 import io.silkkv.v1.ChangeRulesRequest;
@@ -25,7 +25,7 @@ public final class AuthCommand {
       name = "enable",
       description = "Enforces users and roles. All nodes must be up and require TLS.",
       mixinStandardHelpOptions = true)
-  void enable(@Mixin ClusterOptions cluster) {
+  void enable(@Mixin ConnectionOptions cluster) {
     var change = ChangeRulesRequest.newBuilder().setSetEnabled(true);
     AccessCalls.change(console, cluster, change, "access control is on");
   }
@@ -34,7 +34,7 @@ public final class AuthCommand {
       name = "disable",
       description = "Gives all permissions to whoever can connect. Users and roles are kept.",
       mixinStandardHelpOptions = true)
-  void disable(@Mixin ClusterOptions cluster) {
+  void disable(@Mixin ConnectionOptions cluster) {
     var change = ChangeRulesRequest.newBuilder().setSetEnabled(false);
     AccessCalls.change(console, cluster, change, "access control is off");
   }
@@ -43,7 +43,7 @@ public final class AuthCommand {
       name = "status",
       description = "Shows whether access control is on, and your user and permissions.",
       mixinStandardHelpOptions = true)
-  void status(@Mixin ClusterOptions cluster) {
+  void status(@Mixin ConnectionOptions cluster) {
     WhoAmIResponse me = AccessCalls.ask(cluster, access -> access.whoAmI(cluster.endpoints()));
     Table table = new Table("access control", me.getEnabled() ? "on" : "off");
     if (me.getUser().isEmpty()) {

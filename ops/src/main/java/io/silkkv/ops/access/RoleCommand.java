@@ -1,7 +1,7 @@
 package io.silkkv.ops.access;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.DataArgument;
@@ -130,7 +130,7 @@ public final class RoleCommand {
       name = "add",
       description = "Adds a role without permissions.",
       mixinStandardHelpOptions = true)
-  void add(@Mixin ClusterOptions cluster, @Parameters(paramLabel = "ROLE") String role) {
+  void add(@Mixin ConnectionOptions cluster, @Parameters(paramLabel = "ROLE") String role) {
     var change = ChangeRulesRequest.newBuilder().setAddRole(role);
     AccessCalls.change(console, cluster, change, "added role " + role);
   }
@@ -139,7 +139,7 @@ public final class RoleCommand {
       name = "remove",
       description = "Removes a role, also from its users.",
       mixinStandardHelpOptions = true)
-  void remove(@Mixin ClusterOptions cluster, @Parameters(paramLabel = "ROLE") String role) {
+  void remove(@Mixin ConnectionOptions cluster, @Parameters(paramLabel = "ROLE") String role) {
     var change = ChangeRulesRequest.newBuilder().setRemoveRole(role);
     AccessCalls.change(console, cluster, change, "removed role " + role);
   }
@@ -148,7 +148,7 @@ public final class RoleCommand {
       name = "grant",
       description = "Gives a role a permission on a prefix.",
       mixinStandardHelpOptions = true)
-  void grant(@Mixin ClusterOptions cluster, @Mixin GrantArguments arguments) {
+  void grant(@Mixin ConnectionOptions cluster, @Mixin GrantArguments arguments) {
     RoleGrant grant = arguments.parse();
     String done = "granted " + text(grant.getGrant()) + " to role " + grant.getRole();
     AccessCalls.change(
@@ -159,7 +159,7 @@ public final class RoleCommand {
       name = "revoke",
       description = "Takes back a permission on exactly this prefix.",
       mixinStandardHelpOptions = true)
-  void revoke(@Mixin ClusterOptions cluster, @Mixin GrantArguments arguments) {
+  void revoke(@Mixin ConnectionOptions cluster, @Mixin GrantArguments arguments) {
     RoleGrant grant = arguments.parse();
     String done = "revoked " + text(grant.getGrant()) + " from role " + grant.getRole();
     AccessCalls.change(
@@ -170,7 +170,7 @@ public final class RoleCommand {
       name = "limit",
       description = "Replaces the limits that the users of a role share.",
       mixinStandardHelpOptions = true)
-  void limit(@Mixin ClusterOptions cluster, @Mixin LimitArguments arguments) {
+  void limit(@Mixin ConnectionOptions cluster, @Mixin LimitArguments arguments) {
     LimitedRole limited = arguments.parse();
     String done = "limits of role " + limited.getRole() + ": " + text(limited.getLimits());
     AccessCalls.change(
@@ -181,7 +181,7 @@ public final class RoleCommand {
       name = "list",
       description = "Lists roles with their permissions and limits.",
       mixinStandardHelpOptions = true)
-  void list(@Mixin ClusterOptions cluster) {
+  void list(@Mixin ConnectionOptions cluster) {
     Table table = new Table("ROLE", "RIGHTS");
     table.row("admin", "everything (built in)");
     table.row("monitor", "status, events and metrics (built in)");

@@ -1,6 +1,6 @@
 package io.silkkv.ops.access;
 
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -44,7 +44,7 @@ public final class TokenCommand {
       description = "Makes a token and prints it, once: the cluster keeps only its hash.",
       mixinStandardHelpOptions = true)
   void create(
-      @Mixin ClusterOptions cluster,
+      @Mixin ConnectionOptions cluster,
       @Option(
               names = "--ttl",
               paramLabel = "TIME",
@@ -106,7 +106,7 @@ public final class TokenCommand {
       description = "Revokes a token, also on open connections.",
       mixinStandardHelpOptions = true)
   void revoke(
-      @Mixin ClusterOptions cluster,
+      @Mixin ConnectionOptions cluster,
       @Parameters(
               paramLabel = "ID",
               description = "From 'silkkv token list'; a token is silkkv_ID_SECRET.")
@@ -119,7 +119,7 @@ public final class TokenCommand {
       name = "list",
       description = "Lists tokens, without their secrets.",
       mixinStandardHelpOptions = true)
-  void list(@Mixin ClusterOptions cluster) {
+  void list(@Mixin ConnectionOptions cluster) {
     Table table = new Table("ID", "USER", "CREATED", "EXPIRES");
     new TreeMap<>(AccessCalls.ask(cluster, AccessClient::rules).getTokensMap())
         .forEach(

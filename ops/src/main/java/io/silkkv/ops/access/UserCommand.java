@@ -1,6 +1,6 @@
 package io.silkkv.ops.access;
 
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.Table;
 import io.silkkv.v1.ChangeRulesRequest;
@@ -27,7 +27,7 @@ public final class UserCommand {
 
   @Command(name = "add", description = "Adds a user.", mixinStandardHelpOptions = true)
   void add(
-      @Mixin ClusterOptions cluster,
+      @Mixin ConnectionOptions cluster,
       @Option(names = "--role", paramLabel = "ROLE", split = ",", description = "Its roles.")
           @Nullable List<String> roles,
       @Parameters(paramLabel = "USER") String user) {
@@ -40,14 +40,14 @@ public final class UserCommand {
       name = "remove",
       description = "Removes a user and its tokens.",
       mixinStandardHelpOptions = true)
-  void remove(@Mixin ClusterOptions cluster, @Parameters(paramLabel = "USER") String user) {
+  void remove(@Mixin ConnectionOptions cluster, @Parameters(paramLabel = "USER") String user) {
     var change = ChangeRulesRequest.newBuilder().setRemoveUser(user);
     AccessCalls.change(console, cluster, change, "removed user " + user);
   }
 
   @Command(name = "grant", description = "Gives roles to a user.", mixinStandardHelpOptions = true)
   void grant(
-      @Mixin ClusterOptions cluster,
+      @Mixin ConnectionOptions cluster,
       @Parameters(index = "0", paramLabel = "USER") String user,
       @Parameters(index = "1..*", arity = "1..*", paramLabel = "ROLE") List<String> roles) {
     var change = ChangeRulesRequest.newBuilder().setGrantRoles(of(user, roles));
@@ -60,7 +60,7 @@ public final class UserCommand {
       description = "Takes roles from a user.",
       mixinStandardHelpOptions = true)
   void revoke(
-      @Mixin ClusterOptions cluster,
+      @Mixin ConnectionOptions cluster,
       @Parameters(index = "0", paramLabel = "USER") String user,
       @Parameters(index = "1..*", arity = "1..*", paramLabel = "ROLE") List<String> roles) {
     var change = ChangeRulesRequest.newBuilder().setRevokeRoles(of(user, roles));
@@ -72,7 +72,7 @@ public final class UserCommand {
       name = "list",
       description = "Lists users with their roles.",
       mixinStandardHelpOptions = true)
-  void list(@Mixin ClusterOptions cluster) {
+  void list(@Mixin ConnectionOptions cluster) {
     Table table = new Table("USER", "ROLES");
     new TreeMap<>(AccessCalls.ask(cluster, AccessClient::rules).getUsersMap())
         .forEach((name, user) -> table.row(name, String.join(",", user.getRolesList())));

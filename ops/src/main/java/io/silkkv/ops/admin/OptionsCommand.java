@@ -29,7 +29,7 @@ public final class OptionsCommand implements Callable<Integer> {
 
   private final Console console;
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
 
   @Option(names = "--node", paramLabel = "ID", description = "Only this node (default: all).")
   private String nodeId = "";

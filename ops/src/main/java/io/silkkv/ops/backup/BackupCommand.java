@@ -1,7 +1,7 @@
 package io.silkkv.ops.backup;
 
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.take.BackupRun;
@@ -31,7 +31,7 @@ public final class BackupCommand implements Callable<Integer> {
   private final Console console;
 
   @Mixin private Destination destination = new Destination();
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
 
   @Mixin private CopyOptions copy = new CopyOptions();
 

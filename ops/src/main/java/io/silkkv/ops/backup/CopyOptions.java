@@ -1,6 +1,6 @@
 package io.silkkv.ops.backup;
 
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.backup.take.BackupRun;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.ExitCode;
@@ -25,7 +25,7 @@ final class CopyOptions {
       description = "Bytes per second that a backup copies, at most (default: 64MiB).")
   private String rate = "64MiB";
 
-  BackupRun.Options of(ClusterOptions cluster) {
+  BackupRun.Options of(ConnectionOptions cluster) {
     long bytes = ByteSize.parseRate("--rate", rate);
     if (bytes < LOWEST_RATE) {
       throw new OpsException(

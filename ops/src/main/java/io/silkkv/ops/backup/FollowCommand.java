@@ -3,7 +3,7 @@ package io.silkkv.ops.backup;
 import io.silkkv.client.KvClient;
 import io.silkkv.engine.NativeLibraries;
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.follow.Follower;
@@ -33,7 +33,7 @@ final class FollowCommand implements Callable<Integer> {
   private final Console console;
 
   @Mixin private Destination destination = new Destination();
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
   @Mixin private CopyOptions copy = new CopyOptions();
   @Mixin private KeepOptions keep = new KeepOptions();
 

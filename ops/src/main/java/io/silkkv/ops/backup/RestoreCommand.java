@@ -6,7 +6,7 @@ import io.silkkv.client.KvException;
 import io.silkkv.ops.access.AccessClient;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.BackupReports;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.take.ClusterClock;
 import io.silkkv.ops.base.ByteSize;
@@ -68,7 +68,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private final Clock clock;
 
   @Mixin private Destination destination = new Destination();
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
   @Mixin private Confirmation confirmation = new Confirmation();
 
   @Mixin private SourceOptions what = new SourceOptions();

@@ -1,7 +1,7 @@
 package io.silkkv.ops.backup;
 
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.v1.RecordBackupRequest;
@@ -23,7 +23,7 @@ public final class SilenceCommand implements Callable<Integer> {
 
   private final Console console;
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
 
   @Option(names = "--points", description = "Forget only the last restore point.")
   private boolean onlyPoints;

@@ -3,7 +3,7 @@ package io.silkkv.ops.kv;
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Confirmation;
 import io.silkkv.ops.base.Console;
@@ -61,7 +61,7 @@ public final class KvCommand {
       description = "Prints the value of a key; exit code 1 when there is none.",
       mixinStandardHelpOptions = true)
   int get(
-      @Mixin ClusterOptions cluster,
+      @Mixin ConnectionOptions cluster,
       @Mixin ReadModeOption read,
       @Mixin Notation notation,
       @Option(
@@ -114,7 +114,7 @@ public final class KvCommand {
 
   @Command(name = "put", description = "Sets the value of a key.", mixinStandardHelpOptions = true)
   int put(
-      @Mixin ClusterOptions cluster,
+      @Mixin ConnectionOptions cluster,
       @Mixin Notation notation,
       @Option(
               names = "--file",
@@ -163,7 +163,7 @@ public final class KvCommand {
       description = "Gives a key a new TTL; exit code 1 when there is no such key.",
       mixinStandardHelpOptions = true)
   int touch(
-      @Mixin ClusterOptions cluster,
+      @Mixin ConnectionOptions cluster,
       @Mixin Notation notation,
       @Option(
               names = "--ttl",
@@ -191,7 +191,7 @@ public final class KvCommand {
       description = "Adds to a counter, and prints its new value. An absent key counts as 0.",
       mixinStandardHelpOptions = true)
   int incr(
-      @Mixin ClusterOptions cluster,
+      @Mixin ConnectionOptions cluster,
       @Mixin Notation notation,
       @Option(names = "--ttl", paramLabel = "TIME", description = "TTL, if this creates the key.")
           @Nullable DataArgument ttl,
@@ -317,7 +317,7 @@ public final class KvCommand {
       name = "del",
       description = "Removes a key, or all keys of a range; fine when there are none.",
       mixinStandardHelpOptions = true)
-  int del(@Mixin ClusterOptions cluster, @Mixin DelArguments arguments) throws IOException {
+  int del(@Mixin ConnectionOptions cluster, @Mixin DelArguments arguments) throws IOException {
     arguments.check();
     String danger = arguments.danger();
     if (danger != null && !arguments.yes) {

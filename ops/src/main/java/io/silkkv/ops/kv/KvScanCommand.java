@@ -6,7 +6,7 @@ import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvException;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.DataArgument;
 import io.silkkv.ops.base.ExitCode;
@@ -40,7 +40,7 @@ final class KvScanCommand implements Callable<Integer> {
 
   private final Console console;
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
   @Mixin private ReadModeOption read = new ReadModeOption();
 
   @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.")

@@ -3,7 +3,7 @@ package io.silkkv.ops.kv;
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.DataArgument;
@@ -49,7 +49,7 @@ final class KvTxnCommand implements Callable<Integer> {
   private final List<DataArgument> gets = new ArrayList<>();
   private final List<DataArgument> counters = new ArrayList<>();
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
 
   @Mixin private Notation notation = new Notation();
 

@@ -8,7 +8,7 @@ import io.silkkv.client.KvWatch;
 import io.silkkv.client.WatchEvent;
 import io.silkkv.client.WatchOptions;
 import io.silkkv.client.WatchToken;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.AtomicText;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
@@ -55,7 +55,7 @@ final class KvWatchCommand implements Callable<Integer> {
 
   private final Console console;
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
 
   @Option(names = "--prefix", paramLabel = "TEXT", description = "All keys with this prefix.")
   private @Nullable DataArgument prefix;

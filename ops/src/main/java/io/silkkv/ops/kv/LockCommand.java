@@ -4,7 +4,7 @@ import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
 import io.silkkv.client.KvLock;
 import io.silkkv.client.LockOptions;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.DataArgument;
@@ -57,7 +57,7 @@ public final class LockCommand implements Callable<Integer> {
 
   @Spec private @Nullable CommandSpec spec;
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
 
   @Option(
       names = "--ttl",

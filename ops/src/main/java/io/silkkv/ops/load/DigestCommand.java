@@ -4,7 +4,7 @@ import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.PriorityOption;
@@ -29,7 +29,7 @@ public final class DigestCommand implements Callable<Integer> {
 
   private final Console console;
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
   @Mixin private PriorityOption priority = new PriorityOption();
   @Mixin private LoadFileOptions fileOptions = new LoadFileOptions();
 

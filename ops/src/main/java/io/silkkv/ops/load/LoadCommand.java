@@ -4,7 +4,7 @@ import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
@@ -51,7 +51,7 @@ public final class LoadCommand implements Callable<Integer> {
   /** Records whose TTL had ended. Confined to the command's thread. */
   private long expired;
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
   @Mixin private PriorityOption priority = new PriorityOption();
   @Mixin private LoadFileOptions fileOptions = new LoadFileOptions();
 

@@ -1,6 +1,6 @@
 package io.silkkv.ops.local;
 
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.admin.CredentialOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -148,7 +148,7 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     command.command().addAll(List.of(arguments));
     command.environment().put("SILKKV_JAVA_OPTS", javaOptions);
     // The user's credentials are for another cluster.
-    command.environment().remove(ClusterOptions.CLUSTER_VARIABLE);
+    command.environment().remove(ConnectionOptions.CLUSTER_VARIABLE);
     command.environment().keySet().removeAll(CredentialOptions.VARIABLES);
     Process process = command.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

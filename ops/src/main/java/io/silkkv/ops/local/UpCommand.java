@@ -1,6 +1,6 @@
 package io.silkkv.ops.local;
 
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -253,7 +253,7 @@ public final class UpCommand implements Callable<Integer> {
     String launcher = shownLauncher();
     String endpoint =
         cluster.spec().basePort() == ClusterWish.DEFAULT_BASE_PORT
-                && !console.environment().containsKey(ClusterOptions.ENDPOINT_VARIABLE)
+                && !console.environment().containsKey(ConnectionOptions.ENDPOINT_VARIABLE)
             ? ""
             : " --endpoint " + String.join(",", cluster.spec().endpoints());
     console.err().println("Web console: " + httpUrl(cluster, cluster.nodes().get(0)) + "/");

@@ -3,7 +3,7 @@ package io.silkkv.ops.placement;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -35,7 +35,7 @@ final class MemberOptions {
 
   private static final long USUAL_WAIT_SECONDS = 600;
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
 
   @Option(
       names = "--wait",

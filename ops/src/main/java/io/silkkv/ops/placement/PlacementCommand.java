@@ -3,7 +3,7 @@ package io.silkkv.ops.placement;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -54,7 +54,7 @@ public final class PlacementCommand implements Runnable {
   private abstract static sealed class Call implements Callable<Integer> {
     private final Console console;
 
-    @Mixin private ClusterOptions cluster = new ClusterOptions();
+    @Mixin private ConnectionOptions cluster = new ConnectionOptions();
 
     Call(Console console) {
       this.console = console;

@@ -3,7 +3,7 @@ package io.silkkv.ops.placement;
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -67,7 +67,7 @@ public final class ShardCommand implements Runnable {
     private static final int DEADLINE_SECONDS = 5;
 
     private final Console console;
-    @Mixin private ClusterOptions cluster = new ClusterOptions();
+    @Mixin private ConnectionOptions cluster = new ConnectionOptions();
 
     ListShards(Console console) {
       this.console = console;

@@ -5,7 +5,7 @@ import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.output.StandardStreams;
 import io.silkkv.ops.access.AccessClient;
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.admin.LevelObstacle;
 import io.silkkv.ops.base.Choice;
@@ -111,7 +111,7 @@ public final class RespCommand implements Callable<Integer> {
       description = "Serve /metrics and /readyz there, in plain HTTP.")
   private @Nullable String metrics;
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
 
   public RespCommand(Console console) {
     this.console = console;

@@ -2,7 +2,7 @@ package io.silkkv.ops.status;
 
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.Console;
@@ -42,7 +42,7 @@ public final class EventsCommand implements Callable<Integer> {
 
   private final Console console;
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
 
   @Option(
       names = "--shard",

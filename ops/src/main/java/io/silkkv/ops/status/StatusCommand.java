@@ -2,7 +2,7 @@ package io.silkkv.ops.status;
 
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -31,7 +31,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   private final Console console;
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
 
   @Option(names = "--json", description = "Print one JSON document instead of tables.")
   private boolean json;

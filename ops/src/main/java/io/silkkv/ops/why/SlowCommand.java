@@ -2,7 +2,7 @@ package io.silkkv.ops.why;
 
 import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.ClusterOptions;
+import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -29,7 +29,7 @@ public final class SlowCommand implements Callable<Integer> {
   private final Console console;
   private final Clock clock;
 
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConnectionOptions cluster = new ConnectionOptions();
   @Mixin private RecordingOptions past = new RecordingOptions();
 
   @Option(

@@ -52,6 +52,14 @@ class LocalClusterTest {
   }
 
   @Test
+  void commandsFindAClusterWithoutOptionsByDefault() throws IOException {
+    try (LocalCluster cluster = open(new ClusterWish(null, null, null, null, () -> ID), good())) {
+      assertThat(cluster.spec().endpoints())
+          .containsExactly("127.0.0.1:7400", "127.0.0.1:7410", "127.0.0.1:7420");
+    }
+  }
+
+  @Test
   void nodesStartBecomeReadyAndStopCleanly() throws Exception {
     try (LocalCluster cluster = open(wish(3, 2, null), good())) {
       cluster.start(List.of("a.b=c"), LIMIT);

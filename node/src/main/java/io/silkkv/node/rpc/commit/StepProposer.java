@@ -11,7 +11,7 @@ import io.silkkv.node.rpc.route.ShardLocator;
 import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.rpc.wait.LockWaits;
 import io.silkkv.node.rpc.write.Commands;
-import io.silkkv.node.rpc.write.Proposer;
+import io.silkkv.node.rpc.write.WriteProposer;
 import io.silkkv.node.transaction.IntentBudget;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Proposes the steps of transactions. Their coordinator decides whether they wait for a lock, and
  * gets the log's result as it is. A prepare also needs memory for its intent. Thread-safe.
  */
-public final class StepProposer extends Proposer {
+public final class StepProposer extends WriteProposer {
   private final IntentBudget budget;
 
   public StepProposer(

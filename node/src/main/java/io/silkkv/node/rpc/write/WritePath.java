@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a write, finds its shard's leader, and admits it. A write that is large, or whose
- * conditions need a file, passes a worker first. Then a {@link Proposer} takes it. Thread-safe.
+ * conditions need a file, passes a worker first. Then a {@link WriteProposer} takes it.
+ * Thread-safe.
  */
 public record WritePath(
     Limits limits,
@@ -35,7 +36,7 @@ public record WritePath(
     Forwarder forwarder,
     CallWork work,
     ShardLoads loads,
-    Proposer proposer) {
+    WriteProposer proposer) {
 
   public void write(PendingCall call) {
     WriteRequest request = call.call().getWrite();

@@ -26,7 +26,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** Options of every command that talks to a running cluster. */
-public final class ClusterOptions {
+public final class ConnectionOptions {
   /** The nodes that {@code silkkv up} starts without options. */
   private static final List<String> DEFAULT_ENDPOINTS =
       List.of("127.0.0.1:7400", "127.0.0.1:7410", "127.0.0.1:7420");
@@ -81,7 +81,7 @@ public final class ClusterOptions {
   /** Hands the environment to these options wherever a command has them. */
   public static void supply(CommandSpec command, Map<String, String> environment) {
     for (CommandSpec mixin : command.mixins().values()) {
-      if (mixin.userObject() instanceof ClusterOptions cluster) {
+      if (mixin.userObject() instanceof ConnectionOptions cluster) {
         synchronized (cluster) {
           cluster.environment = environment;
         }
@@ -219,7 +219,7 @@ public final class ClusterOptions {
     }
     OpsException why = new OpsException(exitCode(failure), String.valueOf(failure.getMessage()));
     for (Object mixin : command.getMixins().values()) {
-      if (mixin instanceof ClusterOptions cluster) {
+      if (mixin instanceof ConnectionOptions cluster) {
         why = cluster.investigate(failure);
       }
     }

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * <p>A write does not look for the locks of transactions. The log rejects one that meets a lock,
  * and only then does it go to {@link LockWaits}. Thread-safe.
  */
-public class Proposer {
-  private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
+public class WriteProposer {
+  private static final Logger LOG = LoggerFactory.getLogger(WriteProposer.class);
 
   protected final ShardLocator locator;
   protected final LockWaits locks;
@@ -41,7 +41,7 @@ public class Proposer {
   private final CallWork work;
   private final HotKeys hotKeys;
 
-  public Proposer(
+  public WriteProposer(
       ShardLocator locator, Forwarder forwarder, CallWork work, LockWaits locks, HotKeys hotKeys) {
     this.locator = locator;
     this.forwarder = forwarder;

@@ -9,19 +9,19 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-class ClusterOptionsTest {
+class ConnectionOptionsTest {
   @Command
   private static final class AnyCommand {
-    @Mixin private ClusterOptions cluster = new ClusterOptions();
+    @Mixin private ConnectionOptions cluster = new ConnectionOptions();
   }
 
-  private static ClusterOptions of(String... arguments) {
+  private static ConnectionOptions of(String... arguments) {
     return withVariable("", arguments);
   }
 
-  private static ClusterOptions withVariable(String endpoint, String... arguments) {
+  private static ConnectionOptions withVariable(String endpoint, String... arguments) {
     AnyCommand command = new AnyCommand();
-    ClusterOptions.supply(
+    ConnectionOptions.supply(
         new CommandLine(command).parseArgs(arguments).commandSpec(),
         Map.of("SILKKV_ENDPOINT", endpoint));
     return command.cluster;

@@ -256,7 +256,8 @@ class EngineJobsTest {
     try (EngineFixture fixture = open()) {
       AtomicLong pinned = new AtomicLong();
       AtomicLong replaced = new AtomicLong();
-      for (int round = 0; round < 20; round++) {
+      // Not every round lets a merge of level 0 run beside the deep job.
+      for (int round = 0; round < (replaced.get() > 0 ? 20 : 200); round++) {
         fillUntilDeepWorkIsDue(fixture);
         AtomicInteger tables = new AtomicInteger();
         files.failWhen(

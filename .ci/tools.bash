@@ -4,7 +4,7 @@
 # of pods; what reads shell scripts; and a model checker, which compiles C.
 readonly packages=(chromium conntrack containernetworking-plugins curl fonts-dejavu-core docker.io docker-compose etcd-server gcc gpg gpg-agent iproute2 iptables libc6-dev libfaketime mmdebstrap openssl prometheus redis-server redis-tools shellcheck spin xfsprogs)
 # From conda-forge; weed is an S3 server.
-readonly programs=(actionlint coredns kubelet kustomize grpcurl weed)
+readonly programs=(actionlint coredns helm kubelet kustomize grpcurl weed)
 readonly tools="$PWD/target/ci"
 own_engine=""
 
@@ -22,7 +22,7 @@ install_tools() {
   if ! type -P "${programs[@]}" >/dev/null; then
     # A Kubernetes that works with the containerd of Debian 12.
     micromamba create -y -q -p "$tools/conda" -c conda-forge actionlint kustomize grpcurl seaweedfs coredns \
-      kubernetes-{client,node,server}=1.31
+      kubernetes-helm kubernetes-{client,node,server}=1.31
   fi
   [[ -n "$(java_25)" ]] || micromamba create -y -q -p "$tools/jdk-25" -c conda-forge openjdk=25
 }

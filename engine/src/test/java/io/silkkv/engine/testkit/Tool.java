@@ -18,6 +18,7 @@ public enum Tool {
   CURL("curl", has("curl")),
   GNUPG("gpg", has("gpg")),
   GRPCURL("grpcurl", has("grpcurl")),
+  HELM("helm and kustomize", has("helm", "kustomize")),
   NODE_JS("node and npm", has("node", "npm")),
   OPENSSL("openssl", has("openssl")),
   PROMETHEUS("prometheus and promtool", has("prometheus", "promtool")),

@@ -83,7 +83,7 @@ class KubernetesManifestsTest {
   }
 
   /** Refuses fields that the schema does not have, missing ones, and values of the wrong type. */
-  private static void validate(JsonObject manifest) {
+  static void validate(JsonObject manifest) {
     String kind = text(manifest, "apiVersion") + "/" + text(manifest, "kind");
     assertThat(MODELS).containsKey(kind);
     Object unused = JSON.deserialize(manifest.toString(), MODELS.get(kind));
@@ -301,7 +301,7 @@ class KubernetesManifestsTest {
   }
 
   /** The container's variables that have a value of their own. */
-  private static Map<String, String> environment(JsonObject pods) {
+  static Map<String, String> environment(JsonObject pods) {
     return stream(pods, "spec.template.spec.containers.0.env")
         .filter(variable -> variable.getAsJsonObject().has("value"))
         .collect(
@@ -311,10 +311,14 @@ class KubernetesManifestsTest {
 
   /** As in a pod, with what the image and the pod's name add. */
   private static NodeConfig load(Path file, String pod, Map<String, String> environment) {
+    return load(file, "silkkv", pod, environment);
+  }
+
+  static NodeConfig load(Path file, String namespace, String pod, Map<String, String> environment) {
     Map<String, String> all = new HashMap<>(environment);
     all.replaceAll(
         (name, value) ->
-            value.replace("$(SILKKV_NODE_ID)", pod).replace("$(POD_NAMESPACE)", "silkkv"));
+            value.replace("$(SILKKV_NODE_ID)", pod).replace("$(POD_NAMESPACE)", namespace));
     all.put("SILKKV_NODE_ID", pod);
     all.put("SILKKV_NODE_DATA_DIR", "/var/lib/silkkv/data");
     all.put("SILKKV_NODE_LISTEN_HOST", "0.0.0.0");

@@ -17,10 +17,14 @@ final class YamlFiles {
 
   /** All documents of a file. */
   static List<JsonObject> all(Path file) throws IOException {
+    return parse(file.toString(), Files.readString(file));
+  }
+
+  /** All documents of a text; errors name its source. */
+  static List<JsonObject> parse(String source, String text) {
     List<JsonObject> documents = new ArrayList<>();
     for (Object document :
-        new Load(LoadSettings.builder().setLabel(file.toString()).build())
-            .loadAllFromString(Files.readString(file))) {
+        new Load(LoadSettings.builder().setLabel(source).build()).loadAllFromString(text)) {
       documents.add(new Gson().toJsonTree(document).getAsJsonObject());
     }
     return documents;

@@ -51,6 +51,7 @@ class ArchiveManualIT {
     assertThat(installed.resolve("docs/containers.md")).content().contains("cd share/compose");
     assertThat(installed.resolve("share/compose/.env")).isNotEmptyFile();
     assertThat(installed.resolve("share/kubernetes/roll")).isExecutable();
+    assertThat(installed.resolve("share/kubernetes/chart/templates/_node.tpl")).isNotEmptyFile();
   }
 
   @Test

@@ -29,6 +29,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("containers.md#A single node", "ComposeIT"),
               entry("containers.md#Compose", "ComposeIT"),
               entry("containers.md#Compose with TLS", "ComposeIT"),
+              entry("containers.md#Helm", "HelmChartIT"),
               entry("containers.md#Nightly backups", "KubernetesIT"),
               entry("getting-started.md#The release archive", "FreshCloneIT"),
               entry("grpc.md#Node.js", "NodeJsIT"),

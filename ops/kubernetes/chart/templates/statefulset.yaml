@@ -1,0 +1,177 @@
+{{- $further := include "silkkv.furtherVolumes" . | fromYaml }}
+{{- $config := dict "node.yaml" (include "silkkv.nodeYaml" .) }}
+{{- $configName := include "silkkv.configName" (list "silkkv" $config) }}
+{{ include "silkkv.configMap" (list . $configName $config) }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: silkkv
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    app.kubernetes.io/name: silkkv
+spec:
+  serviceName: silkkv-nodes
+  replicas: {{ .Values.replicas }}
+  # All at once: the first node is not ready before a second one is there.
+  podManagementPolicy: Parallel
+  # With Parallel, a rolling update stops a pod while another is down. The script roll does not.
+  updateStrategy: {type: OnDelete}
+  minReadySeconds: 10
+  persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: silkkv
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: silkkv
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "7402"
+        {{- if .Values.tls.enabled }}
+        prometheus.io/scheme: https
+        {{- end }}
+    spec:
+      {{- include "silkkv.pullSecrets" . | nindent 6 }}
+      {{- with .Values.nodeSelector }}
+      nodeSelector: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.tolerations }}
+      tolerations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      # Their variables would begin with SILKKV_, and the node would warn of them.
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      # Moving leaders away and flushing, node.shutdown-millis, and time to close files.
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 7400
+        runAsGroup: 7400
+        fsGroup: 7400
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      {{- if .Values.separateMachines }}
+      affinity:
+        podAntiAffinity:
+          # Two nodes on one machine are lost together, and with them the majority.
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: silkkv
+      {{- end }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: silkkv
+      containers:
+        - name: node
+          {{- include "silkkv.container" . | nindent 10 }}
+          env:
+            - name: SILKKV_NODE_ID
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            # With it, a pod that node.yaml does not list joins through those that it does.
+            - name: SILKKV_NODE_ADDRESS
+              value: $(SILKKV_NODE_ID).silkkv-nodes.$(POD_NAMESPACE).svc:7400
+            # Only the founders heed it.
+            - name: SILKKV_CLUSTER_BOOTSTRAP
+              value: {{ .Values.cluster.bootstrap | quote }}
+            # Without a CPU limit the node would size threads and Raft groups for the whole host.
+            - name: SILKKV_CPUS
+              value: {{ .Values.cpus | quote }}
+            {{- if .Values.tls.enabled }}
+            - {name: SILKKV_TLS_CERT, value: /run/silkkv/node/tls.crt}
+            - {name: SILKKV_TLS_KEY, value: /run/silkkv/node/tls.key}
+            - {name: SILKKV_TLS_CA, value: /run/silkkv/node/ca.crt}
+            - {name: SILKKV_TLS_CLIENT_CA, value: /run/silkkv/root/ca.crt}
+            - {name: SILKKV_ACCESS_ENFORCE, value: {{ eq .Values.tls.mode "require" | quote }}}
+            {{- if ne .Values.tls.mode "require" }}
+            - {name: SILKKV_TLS_MODE, value: {{ .Values.tls.mode }}}
+            {{- end }}
+            # Commands in the pod call as root. The node's key beside it has all rights anyway.
+            - {name: SILKKV_CACERT, value: /run/silkkv/node/ca.crt}
+            - {name: SILKKV_CERT, value: /run/silkkv/root/tls.crt}
+            - {name: SILKKV_KEY, value: /run/silkkv/root/tls.key}
+            {{- end }}
+          ports:
+            - {name: client, containerPort: 7400}
+            - {name: raft, containerPort: 7401}
+            - {name: http, containerPort: 7402}
+          # With TLS the probes come from inside the pod: the HTTPS port looks up the name of every
+          # other caller, so a DNS outage would fail the kubelet's own probes on all pods at once.
+          # Answered before tables are opened and logs replayed; those only delay readiness.
+          startupProbe:
+            {{- if .Values.tls.enabled }}
+            exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /livez]}
+            timeoutSeconds: 2
+            {{- else }}
+            httpGet: {path: /livez, port: http}
+            {{- end }}
+            periodSeconds: 2
+            failureThreshold: 60
+          # Fails on a fault that the node cannot get over; a node that waits for others is alive.
+          livenessProbe:
+            {{- if .Values.tls.enabled }}
+            exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /livez]}
+            {{- else }}
+            httpGet: {path: /livez, port: http}
+            {{- end }}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            {{- if .Values.tls.enabled }}
+            exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /readyz]}
+            {{- else }}
+            httpGet: {path: /readyz, port: http}
+            {{- end }}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/silkkv}
+            - {name: config, mountPath: /etc/silkkv, readOnly: true}
+            # Native libraries are unpacked there.
+            - {name: tmp, mountPath: /tmp}
+            {{- range $name, $_ := $further }}
+            # The node wants an empty directory, and the root of a volume may have lost+found.
+            - {name: {{ $name }}, mountPath: /mnt/{{ $name }}, subPath: silkkv}
+            {{- end }}
+            {{- if .Values.tls.enabled }}
+            # Whole directories: a subPath would never show a renewal.
+            - {name: node-tls, mountPath: /run/silkkv/node, readOnly: true}
+            - {name: root-tls, mountPath: /run/silkkv/root, readOnly: true}
+            {{- end }}
+      volumes:
+        - name: config
+          configMap: {name: {{ $configName }}}
+        - name: tmp
+          emptyDir: {sizeLimit: 64Mi}
+        {{- if .Values.tls.enabled }}
+        # 288 is 0440: readable through fsGroup.
+        - name: node-tls
+          secret: {secretName: silkkv-node, defaultMode: 288}
+        - name: root-tls
+          secret: {secretName: silkkv-root, defaultMode: 288}
+        {{- end }}
+  volumeClaimTemplates:
+    {{- range $name, $volume := merge (dict "data" .Values.volumes.data) $further }}
+    - metadata:
+        name: {{ $name }}
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with $volume.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ $volume.size }}}
+    {{- end }}

@@ -1,0 +1,93 @@
+# The defaults install what ../base does. Objects have fixed names, so a namespace holds one cluster.
+# An upgrade restarts no node: run ../roll after it.
+
+image:
+  repository: silkkv
+  # Empty: the chart's version.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of Secrets for the registry.
+  pullSecrets: []
+
+cluster:
+  # Required. Another UUID for each cluster, e.g. from uuidgen.
+  id: ""
+  # True only for the first start. While it is on, a pod that loses its volume returns empty, and
+  # votes under its old identity.
+  bootstrap: false
+  shards: 4
+  # Keys that are equal up to their second / stay in one shard, so a batch of them stays atomic.
+  keep-together: "2:/"
+
+# More of node.yaml, e.g. {requests: {slow-millis: 250}}. See docs/configuration.md.
+settings: {}
+
+# The first three pods found the cluster, and further ones join it. Drain and forget a node before
+# you lower this.
+replicas: 3
+
+# The launcher gives Java what fits into the memory limit. No limit of processors: being held back
+# for a part of each period is what makes tails long.
+resources:
+  requests: {cpu: "1", memory: 1280Mi}
+  limits: {memory: 1280Mi}
+# The processors for which a node sizes its threads and Raft groups. Raise it with the request.
+cpus: 2
+
+# Each pod needs its own machine. False is for trials: two nodes on one machine are lost together,
+# and with them the majority.
+separateMachines: true
+nodeSelector: {}
+tolerations: []
+
+# The claims of each pod. Kubernetes refuses to change them in a StatefulSet that exists.
+# An empty storageClass is the cluster's default. See docs/volumes.md.
+volumes:
+  data: {size: 20Gi, storageClass: ""}
+  # A volume for the Raft logs, so that compactions do not delay their fsync.
+  log: {enabled: false, size: 10Gi, storageClass: ""}
+  # Further volumes for SST files.
+  extra: {count: 0, size: 20Gi, storageClass: ""}
+
+# TLS and access control.
+tls:
+  enabled: false
+  # To turn TLS on in a running cluster, roll out allow, then prefer, then require. Access control
+  # begins with require.
+  mode: require
+  # False: you provide the Secrets silkkv-node and silkkv-root, each with tls.crt, tls.key, and the
+  # ca.crt that signed them. ../tls/certificates.yaml shows what the certificates need.
+  certManager: true
+
+backup:
+  # A Secret with AWS_REGION and the credentials.
+  credentialsSecret: silkkv-bulk
+  # With TLS: a Secret with the tls.crt and tls.key of the user who takes backups.
+  clientSecret: silkkv-root
+
+  # Encrypted restore points, each minute. See docs/point-in-time.md.
+  follower:
+    enabled: false
+    # Required, e.g. s3://my-bucket/prod-points.
+    destination: ""
+    # How far back a restore can go.
+    keep: 30d
+    # A Secret with the file backup.key, from "silkkv backup key create backup.key". Keep a copy
+    # outside this cluster.
+    keySecret: silkkv-backup-key
+    resources:
+      requests: {cpu: 500m, memory: 1Gi}
+      limits: {memory: 1Gi}
+
+  # A backup each night. See docs/backup.md.
+  nightly:
+    enabled: false
+    # Required, e.g. s3://my-bucket/prod.
+    destination: ""
+    # An age, or a number of backups.
+    keep: 30d
+    # In UTC.
+    schedule: "17 2 * * *"
+    resources:
+      requests: {cpu: "1", memory: 1Gi}
+      limits: {memory: 1Gi}

@@ -1,0 +1,271 @@
+package io.silkkv.ops.deploy;
+
+import static io.silkkv.ops.deploy.KubernetesManifestsTest.environment;
+import static io.silkkv.ops.deploy.YamlFiles.at;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.silkkv.engine.testkit.Needs;
+import io.silkkv.engine.testkit.Tool;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the chart renders, against the manifests, Kubernetes' schema, the node and the manual. */
+@Tag("system")
+@Needs(Tool.HELM)
+class HelmChartIT {
+  private static final String CHART =
+      "ops/kubernetes/chart --set cluster.id=0c1d2e3f-5111-4b1b-8000-000000000003 ";
+  private static final String FOLLOWER =
+      "backup.follower.enabled=true,backup.follower.destination=s3://my-bucket/prod-points";
+  private static final String NIGHTLY =
+      "backup.nightly.enabled=true,backup.nightly.destination=s3://my-bucket/prod";
+  private static final String ALL = FOLLOWER + "," + NIGHTLY + ",tls.enabled=true";
+  private static final String NODES = "StatefulSet/silkkv";
+
+  /** Without a cluster: Helm renders what it would apply, and kubectl knows that all is ready. */
+  private static final String NO_CLUSTER =
+      """
+      helm() { command helm template "${@:2}" >"$1.yaml"; }
+      kubectl() {
+        case "$*" in
+          "apply -f "*) test -f "$3" ;;
+          *"get statefulset silkkv"*) echo "3 1 1 new" ;;
+          *"get pods"*) printf 'silkkv-%s new ready=True started=true\\n' 0 1 2 ;;
+          *) return 1 ;;
+        esac
+      }
+      export -f kubectl
+      """;
+
+  @TempDir private Path dir;
+
+  @BeforeEach
+  void linkTheFiles() throws IOException {
+    Files.createSymbolicLink(dir.resolve("ops"), Path.of("").toAbsolutePath());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "cluster.bootstrap=false | .",
+        "cluster.bootstrap=true | first-start",
+        "tls.enabled=true | tls",
+        "tls.enabled=true,cluster.bootstrap=true | tls-first-start",
+        FOLLOWER + " | . follow",
+        NIGHTLY + " | . backup"
+      })
+  void itInstallsWhatTheManifestsDo(String values, String overlays) throws Exception {
+    String kustomize =
+        "for each in %s; do echo ---; kustomize build ops/kubernetes/$each; done"
+            .formatted(overlays);
+    Rendered manifests = Rendered.of(run(0, kustomize));
+    // Helm stores its release in the namespace, which must therefore exist before.
+    manifests.objects().remove("Namespace/silkkv");
+    Map<String, String> chart = render(values).values();
+    chart.keySet().removeIf(path -> path.matches("ConfigMap/.*\\.helm\\.sh/resource-policy"));
+
+    assertThat(chart).containsExactlyInAnyOrderEntriesOf(manifests.values());
+  }
+
+  @Test
+  void theManualFoundsAClusterAndThenTurnsBootstrapOff() throws Exception {
+    Files.writeString(dir.resolve("silkkv.yaml"), sample("yaml"));
+
+    assertThat(run(0, NO_CLUSTER + sample("sh"))).contains("all 3 pods are current and ready");
+
+    Rendered installed = Rendered.of(Files.readString(dir.resolve("install.yaml")));
+    Rendered upgraded = Rendered.of(Files.readString(dir.resolve("upgrade.yaml")));
+    assertThat(config(installed).get(Setting.CLUSTER_BOOTSTRAP)).isTrue();
+    assertThat(config(upgraded).get(Setting.CLUSTER_BOOTSTRAP)).isFalse();
+    assertThat(config(upgraded).get(Setting.REQUESTS_SLOW_MILLIS)).isEqualTo(250);
+    assertThat(environment(upgraded.get(NODES))).containsEntry("SILKKV_CPUS", "4");
+    JsonElement node = at(upgraded.get(NODES), "spec.template.spec.containers.0");
+    assertThat(at(node, "image").getAsString()).startsWith("registry.example.com/silkkv:");
+    assertThat(at(node, "resources.limits.memory").getAsString()).isEqualTo("8Gi");
+    JsonElement claim = at(upgraded.get(NODES), "spec.volumeClaimTemplates.0.spec");
+    assertThat(at(claim, "storageClassName").getAsString()).isEqualTo("fast");
+    assertThat(at(claim, "resources.requests.storage").getAsString()).isEqualTo("200Gi");
+    assertThat(upgraded.objects()).containsKey("Deployment/silkkv-follow");
+  }
+
+  @Test
+  void everyObjectFitsTheSchemaWithAllValuesSet() throws Exception {
+    String values =
+        ALL
+            + ",tls.certManager=false,volumes.log.enabled=true,volumes.extra.count=2,replicas=5"
+            + ",separateMachines=false,nodeSelector.disk=nvme,tolerations[0].operator=Exists"
+            + ",image.pullSecrets[0]=registry,backup.nightly.keep=7";
+    run(0, "helm lint --strict " + CHART + "--set '" + values + "'");
+    Rendered chart = render(values);
+
+    chart.objects().keySet().removeIf(key -> key.startsWith("ConfigMap/"));
+    chart.objects().values().forEach(KubernetesManifestsTest::validate);
+    assertThat(chart.values())
+        .containsEntry(NODES + ".spec.replicas", "5")
+        .containsEntry(NODES + ".spec.template.spec.nodeSelector.disk", "\"nvme\"")
+        .containsEntry(NODES + ".spec.template.spec.tolerations.0.operator", "\"Exists\"");
+    assertThat(chart.values().keySet())
+        .noneMatch(path -> path.contains("podAntiAffinity"))
+        .filteredOn(path -> path.endsWith("imagePullSecrets.0.name"))
+        .hasSize(3);
+  }
+
+  @Test
+  void anotherNamespaceIsInEveryName() throws Exception {
+    Rendered chart = Rendered.of(run(0, "helm template kv -n shop " + CHART + "--set " + ALL));
+
+    assertThat(chart.values().values())
+        .noneMatch(value -> value.matches(".*(silkkv|nodes)\\.silkkv\\b.*"));
+    assertThat(chart.objects().values())
+        .allMatch(object -> at(object, "metadata.namespace").getAsString().equals("shop"));
+    assertThat(config(chart).self().address()).hasToString("silkkv-0.silkkv-nodes.shop.svc:7400");
+  }
+
+  @Test
+  void theNodeUsesEveryVolumeThatItClaims() throws Exception {
+    Rendered chart = render("volumes.log.enabled=true,volumes.extra.count=2");
+    JsonElement pod = at(chart.get(NODES), "spec.template.spec");
+    List<Path> mounted =
+        list(chart.get(NODES), "spec.volumeClaimTemplates").stream()
+            .map(claim -> at(claim, "metadata.name").getAsString())
+            .map(name -> find(list(pod, "containers.0.volumeMounts"), "name", name))
+            .map(mount -> Path.of(at(mount, "mountPath").getAsString()))
+            .toList();
+    NodeConfig config = config(chart);
+
+    assertThat(mounted).hasSize(4);
+    assertThat(config.get(Setting.NODE_DATA_DIRS))
+        .containsExactly(mounted.get(0).resolve("data"), mounted.get(1), mounted.get(2));
+    assertThat(config.get(Setting.NODE_LOG_DIR)).contains(mounted.get(3));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Deployment/silkkv-follow, spec.template.spec, containers.0",
+    "CronJob/silkkv-backup, spec.jobTemplate.spec.template.spec, initContainers.0"
+  })
+  void backupsHaveCertificatesButNotTheKeyOfTheNodes(String object, String spec, String caller)
+      throws Exception {
+    JsonElement pod = at(render(ALL + ",backup.clientSecret=archivist").get(object), spec);
+    JsonElement container = at(pod, caller);
+
+    JsonElement nodes = secretOf(pod, container, "SILKKV_CACERT");
+    assertThat(at(nodes, "secretName").getAsString()).isEqualTo("silkkv-node");
+    assertThat(at(nodes, "items")).hasToString("[{\"key\":\"ca.crt\",\"path\":\"ca.crt\"}]");
+    for (String variable : List.of("SILKKV_CERT", "SILKKV_KEY")) {
+      assertThat(at(secretOf(pod, container, variable), "secretName").getAsString())
+          .isEqualTo("archivist");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"allow, false", "prefer, true"})
+  void whileTlsIsTurnedOnNobodyIsLockedOut(String mode, boolean backupsUseTls) throws Exception {
+    Rendered chart = render(ALL + ",tls.mode=" + mode);
+
+    assertThat(environment(chart.get(NODES))).containsEntry("SILKKV_TLS_MODE", mode);
+    assertThat(config(chart).get(Setting.ACCESS_ENFORCE)).isFalse();
+    assertThat(chart.get("Deployment/silkkv-follow").toString().contains("SILKKV_CACERT"))
+        .isEqualTo(backupsUseTls);
+  }
+
+  @Test
+  void aChangedSettingOutdatesThePodsAndLeavesThemTheirConfiguration() throws Exception {
+    String pods = "helm template silkkv " + CHART + "-s templates/statefulset.yaml ";
+    List<JsonObject> before = YamlFiles.parse("before", run(0, pods));
+    List<JsonObject> after =
+        YamlFiles.parse("after", run(0, pods + "--set settings.requests.slow-millis=250"));
+
+    assertThat(at(after.get(1), "spec.template")).isNotEqualTo(at(before.get(1), "spec.template"));
+    assertThat(at(before.get(0), "metadata.annotations"))
+        .hasToString("{\"helm.sh/resource-policy\":\"keep\"}");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "cluster.id=prod | cluster.id is \"prod\": set it to a UUID",
+        "backup.follower.enabled=true | backup.follower.destination is empty: set it",
+        "backup.nightly.enabled=true | backup.nightly.destination is empty: set it",
+        "settings.cluster.bootstrap=true | set cluster.bootstrap instead",
+        "tls.enable=true | enable",
+        "replicas=2 | replicas",
+        "volumes.data.size=20GB | size"
+      })
+  void aWrongValueIsRefusedByName(String values, String message) throws Exception {
+    run(1, "helm template silkkv " + CHART + "--set " + values);
+
+    assertThat(dir.resolve("stderr")).content().contains(message);
+  }
+
+  /** The Secret that has the file which a variable of the container names. */
+  private static JsonElement secretOf(JsonElement pod, JsonElement container, String variable) {
+    Path file = Path.of(at(find(list(container, "env"), "name", variable), "value").getAsString());
+    JsonElement mount =
+        find(list(container, "volumeMounts"), "mountPath", file.getParent().toString());
+    return at(find(list(pod, "volumes"), "name", at(mount, "name").getAsString()), "secret");
+  }
+
+  private static List<JsonElement> list(JsonElement root, String path) {
+    return at(root, path).getAsJsonArray().asList();
+  }
+
+  private static JsonElement find(List<JsonElement> all, String key, String value) {
+    return all.stream()
+        .filter(one -> at(one, key).getAsString().equals(value))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** As the first pod loads it. */
+  private NodeConfig config(Rendered chart) throws IOException {
+    JsonObject files = chart.get("ConfigMap/silkkv-HASH").getAsJsonObject("data");
+    return KubernetesManifestsTest.load(
+        Files.writeString(dir.resolve("node.yaml"), files.get("node.yaml").getAsString()),
+        at(chart.get(NODES), "metadata.namespace").getAsString(),
+        "silkkv-0",
+        environment(chart.get(NODES)));
+  }
+
+  private static String sample(String language) throws IOException {
+    String page = Files.readString(Path.of("../docs", "containers.md"));
+    String fence = "```" + language + "\n";
+    int start = page.indexOf(fence, page.indexOf("## " + "Helm")) + fence.length();
+    return page.substring(start, page.indexOf("```", start));
+  }
+
+  private Rendered render(String values) throws Exception {
+    return Rendered.of(
+        run(0, "helm template silkkv -n silkkv " + CHART + "--set '" + values + "'"));
+  }
+
+  private String run(int exitCode, String script) throws Exception {
+    ProcessBuilder shell =
+        new ProcessBuilder("timeout", "2m", "bash", "-ec", script)
+            .directory(dir.toFile())
+            .redirectOutput(dir.resolve("stdout").toFile())
+            .redirectError(dir.resolve("stderr").toFile());
+    // Never the cluster of whoever runs the tests.
+    shell.environment().put("KUBECONFIG", dir.resolve("no-cluster").toString());
+    int found = shell.start().waitFor();
+    assertThat(found)
+        .as("%s%n%s", script, Files.readString(dir.resolve("stderr")))
+        .isEqualTo(exitCode);
+    return Files.readString(dir.resolve("stdout"));
+  }
+}

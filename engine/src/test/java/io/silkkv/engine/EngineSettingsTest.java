@@ -124,7 +124,7 @@ class EngineSettingsTest {
       };
       rows.add("| " + String.join(" | ", cells) + " |");
     }
-    try (Stream<String> lines = Files.lines(Path.of("README.md"))) {
+    try (Stream<String> lines = Files.lines(Path.of("docs/options.md"))) {
       List<String> table =
           lines.filter(line -> line.matches("\\| `[a-z0-9-]+` \\| .* (yes|no) \\| .*")).toList();
       assertThat(table).isEqualTo(rows);

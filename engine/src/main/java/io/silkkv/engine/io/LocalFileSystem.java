@@ -189,8 +189,17 @@ public final class LocalFileSystem implements FileSystem {
     return directory.toFile().getUsableSpace();
   }
 
+  /**
+   * On Windows this only checks that the directory exists: the JDK cannot open one there, so names
+   * are as durable as the file system's journal makes them. The system decides that, never an
+   * error, so elsewhere every failure is thrown.
+   */
   @Override
   public void syncDirectory(Path directory) throws IOException {
+    if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      var unused = Files.readAttributes(directory, BasicFileAttributes.class);
+      return;
+    }
     try (SyncChannel channel = SyncChannel.ofDirectory(directory)) {
       channel.force(true);
     }

@@ -111,9 +111,11 @@ public final class TableRoom {
 
   /** Whether a write failed for lack of space, on a volume that now has so many bytes free. */
   public static boolean isFromFullDisk(EngineIoException failure, long freeBytes) {
-    // The message depends on the locale, and the space may be free again.
+    // The message depends on the system and the locale, and the space may be free again.
+    String message = String.valueOf(failure.getCause());
     return freeBytes < FLUSH_FLOOR_BYTES
-        || String.valueOf(failure.getCause()).contains("No space left on device");
+        || message.contains("No space left on device")
+        || message.contains("There is not enough space on the disk");
   }
 
   /** Keeps bytes from further offers until they are written, or the lease is closed. */

@@ -9,12 +9,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalFileSystemTest extends FileSystemContract {
@@ -107,6 +112,25 @@ class LocalFileSystemTest extends FileSystemContract {
     ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(path));
     assertThat(all.remaining()).isEqualTo(100_000);
     assertThat(all.getInt(99_000)).isEqualTo(99);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aFailedSyncOfADirectoryIsThrown() {
+    // It can be opened, but has no fsync.
+    assertThatThrownBy(() -> files.syncDirectory(Path.of("/proc"))).isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void directoriesWorkWhereTheyCannotBeOpened() throws IOException {
+    try (var zip = FileSystems.newFileSystem(directory.resolve("a.zip"), Map.of("create", true))) {
+      files.createDirectories(zip.getPath("/data/shards"));
+      files.syncDirectory(zip.getPath("/data"));
+
+      assertThat(files.list(zip.getPath("/data"))).containsExactly("shards");
+      assertThatThrownBy(() -> files.syncDirectory(zip.getPath("/missing")))
+          .isInstanceOf(NoSuchFileException.class);
+    }
   }
 
   /** As of an election that is decided while a node records its vote. */

@@ -84,13 +84,17 @@ public final class LocalMount extends ForwardingFileSystem implements Mount {
 
   @Override
   public Object device(Path path) throws IOException {
-    return Files.getAttribute(path, "unix:dev");
+    // Windows has no numbers of devices, and one store for each volume.
+    return path.getFileSystem().supportedFileAttributeViews().contains("unix")
+        ? Files.getAttribute(path, "unix:dev")
+        : Files.getFileStore(path);
   }
 
   @Override
   public SyncCost syncCost(Path directory) throws IOException {
-    long device = ((Number) device(directory)).longValue();
-    return new SyncCosts(Path.of("/sys")).of(Files.getFileStore(directory).type(), device);
+    return device(directory) instanceof Long number
+        ? new SyncCosts(Path.of("/sys")).of(Files.getFileStore(directory).type(), number)
+        : SyncCost.UNKNOWN;
   }
 
   @Override

@@ -79,7 +79,12 @@ class ChaosIT {
     } finally {
       chaos.destroyForcibly();
     }
-    assertThat(said).content().containsPattern("kill +1 ").contains("OK: every promise held");
+    assertThat(said)
+        .content()
+        .containsSubsequence(
+            "starting the nodes", "faults begin", "kill: ", "comparing the replicas")
+        .containsPattern("kill +1 ")
+        .contains("OK: every promise held");
   }
 
   @Test

@@ -51,19 +51,16 @@ public final class ChaosPage {
     List<Finding> findings = result.findings();
     page.open("header");
     page.element("p", "SilkKV chaos", "class", "eyebrow");
-    page.element(
-        "h1",
-        findings.isEmpty()
-            ? "Every promise held"
-            : Plural.of(findings.size(), "promise") + " did not hold");
+    page.element("h1", headline());
     page.element(
         "p",
         String.format(
             Locale.ROOT,
-            "%s. %,d calls, %,d checked; seed %d. %s",
+            "%s. %,d calls, %,d checked; %s; seed %d. %s",
             result.cluster(),
             result.done(),
             result.checked(),
+            result.coverage(),
             result.plan().seed(),
             result.completed()),
         "class",
@@ -93,6 +90,13 @@ public final class ChaosPage {
     page.element("h2", "Strikes").element("pre", strikes());
     page.element("h2", "Command").element("pre", command).close("section");
     return PageFrame.end(page);
+  }
+
+  private String headline() {
+    if (!result.findings().isEmpty()) {
+      return Plural.of(result.findings().size(), "promise") + " did not hold";
+    }
+    return result.isComplete() ? "Every promise held" : "No finding, but " + result.coverage();
   }
 
   private double second(long nanos) {

@@ -11,6 +11,8 @@ import java.util.Locale;
 
 /** The verdict for a terminal. */
 public final class ChaosText {
+  private static final String TRY_MORE = "Run longer, or choose faults with --nemesis.";
+
   private static final int MOST_FINDINGS = 5;
   private static final int MOST_LINES = 40;
 
@@ -68,9 +70,19 @@ public final class ChaosText {
         judged.stream().mapToInt(j -> j.undecided().size()).sum(),
         worst,
         result.failures(),
-        result.findings().isEmpty()
-            ? "OK: every promise held"
-            : "VIOLATED: " + Plural.of(result.findings().size(), "finding"));
+        verdict(result));
+  }
+
+  private static String verdict(ChaosResult result) {
+    if (!result.findings().isEmpty()) {
+      return "VIOLATED: "
+          + Plural.of(result.findings().size(), "finding")
+          + "; "
+          + result.coverage();
+    }
+    return result.isComplete()
+        ? "OK: every promise held; " + result.coverage()
+        : "OK so far: no finding, but " + result.coverage() + ". " + TRY_MORE;
   }
 
   /** One row per nemesis. */

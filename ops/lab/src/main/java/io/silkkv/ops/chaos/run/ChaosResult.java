@@ -7,6 +7,7 @@ import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.ops.chaos.load.Judged;
 import io.silkkv.ops.chaos.load.Pulse;
 import io.silkkv.ops.chaos.nemesis.Strike;
+import io.silkkv.router.Plural;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,6 +70,9 @@ public record ChaosResult(
       String nemesis, int strikes, long checked, int undecided, int findings, double longestGap) {
     /** The verdict in one word. */
     public String verdict() {
+      if (strikes == 0) {
+        return "untried";
+      }
       return findings > 0 ? "VIOLATED" : checked == 0 ? "unchecked" : "ok";
     }
   }
@@ -106,6 +110,30 @@ public record ChaosResult(
   /** Whether something that lasted from one time to another met a strike or its aftermath. */
   private static boolean follows(List<Strike> strikes, long from, long to) {
     return strikes.stream().anyMatch(s -> s.from() < to && s.to() + AFTERMATH_NANOS > from);
+  }
+
+  /** How many of the plan's faults were tried and checked, as a clause for the verdict. */
+  public String coverage() {
+    List<Row> rows = rows();
+    if (rows.isEmpty()) {
+      return "no fault was planned";
+    }
+    long untried = rows.stream().filter(row -> row.strikes() == 0).count();
+    long unchecked = rows.stream().filter(row -> row.strikes() > 0 && row.checked() == 0).count();
+    String ofAll = " of " + Plural.of(rows.size(), "fault");
+    StringJoiner gaps = new StringJoiner(", and ").setEmptyValue(rows.size() + ofAll + " struck");
+    if (untried > 0) {
+      gaps.add(untried + ofAll + " never struck");
+    }
+    if (unchecked > 0) {
+      gaps.add(unchecked + ofAll + " struck while nothing was checked");
+    }
+    return gaps.toString();
+  }
+
+  /** Whether every fault of the plan has struck, and calls were checked meanwhile. */
+  public boolean isComplete() {
+    return rows().stream().allMatch(row -> row.checked() > 0);
   }
 
   /** All findings. */

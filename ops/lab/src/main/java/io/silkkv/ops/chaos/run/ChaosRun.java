@@ -55,7 +55,7 @@ public final class ChaosRun {
 
   /**
    * @param cluster a new cluster that was not started
-   * @param progress one line for each strike and each finding so far, from any thread
+   * @param progress one line for each stage, each strike and each finding so far, from any thread
    */
   public ChaosRun(
       ChaosPlan plan, ChaosCluster cluster, LongSupplier nanoClock, Consumer<String> progress) {
@@ -80,8 +80,19 @@ public final class ChaosRun {
 
   /** Runs to the end; the cluster is stopped then, its data is left. */
   public ChaosResult run() throws IOException, InterruptedException {
-    cluster.start();
-    sides.forEach(SideCheck::fill);
+    try (Stages stages = Stages.start(progress)) {
+      stages.begin("starting the nodes");
+      cluster.start();
+      if (!sides.isEmpty()) {
+        stages.begin("writing the first data");
+        sides.forEach(SideCheck::fill);
+      }
+      stages.begin("starting the load");
+      return runUnderLoad(stages);
+    }
+  }
+
+  private ChaosResult runUnderLoad(Stages stages) throws IOException, InterruptedException {
     ChaosLoad.Options options =
         new ChaosLoad.Options(
             cluster.endpoints(),
@@ -102,6 +113,7 @@ public final class ChaosRun {
       }
       // Faults meet the first generation too, when it is in the middle of its work.
       pause(plan.load().generation().dividedBy(2));
+      stages.end("the load runs; faults begin");
       strike(crew, load, feed);
       sides.forEach(SideCheck::endFaults);
       if (isOver(crew, load, feed)) {
@@ -109,7 +121,9 @@ public final class ChaosRun {
       }
       pauseAfter();
       progress.accept("faults are over; the rest is judged");
+      stages.begin("waiting for all nodes");
       crew.awaitAll();
+      stages.begin("checking the last calls");
       if (!crew.hasLostShard()) {
         for (SideCheck side : sides) {
           side.finish();
@@ -120,6 +134,7 @@ public final class ChaosRun {
       if (isOver(crew, load, feed)) {
         return result(load, feed, crew.incidents(), 0, watch.samples());
       }
+      stages.begin("comparing the replicas");
       List<Finding> others = new ArrayList<>();
       ReplicaCheck replicas = new ReplicaCheck(cluster, nanoClock);
       others.addAll(replicas.awaitEqual());

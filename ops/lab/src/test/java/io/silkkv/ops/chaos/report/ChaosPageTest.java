@@ -33,10 +33,14 @@ class ChaosPageTest {
   }
 
   private static ChaosResult result(List<Finding> findings, Incident... incidents) {
+    return result(List.of("kill", "pause"), findings, incidents);
+  }
+
+  /** Of the planned faults, kill and pause strike, and stop does when the load has ended. */
+  private static ChaosResult result(
+      List<String> planned, List<Finding> findings, Incident... incidents) {
     List<Nemeses.Kind> kinds =
-        Nemeses.all().stream()
-            .filter(kind -> List.of("kill", "pause").contains(kind.name()))
-            .toList();
+        Nemeses.all().stream().filter(kind -> planned.contains(kind.name())).toList();
     ChaosPlan plan =
         new ChaosPlan(
             kinds,
@@ -68,7 +72,8 @@ class ChaosPageTest {
                 at(12),
                 at(14),
                 "n2 frozen",
-                List.of(new Strike.Completed("merge", false)))),
+                List.of(new Strike.Completed("merge", false))),
+            new Strike("stop", at(30), at(31), "n3 stopped", List.of())),
         List.of(
             new Judged(0, at(0), at(6), 900, 100, 50, 400, 10, List.of(), List.of()),
             new Judged(1, at(6), at(11), 500, 0, 0, 250, 0, List.of(), List.of()),
@@ -118,7 +123,33 @@ class ChaosPageTest {
 
   @Test
   void aRunWithoutFindingsSaysSo() {
-    assertThat(ChaosText.of(result(List.of()))).contains("OK: every promise held");
+    assertThat(ChaosText.of(result(List.of())))
+        .contains("OK: every promise held; 2 of 2 faults struck");
+    assertThat(ChaosText.of(result(List.<String>of(), List.<Finding>of())))
+        .contains("OK: every promise held; no fault was planned");
+  }
+
+  @Test
+  void theVerdictCountsTheFaultsThatNeverStruck(@TempDir Path dir) throws IOException {
+    List<String> planned = List.of("kill", "pause", "delay", "resets");
+    ChaosResult result = result(planned, List.of());
+    ChaosPage.write(dir.resolve("chaos.html"), result, "silkkv chaos");
+
+    assertThat(ChaosText.of(result))
+        .containsPattern("delay +0 .* untried")
+        .contains("no finding, but 2 of 4 faults never struck. Run longer")
+        .doesNotContain("every promise held");
+    assertThat(dir.resolve("chaos.html"))
+        .content()
+        .contains("<h1>No finding, but 2 of 4 faults never struck</h1>");
+    assertThat(ChaosText.of(result(planned, List.of(Finding.of("nodes", "n2 ended")))))
+        .contains("VIOLATED: 1 finding; 2 of 4 faults never struck");
+  }
+
+  @Test
+  void aFaultUnderWhichNothingWasCheckedIsNoPass() {
+    assertThat(ChaosText.of(result(List.of("kill", "stop"), List.of())))
+        .contains("no finding, but 1 of 2 faults struck while nothing was checked");
   }
 
   @Test

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 /**
  * The declaration of each engine option: name, type and range, default, whether an open engine
  * follows a change, and effect. Validation, configuration, the admin call and the status follow
- * from it; a test compares it with the table in engine/docs/options.md. Code reads an option
+ * from it; a test compares it with the table in the engine's documentation. Code reads an option
  * through an accessor of {@link EngineOptions}.
  */
 // Types and values are immutable, which their declarations cannot say.

@@ -1,9 +1,15 @@
 package io.silkkv.ops.windows;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,6 +21,31 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 @EnabledOnOs(OS.LINUX)
 class WindowsFilesIT {
+  @Test
+  void theRulesTellFilesOfNioFromThoseOfJavaIo(@TempDir Path dir) throws Exception {
+    Path root = dir.toRealPath();
+    WindowsRules rules = new WindowsRules(root.getFileSystem().provider(), root);
+    Path file = Files.createFile(Files.createDirectory(root.resolve("engine")).resolve("CURRENT"));
+    Path free = root.resolve("free");
+
+    var shared = FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+    try (shared) {
+      rules.checkDelete(file);
+      rules.checkMove(file, free);
+      assertThatIOException().isThrownBy(() -> rules.checkMove(free, file));
+      assertThatIOException().isThrownBy(() -> rules.checkMove(file.getParent(), free));
+    }
+    var exclusive = new RandomAccessFile(file.toFile(), "r");
+    try (exclusive) {
+      assertThatIOException().isThrownBy(() -> rules.checkDelete(file));
+    }
+    rules.checkMove(file.getParent(), free);
+    for (String name : List.of("current", "12:00", "aux.log")) {
+      assertThatIOException().isThrownBy(() -> rules.checkName(file.resolveSibling(name)));
+    }
+    assertThat(rules.refusals()).hasSize(6);
+  }
+
   @Test
   void theNodeDoesNothingThatWindowsRefuses(@TempDir Path dir) throws Exception {
     Path output = dir.resolve("output");

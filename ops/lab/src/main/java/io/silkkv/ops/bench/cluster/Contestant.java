@@ -174,7 +174,7 @@ public final class Contestant {
   /**
    * Runs a load.
    *
-   * @throws OpsException when no call succeeded
+   * @throws OpsException when no call succeeded, unless the load has a limit that it may break
    */
   @CanIgnoreReturnValue
   public Measurement drive(String workload, int round, Drive drive)
@@ -205,7 +205,7 @@ public final class Contestant {
     }
     ServerFigures used = ServerFigures.read(system.pids()).since(before);
     LoadResult result = answer.load();
-    if (result.rate() == 0) {
+    if (result.rate() == 0 && drive.p99LimitMillis() == 0) {
       throw new OpsException(
           ExitCode.UNAVAILABLE,
           "no call of " + what + " succeeded: " + String.join("; ", result.firstErrors()));

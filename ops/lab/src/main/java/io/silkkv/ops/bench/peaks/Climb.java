@@ -57,7 +57,7 @@ final class Climb {
   static Optional<Peaks> throughSlice(Peaks first, Trials trials)
       throws IOException, InterruptedException {
     Peaks burst = first;
-    if (trials.sample(first).keepsLimit()) {
+    if (trials.prove(first).keepsLimit()) {
       while (trials.sample(burst.higher()).keepsLimit()) {
         burst = burst.higher();
       }

@@ -1,7 +1,5 @@
 package io.silkkv.ops.bench.peaks;
 
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.cluster.Contestant;
 import io.silkkv.ops.bench.cluster.Fault;
 import io.silkkv.ops.bench.cluster.Reruns;
@@ -90,15 +88,7 @@ final class PeakRounds implements Climb.Trials {
   private boolean isRested(int number) throws IOException, InterruptedException {
     List<Path> disks = cluster.system().dataDirectories();
     BlockDevice.Traffic before = BlockDevice.traffic(disks);
-    Measurement rest;
-    try {
-      rest = watch(plan.peaks(), GRACE, Loads.REST, number).round();
-    } catch (OpsException e) {
-      if (e.exitCode() != ExitCode.UNAVAILABLE) {
-        throw e;
-      }
-      return false;
-    }
+    Measurement rest = watch(plan.peaks(), GRACE, Loads.REST, number).round();
     runner.report(rest);
     double calmBytes =
         CALM_SHARE * plan.hardware().devices().limit() * GRACE.seconds() * disks.size();

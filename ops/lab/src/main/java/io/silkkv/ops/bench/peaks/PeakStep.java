@@ -4,8 +4,10 @@ import io.silkkv.ops.bench.cluster.Contestant;
 import io.silkkv.ops.bench.cluster.CpuTicks;
 import io.silkkv.ops.bench.frame.Sampler;
 import io.silkkv.ops.bench.generator.Drive;
+import io.silkkv.ops.bench.generator.Retries;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.report.Backlog;
+import io.silkkv.ops.bench.report.Loads;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.scenario.Step;
@@ -39,7 +41,7 @@ record PeakStep(PeakPlan plan, Peaks peaks, Stretch stretch, String suffix, int 
   }
 
   Watched watch(Contestant cluster) throws IOException, InterruptedException {
-    Drive drive = stretch.drive(peaks.rate(), peaks.valleyRate());
+
     try (var limits = cluster.machines().memory().enforce();
         var space = new Sampler<>(1, () -> spaceAmplification(cluster));
         var cpu = new Sampler<>(1, CpuTicks::read);
@@ -47,13 +49,7 @@ record PeakStep(PeakPlan plan, Peaks peaks, Stretch stretch, String suffix, int 
             cluster.system() instanceof SilkSystem
                 ? new Sampler<>(1, cluster.replicas()::look)
                 : null) {
-      // A slice's rounds are long, and one that has broken the limit tells nothing more.
-      boolean endsEarly = plan.slice() && suffix.isEmpty();
-      Measurement round =
-          cluster.drive(
-              plan.workload(peaks) + suffix,
-              number,
-              endsEarly ? drive.untilP99Exceeds(peaks.limitMillis()) : drive);
+      Measurement round = cluster.drive(plan.workload(peaks) + suffix, number, drive());
       ReplicaLooks looks =
           watch == null ? ReplicaLooks.NONE : new ReplicaLooks(watch.end(stretch.seconds() + 1));
       List<CpuTicks> ticks = cpu.end(stretch.peakSeconds() + 1);
@@ -87,6 +83,16 @@ record PeakStep(PeakPlan plan, Peaks peaks, Stretch stretch, String suffix, int 
               Unit.digits(round.load().worstMillis(OpFigures::worstP99)), round.load().failed());
       return new Watched(round, looks);
     }
+  }
+
+  /**
+   * A slice's loads are long, so a round ends once it has broken the limit, and any load once a
+   * call has failed.
+   */
+  private Drive drive() {
+    Drive drive = stretch.drive(peaks.rate(), peaks.valleyRate());
+    long limit = Loads.isMeasured(suffix) ? peaks.limitMillis() : Retries.DEADLINE.toMillis();
+    return plan.slice() ? drive.untilP99Exceeds((double) limit) : drive;
   }
 
   /** Of the fullest device, logs included. Each node has one to itself. */

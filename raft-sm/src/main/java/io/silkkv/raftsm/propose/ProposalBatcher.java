@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * {@link ProposalOptions#largeBytes} on travels in an entry of its own. The lanes share nothing but
  * the log behind them: each has its own queue with its own bounds, and its own entries in flight.
  * The log is one sequence, so what is proposed waits for what is in it before; but since so few
- * large entries are in flight at once (by default one, or what a {@link SendWindow} allows), a
- * small command never waits for more than those, however many large ones there are, and large ones
- * are never kept back by small ones. Commands of different lanes may overtake each other, as
- * concurrent calls may.
+ * large entries are in flight at once (by default one, or more across a slow network), a small
+ * command never waits for more than those, however many large ones there are, and large ones are
+ * never kept back by small ones. Commands of different lanes may overtake each other, as concurrent
+ * calls may.
  *
  * <p>While the log is paced, renewals take a third lane to its {@link ProposalSink.Bypass}: the
  * other two are stuck behind their own entries then. Otherwise they share entries as usual.
@@ -84,21 +84,15 @@ public final class ProposalBatcher implements AutoCloseable {
     this.largeBytes = options.largeBytes();
     this.admission = admission;
     this.threads = threads;
-    this.small =
-        new ProposalLane(
-            group, LaneOptions.small(options), new SendWindow(options), sink, clock, threads);
-    this.large =
-        new ProposalLane(
-            group, LaneOptions.large(options), new SendWindow(options), sink, clock, threads);
+    this.small = new ProposalLane(group, LaneOptions.small(options), sink, clock, threads);
+    this.large = new ProposalLane(group, LaneOptions.large(options), sink, clock, threads);
     ProposalSink.Bypass bypass = sink.bypass();
     if (bypass == null) {
       this.renewals = null;
     } else {
       InstantSource capped =
           () -> Instant.ofEpochMilli(Math.min(clock.millis(), bypass.latestMillis()));
-      var lane =
-          new ProposalLane(
-              group, LaneOptions.small(options), new SendWindow(options), bypass, capped, threads);
+      var lane = new ProposalLane(group, LaneOptions.small(options), bypass, capped, threads);
       this.renewals = new Renewals(bypass, lane);
     }
   }

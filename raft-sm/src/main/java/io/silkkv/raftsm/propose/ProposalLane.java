@@ -12,6 +12,8 @@ import io.silkkv.raftsm.WaitMeter;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.propose.LaneState.Batch;
+import io.silkkv.raftsm.propose.SendRule.Decision;
 import io.silkkv.router.Plural;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -20,35 +22,18 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * One lane of a {@link ProposalBatcher}: packs concurrent commands of a group into shared log
- * entries. While no entry of the lane is in flight, a batch is closed at once; while some are, it
- * is closed when it fills an entry and fewer than the allowed ones are in flight (the rule that TCP
- * uses for small segments). A lone command leaves at once, under load they gather while the entry
- * before them is written and replicated, and a bulk load still keeps several full entries under
- * way. What an entry costs is itself, not its bytes, so two half-full ones are slower than one:
- * after an entry ended, the next one waits a moment for the callers that it answered, see {@link
- * ReturnWait}. That wait needs a timer; one is armed at a time, and while entries follow each other
- * it stays armed instead of being started, and its thread being woken, for each of them.
+ * entries. It tells its {@link LaneState} of every change, asks the {@link SendRule} whether an
+ * entry leaves, and sets a timer if the answer depends on the time.
  *
- * <p>Where the network takes most of an entry's time, that rule would add half a round trip to each
- * command. There, entries that are not full overlap too, as far as the {@link SendWindow} allows.
- *
- * <p>Under a light load there is nobody to share an entry with, so nobody waits: up to {@value
- * #FEW} commands travel in entries of their own.
- *
- * <p>Near the volume's limit on IOPS, entries that are not full keep a distance ({@link
- * EntryPace}). Commands then gather here, and not in the volume's queue, where reads would wait
- * with them.
- *
- * <p>Steps that finish transactions have no caller who waits and returns. They go first in an
- * entry, so that its other commands find their locks gone, and count neither as load nor as
- * callers. Alone they wait a moment for any other command, even under a light load: one entry then
- * ends a caller's transaction and begins the next.
+ * <p>Steps that finish transactions go first in an entry, so that its other commands find their
+ * locks gone.
  *
  * <p>When more waits than an entry takes, senders get equal shares of its bytes ({@link
  * FairQueue}). A command whose caller would not get the outcome in time is refused, or dropped
@@ -64,13 +49,7 @@ import org.slf4j.LoggerFactory;
 final class ProposalLane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProposalLane.class);
 
-  private static final long NANOS_PER_MICRO = 1_000;
-
-  /** Commands under way at a time that are a light load. */
-  private static final int FEW = 3;
-
-  /** So many entries in a row must have ended under such a load. */
-  private static final int LIGHT_ENTRIES = 32;
+  private static final Runnable NOTHING = () -> {};
 
   /** More is not copied on an event loop, where gets would wait for it. */
   private static final int MOST_LOOP_BYTES = 128 << 10;
@@ -84,8 +63,10 @@ final class ProposalLane implements AutoCloseable {
   private final InstantSource clock;
   private final ProposalThreads threads;
 
-  /** The shortest wait. A timer armed for longer would be late for one that begins meanwhile. */
-  private final int timerMicros;
+  // Made once, since a lone caller needs them for each command.
+  private final Runnable drainTask = this::drain;
+  private final Runnable drainOnExecutor = () -> schedule(false);
+  private final Runnable drainOnLoop = () -> schedule(true);
 
   private final Object lock = new Object();
 
@@ -100,41 +81,14 @@ final class ProposalLane implements AutoCloseable {
   private final Backlog backlog = new Backlog();
 
   @GuardedBy("lock")
-  private long queuedBytes;
+  private final LaneState state;
+
+  /** Whether a timer is set for {@link #timerNanos}. Others may be set for later times. */
+  @GuardedBy("lock")
+  private boolean timerSet;
 
   @GuardedBy("lock")
-  private int inFlight;
-
-  @GuardedBy("lock")
-  private int commandsInFlight;
-
-  /** Up to {@link #LIGHT_ENTRIES}. */
-  @GuardedBy("lock")
-  private int lightEntries;
-
-  @GuardedBy("lock")
-  private final ReturnWait wait = new ReturnWait();
-
-  @GuardedBy("lock")
-  private final SendWindow window;
-
-  @GuardedBy("lock")
-  private final EntryPace pace;
-
-  @GuardedBy("lock")
-  private final WorkInFlight work;
-
-  /** When the present wait ends. */
-  @GuardedBy("lock")
-  private long waitEndNanos;
-
-  /** Whether a call of {@link #timeOver} is to come. */
-  @GuardedBy("lock")
-  private boolean timerArmed;
-
-  /** Whether a wait began since the timer was armed: then another one may begin any moment. */
-  @GuardedBy("lock")
-  private boolean waitedSince;
+  private long timerNanos;
 
   /** Whether the task is scheduled or running. */
   @GuardedBy("lock")
@@ -155,53 +109,36 @@ final class ProposalLane implements AutoCloseable {
   @GuardedBy("lock")
   private final WaitMeter waits;
 
-  /** The commands of one entry. */
-  private record Batch(List<QueuedCommand> commands, long bytes, long aheadBytes, long sentNanos) {}
-
   ProposalLane(
       long group,
       LaneOptions options,
-      SendWindow window,
       ProposalSink sink,
       InstantSource clock,
       ProposalThreads threads) {
     this.group = group;
     this.options = options;
-    this.window = window;
-    this.pace = new EntryPace(threads.now());
-    this.work = new WorkInFlight(options.entryBytes());
+    this.state = new LaneState(options, threads.now());
     this.sink = sink;
     this.clock = clock;
     this.threads = threads;
-    this.timerMicros = ReturnWait.micros(options.returnWaitMicros(), 1);
     this.waits = new WaitMeter(threads.now());
   }
 
   /** Takes a command, or fails its future with a {@link ProposalException}. */
   void propose(QueuedCommand command) {
     ProposalException refusal;
-    boolean wake = false;
-    boolean onLoop = false;
-    boolean arm = false;
+    Runnable next = NOTHING;
     synchronized (lock) {
       refusal = refusal(command);
       if (refusal == null) {
-        arm = enqueue(command);
-        wake = !draining && mayLeave();
-        draining |= wake;
-        onLoop = isLight() && queuedBytes <= MOST_LOOP_BYTES;
+        enqueue(command);
+        next = plan(command.sinceNanos, state.isLight() && state.queuedBytes <= MOST_LOOP_BYTES);
       }
     }
     if (refusal != null) {
       command.future.completeExceptionally(refusal);
     }
-    if (wake) {
-      Executor loop = onLoop ? threads.callersLoop().get() : null;
-      schedule(loop == null ? threads.executor() : loop);
-    }
-    if (arm) {
-      arm(timerMicros);
-    }
+    next.run();
   }
 
   @GuardedBy("lock")
@@ -233,32 +170,31 @@ final class ProposalLane implements AutoCloseable {
             + " is overloaded, with "
             + Plural.of(queue.size(), "command")
             + " of "
-            + queuedBytes
+            + state.queuedBytes
             + " bytes waiting; retry later");
   }
 
-  /**
-   * @return whether the timer is to be armed
-   */
   @GuardedBy("lock")
-  private boolean enqueue(QueuedCommand command) {
-    queuedBytes += command.encoded.length;
-    if (!command.finishes()) {
+  private void enqueue(QueuedCommand command) {
+    if (command.finishes()) {
+      finishing.add(command);
+    } else {
       queue.add(command.sender, command);
-      return false;
     }
-    boolean alone = queue.isEmpty() && finishing.isEmpty();
-    finishing.add(command);
-    return options.returnWaitMicros() > 0
-        && alone
-        && wait.beginForAny()
-        && waitFrom(command.sinceNanos, options.returnWaitMicros());
+    state.queued(command.encoded.length, command.finishes(), command.sinceNanos);
+  }
+
+  @GuardedBy("lock")
+  private QueuedCommand dequeue() {
+    QueuedCommand next = finishing.isEmpty() ? queue.remove() : finishing.remove();
+    state.dequeued(next.encoded.length, next.finishes());
+    return next;
   }
 
   @GuardedBy("lock")
   private boolean hasRoom(int bytes, long times) {
-    return queue.size() + finishing.size() < times * options.queuedCommands()
-        && queuedBytes + bytes <= times * options.queuedBytes();
+    return state.queuedCommands() < times * options.queuedCommands()
+        && state.queuedBytes + bytes <= times * options.queuedBytes();
   }
 
   /** A sender that fills the queue must not lock out those that ask for little. */
@@ -278,9 +214,9 @@ final class ProposalLane implements AutoCloseable {
     long now = threads.now();
     synchronized (lock) {
       return new LaneFigures(
-          queue.size() + finishing.size(),
-          queuedBytes,
-          inFlight,
+          state.queuedCommands(),
+          state.queuedBytes,
+          state.entriesInFlight,
           waits.figures(now),
           refusedCommands,
           proposedEntries);
@@ -296,7 +232,9 @@ final class ProposalLane implements AutoCloseable {
       dropped = new ArrayList<>(queue.drain());
       dropped.addAll(finishing);
       finishing.clear();
-      queuedBytes = 0;
+      for (QueuedCommand command : dropped) {
+        state.dequeued(command.encoded.length, command.finishes());
+      }
     }
     ProposalException why =
         ProposalException.of(
@@ -308,13 +246,58 @@ final class ProposalLane implements AutoCloseable {
     }
   }
 
-  private void schedule() {
-    schedule(threads.executor());
+  /**
+   * Asks the rule after a change.
+   *
+   * @param onLoop whether the caller's event loop should close the entry
+   * @return what to do once the lock is released
+   */
+  @GuardedBy("lock")
+  private Runnable plan(long now, boolean onLoop) {
+    if (draining) {
+      return NOTHING;
+    }
+    Decision decision = SendRule.decide(state, now);
+    if (decision == Decision.SEND) {
+      draining = true;
+      return onLoop ? drainOnLoop : drainOnExecutor;
+    }
+    long until = decision.untilNanos(state);
+    // Most waits end early. Their timer serves the next ones, which saves its thread a wakeup each.
+    if (!decision.isTimed() || (timerSet && timerNanos - until <= 0)) {
+      return NOTHING;
+    }
+    timerSet = true;
+    timerNanos = until;
+    return () -> setTimer(until, now);
   }
 
-  private void schedule(Executor executor) {
+  private void setTimer(long until, long now) {
+    int micros = (int) TimeUnit.NANOSECONDS.toMicros(until - now - 1) + 1;
     try {
-      executor.execute(this::drain);
+      threads.after(micros, () -> timerEnded(until, false));
+    } catch (RejectedExecutionException shutDown) {
+      timerEnded(until, true);
+    }
+  }
+
+  private void timerEnded(long until, boolean shutDown) {
+    long now = threads.now();
+    Runnable next;
+    synchronized (lock) {
+      timerSet &= timerNanos != until;
+      if (shutDown) {
+        state.stopWaiting(now);
+      }
+      next = plan(now, false);
+    }
+    next.run();
+  }
+
+  private void schedule(boolean onLoop) {
+    Executor loop = onLoop ? threads.callersLoop().get() : null;
+    try {
+      (loop == null ? threads.executor() : loop).execute(drainTask);
     } catch (RejectedExecutionException shutDown) {
       close();
     }
@@ -370,44 +353,19 @@ final class ProposalLane implements AutoCloseable {
   /** The commands of the next entry; null when none may leave now, which ends the task. */
   private @Nullable Batch take() {
     List<Runnable> refusals = new ArrayList<>(0);
-    Batch batch = null;
-    int pauseMicros = 0;
+    Batch batch;
+    Runnable next;
     long spacingNanos = threads.entrySpacingNanos().getAsLong();
     long now = threads.now();
     synchronized (lock) {
-      if (mayLeave()) {
-        batch = fill(now, refusals);
-      }
+      boolean leaves = SendRule.decide(state, now) == Decision.SEND;
+      batch = leaves ? fill(spacingNanos, now, refusals) : null;
       draining = batch != null;
-      if (draining) {
-        pauseMicros = pace.sent(spacingNanos, now);
-      }
+      next = plan(now, false);
     }
-    if (pauseMicros > 0) {
-      pauseFor(pauseMicros);
-    }
+    next.run();
     refusals.forEach(Runnable::run);
     return batch;
-  }
-
-  private void pauseFor(int micros) {
-    try {
-      threads.after(micros, this::resume);
-    } catch (RejectedExecutionException shutDown) {
-      resume();
-    }
-  }
-
-  private void resume() {
-    boolean wake;
-    synchronized (lock) {
-      pace.resume();
-      wake = !draining && mayLeave();
-      draining |= wake;
-    }
-    if (wake) {
-      schedule();
-    }
   }
 
   /**
@@ -416,15 +374,16 @@ final class ProposalLane implements AutoCloseable {
    * @param refusals gets what tells the callers of dropped commands
    */
   @GuardedBy("lock")
-  private @Nullable Batch fill(long now, List<Runnable> refusals) {
+  private @Nullable Batch fill(long spacingNanos, long now, List<Runnable> refusals) {
     List<QueuedCommand> batch = new ArrayList<>();
     long bytes = 0;
-    while (nextFits(batch.isEmpty() ? Long.MAX_VALUE : work.entryBytes() - bytes)) {
-      QueuedCommand next = finishing.isEmpty() ? queue.remove() : finishing.remove();
-      queuedBytes -= next.encoded.length;
+    int callers = 0;
+    while (nextFits(batch.isEmpty() ? Long.MAX_VALUE : state.entryBytes() - bytes)) {
+      QueuedCommand next = dequeue();
       if (next.claim(backlog, now)) {
         batch.add(next);
         bytes += next.encoded.length;
+        callers += next.finishes() ? 0 : 1;
         waits.add(now - next.sinceNanos, now);
       } else {
         ProposalException why = shed(next, now);
@@ -439,13 +398,9 @@ final class ProposalLane implements AutoCloseable {
     if (batch.isEmpty()) {
       return null;
     }
-    wait.end();
-    inFlight++;
-    commandsInFlight += callers(batch);
     proposedCommands += batch.size();
     proposedEntries++;
-    window.sent(bytes);
-    return new Batch(batch, bytes, work.sent(bytes), now);
+    return state.sent(batch, callers, bytes, spacingNanos, now);
   }
 
   @GuardedBy("lock")
@@ -455,136 +410,15 @@ final class ProposalLane implements AutoCloseable {
     return next != null && next.encoded.length <= room;
   }
 
-  private static int callers(List<QueuedCommand> batch) {
-    int callers = 0;
-    for (QueuedCommand waiting : batch) {
-      callers += waiting.finishes() ? 0 : 1;
-    }
-    return callers;
-  }
-
-  /** Whether an entry may be closed now. */
-  @GuardedBy("lock")
-  private boolean mayLeave() {
-    if ((queue.isEmpty() && finishing.isEmpty()) || !work.hasRoom()) {
-      return false;
-    }
-    boolean held = wait.holds(queue.size());
-    if (pace.isPausing() && queuedBytes < work.entryBytes()) {
-      return false;
-    }
-    if (queuedBytes >= work.entryBytes()
-        || (isLight() && commandsInFlight + queue.size() <= FEW && !(held && queue.isEmpty()))) {
-      return inFlight < options.entriesInFlight() || window.hasRoom(inFlight);
-    }
-    return !held
-        && window.hasRoom(inFlight)
-        && window.isFairShare(queue.size() + finishing.size(), commandsInFlight);
-  }
-
-  @GuardedBy("lock")
-  private boolean isLight() {
-    return lightEntries == LIGHT_ENTRIES;
-  }
-
   private void slotFree(Batch batch) {
-    int answered = callers(batch.commands());
     long now = threads.now();
     long roundTripNanos = sink.roundTripNanos();
-
-    boolean wake;
-    boolean arm = false;
+    Runnable next;
     synchronized (lock) {
-      boolean few = commandsInFlight + queue.size() <= 2 * FEW;
-      lightEntries = few && answered <= FEW ? Math.min(LIGHT_ENTRIES, lightEntries + 1) : 0;
-      inFlight--;
-      window.ended(batch.bytes(), now - batch.sentNanos(), roundTripNanos);
-      work.ended(
-          batch.bytes(), batch.commands().size(), batch.aheadBytes(), now - batch.sentNanos());
+      state.ended(batch, roundTripNanos, now);
       backlog.finished(now - batch.sentNanos());
-      commandsInFlight -= answered;
-      if (options.returnWaitMicros() > 0
-          && !isLight()
-          && inFlight == 0
-          && !closed
-          && wait.begin(answered, queue.size())) {
-        int micros = ReturnWait.micros(options.returnWaitMicros(), answered);
-        // Callers of transactions may need the vote of another group before they return.
-        arm = waitFrom(now, answered < batch.commands().size() ? 2 * micros : micros);
-      }
-      wake = !draining && mayLeave();
-      draining |= wake;
+      next = plan(now, false);
     }
-    if (wake) {
-      schedule();
-    }
-    if (arm) {
-      arm(timerMicros);
-    }
-  }
-
-  /**
-   * @return whether the timer is to be armed
-   */
-  @GuardedBy("lock")
-  private boolean waitFrom(long now, int micros) {
-    waitEndNanos = now + micros * NANOS_PER_MICRO;
-    waitedSince = true;
-    boolean arm = !timerArmed;
-    timerArmed = true;
-    return arm;
-  }
-
-  private void arm(int micros) {
-    try {
-      threads.after(micros, this::timeOver);
-    } catch (RejectedExecutionException shutDown) {
-      boolean wake;
-      synchronized (lock) {
-        timerArmed = false;
-        wake = endWait();
-      }
-      if (wake) {
-        schedule();
-      }
-    }
-  }
-
-  /** The timer's time has come: for the present wait, for one that has ended, or too early. */
-  private void timeOver() {
-    long now = threads.now();
-    boolean wake = false;
-    int again = 0;
-    synchronized (lock) {
-      if (!wait.isWaiting()) {
-        again = waitedSince ? timerMicros : 0;
-      } else if (now - waitEndNanos < 0) {
-        again =
-            (int)
-                Math.min(timerMicros, (waitEndNanos - now + NANOS_PER_MICRO - 1) / NANOS_PER_MICRO);
-      } else {
-        wake = endWait();
-      }
-      waitedSince = wait.isWaiting();
-      again = closed ? 0 : again;
-      timerArmed = again > 0;
-    }
-    if (wake) {
-      schedule();
-    }
-    if (again > 0) {
-      arm(again);
-    }
-  }
-
-  /**
-   * @return whether the task is to be scheduled
-   */
-  @GuardedBy("lock")
-  private boolean endWait() {
-    wait.expire();
-    boolean wake = !draining && mayLeave();
-    draining |= wake;
-    return wake;
+    next.run();
   }
 }

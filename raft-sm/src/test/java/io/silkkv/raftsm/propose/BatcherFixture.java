@@ -14,9 +14,11 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.Entries;
 import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.ShardCommand;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -85,6 +87,12 @@ abstract class BatcherFixture {
 
   static Command command(String key, int valueBytes) {
     return Command.of(new WriteBatch().put(Slice.utf8(key), Slice.wrap(new byte[valueBytes])));
+  }
+
+  /** For a {@link LaneState}, which only counts them. */
+  static List<QueuedCommand> queued(int count) {
+    var command = new ShardCommand(7, command("k", 0));
+    return Collections.nCopies(count, new QueuedCommand(command, new byte[0], null, null, 0));
   }
 
   /** Ends an entry as the state machine would; versions start with the given one. */

@@ -102,17 +102,36 @@ class ProposalWaitTest extends BatcherFixture {
   }
 
   @Test
-  void theTimerStaysArmedWhileEntriesFollowEachOtherAndRestsAfterwards() {
+  void theTimerRestsWhenNothingWaits() {
     ProposalBatcher waiting = batcher(WAITING, log::add);
     propose(waiting, "a", "b", "c");
     complete(log.remove(), 1);
     propose(waiting, "a2");
-    assertThat(log).hasSize(1);
+    complete(log.remove(), 2);
 
     timer.remove().run();
-    assertThat(timer).as("another wait may begin any moment").hasSize(1);
+    assertThat(timer).isEmpty();
+  }
+
+  @Test
+  void aShortWaitDoesNotLastUntilTheTimerOfALongOne() {
+    ProposalBatcher waiting =
+        batcher(new ProposalOptions(2, 1, ALL_SMALL, 5_000, 9_000, 99, 9_000, 500, 7), log::add);
+    propose(waiting, Collections.nCopies(32, "k").toArray(String[]::new));
+    complete(log.remove(), 1);
+    propose(waiting, "k");
     timer.remove().run();
-    assertThat(timer).as("none began").isEmpty();
+    complete(log.remove(), 2);
+    propose(waiting, "waits for up to 500 us");
+    var unused = waiting.propose(7, command("fills an entry", 5_000));
+    propose(waiting, "waits for up to 125 us");
+    drainLog();
+    long since = nanos;
+
+    timer.removeLast().run();
+
+    assertThat(log).hasSize(1);
+    assertThat(nanos - since).isEqualTo(125_000);
   }
 
   @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A batcher before a log with a round trip, in virtual microseconds. */
-class SendWindowTest {
+class RoundTripTest {
   /** What an entry costs the nodes. They work on one at a time. */
   private static final int WORK = 200;
 

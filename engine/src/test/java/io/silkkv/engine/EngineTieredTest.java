@@ -129,6 +129,9 @@ class EngineTieredTest {
       overwrite(node, shard, 20);
       assertThat(shard.levels().tables(Levels.LAST - 1)).isEqualTo(middle);
 
+      // Only the tables that a run overlaps are taken along.
+      shard.put(0, VALUE);
+      shard.put(KEYS - 1, VALUE);
       overwrite(node, shard, 80);
       assertThat(shard.levels().tables(Levels.LAST - 1)).isEmpty();
     }

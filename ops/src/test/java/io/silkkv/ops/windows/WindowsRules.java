@@ -94,8 +94,8 @@ final class WindowsRules {
             files.add(new OpenFile(path, sharesDelete));
           }
         }
-      } catch (IOException closedMeanwhile) {
-        continue;
+      } catch (IOException expected) {
+        // It was closed meanwhile.
       }
     }
     return files;

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * What a client was built with; see {@link KvClientBuilder} for meanings and defaults.
  *
  * @param endpoints nodes to ask for the shard map, {@code host:port}
+ * @param endpointsOnly whether no other address may be called
  * @param cluster the cluster with which all I/O threads stay
  * @param deadlineNanos how long a call may take with all its attempts
  * @param attemptNanos how long one attempt may take before another node is asked
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ClientOptions(
     List<HostPort> endpoints,
+    boolean endpointsOnly,
     ClusterPin cluster,
     long deadlineNanos,
     long attemptNanos,

@@ -72,7 +72,8 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     this.limit = limit;
     this.retryPolicy = new RetryPolicy(runtime.random());
     this.sessions = new WriteSessions(runtime.sessionIds(), this::closeSession);
-    this.streams = new NodeStreams(this::open);
+    this.streams =
+        new NodeStreams(this::open, options.endpointsOnly() ? options.endpoints() : List.of());
     this.routes =
         new RouteCache(options.endpoints(), streams, runtime.nanoTime(), sessions::retain);
     this.loader =
@@ -328,7 +329,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   private Attempt attempt(
       Operation<?> operation, Shard shard, NodeInfo node, ReadMode mode, CallWindow window) {
     long now = now();
-    String address = routes.address(node);
+    String address = streams.allowedFor(routes.address(node));
     long timeout = liveness.timeoutNanos(operation, window, now);
     long millis = TimeUnit.NANOSECONDS.toMillis(Math.min(operation.deadlineNanos() - now, timeout));
     String leader = routes.leaderOf(shard);

@@ -31,6 +31,7 @@ public final class KvClientBuilder {
   private static final int BACKGROUND_PATIENCE = 10;
 
   private final List<HostPort> endpoints = new ArrayList<>();
+  private boolean endpointsOnly;
   private Supplier<ClusterPin> cluster = ClusterPin::new;
   private @Nullable Duration deadline;
   private @Nullable Duration attemptTimeout;
@@ -69,6 +70,17 @@ public final class KvClientBuilder {
   /** Adds several nodes. */
   public KvClientBuilder endpoints(Iterable<String> addresses) {
     addresses.forEach(this::endpoint);
+    return this;
+  }
+
+  /**
+   * Whether the client connects to its endpoints only, and never to an address from the shard map;
+   * default false. Use it if all calls must pass a proxy, or a firewall allows no other address. A
+   * call for a node that no endpoint leads to is forwarded, which takes one more hop. While all
+   * endpoints are down, calls fail.
+   */
+  public KvClientBuilder endpointsOnly(boolean only) {
+    endpointsOnly = only;
     return this;
   }
 
@@ -308,6 +320,7 @@ public final class KvClientBuilder {
     }
     return new ClientOptions(
         List.copyOf(endpoints),
+        endpointsOnly,
         cluster.get(),
         nanos(deadline, DEADLINE),
         nanos(attemptTimeout, ATTEMPT_TIMEOUT),

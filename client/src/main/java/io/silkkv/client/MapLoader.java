@@ -207,6 +207,7 @@ final class MapLoader {
       map.nodes().forEach(node -> known.add(routes.address(node)));
     }
     endpoints.forEach(endpoint -> known.add(endpoint.toString()));
+    known.removeIf(address -> !streams.isAllowed(address));
     List<String> order = new ArrayList<>(known);
     Collections.rotate(order, -routes.turn() % order.size());
     routes.nextTurn();

@@ -1,6 +1,9 @@
 package io.silkkv.client;
 
+import io.silkkv.router.HostPort;
 import io.silkkv.router.Link;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,8 +29,26 @@ final class NodeStreams {
   /** When each address last led to the wrong node. */
   private final Map<String, Long> reconnectedAt = new HashMap<>();
 
-  NodeStreams(Function<String, NodeStream> opener) {
+  /** The only addresses that may be called; empty if any may. They take turns as stand-ins. */
+  private final List<String> allowed;
+
+  NodeStreams(Function<String, NodeStream> opener, List<HostPort> allowed) {
     this.opener = opener;
+    this.allowed = new ArrayList<>(allowed.stream().map(HostPort::toString).toList());
+  }
+
+  /** Whether the application lets the client connect there. */
+  boolean isAllowed(String address) {
+    return allowed.isEmpty() || allowed.contains(address);
+  }
+
+  /** The address if it is allowed; else one that is, whose node forwards the call. */
+  String allowedFor(String address) {
+    if (isAllowed(address)) {
+      return address;
+    }
+    Collections.rotate(allowed, 1);
+    return allowed.stream().filter(this::isUsable).findFirst().orElse(allowed.get(0));
   }
 
   /** The stream to an address; made, but not connected, when it is asked for first. */
@@ -72,7 +93,9 @@ final class NodeStreams {
   }
 
   void markUnreachable(String address) {
-    unreachable.add(address);
+    if (isAllowed(address)) {
+      unreachable.add(address);
+    }
   }
 
   void markReachable(String address) {
@@ -85,7 +108,7 @@ final class NodeStreams {
 
   /** Whether a call has a chance there now. */
   boolean isUsable(String address) {
-    if (unreachable.contains(address)) {
+    if (unreachable.contains(address) || !isAllowed(address)) {
       return false;
     }
     for (Map<String, NodeStream> streams : all) {

@@ -111,6 +111,7 @@ final class WatchStreams {
     if (map != null) {
       map.nodes().forEach(node -> candidates.add(routes.address(node)));
     }
+    candidates.removeIf(each -> !nodes.isAllowed(each));
     failedAt.keySet().retainAll(candidates);
     String address =
         Collections.min(

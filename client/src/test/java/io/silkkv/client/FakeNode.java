@@ -1,10 +1,12 @@
 package io.silkkv.client;
 
+import io.grpc.Attributes;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -32,6 +34,7 @@ final class FakeNode {
   private final String id;
   private final int port;
   private final List<StreamObserver<StreamResponse>> streams = new CopyOnWriteArrayList<>();
+  private final AtomicLong connections = new AtomicLong();
   private final AtomicLong opened = new AtomicLong();
   private final AtomicLong messages = new AtomicLong();
   private final AtomicLong calls = new AtomicLong();
@@ -68,6 +71,11 @@ final class FakeNode {
 
   long mapRequests() {
     return mapRequests.get();
+  }
+
+  /** Connections that clients ever made. */
+  long connections() {
+    return connections.get();
   }
 
   /** Streams that clients ever opened. */
@@ -126,6 +134,14 @@ final class FakeNode {
       return NettyServerBuilder.forAddress(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), onPort), credentials)
           .maxInboundMessageSize(Limits.MESSAGE_BYTES)
+          .addTransportFilter(
+              new ServerTransportFilter() {
+                @Override
+                public Attributes transportReady(Attributes attributes) {
+                  connections.incrementAndGet();
+                  return attributes;
+                }
+              })
           .addService(ServerInterceptors.intercept(new KvFake(), guards))
           .addService(ServerInterceptors.intercept(new AdminFake(), guards))
           .build()

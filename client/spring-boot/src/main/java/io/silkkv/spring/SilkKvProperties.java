@@ -24,6 +24,8 @@ import org.springframework.util.StringUtils;
  * @param endpoints Nodes to ask for the shard map, as host:port. The default is 127.0.0.1:7400.
  * @param endpoint Another name for endpoints, as in the variable SILKKV_ENDPOINT. It applies only
  *     if endpoints is not set.
+ * @param endpointsOnly Whether to connect to the endpoints only, and never to an address from the
+ *     shard map.
  * @param clusterId Id of the cluster that the endpoints must belong to, as silkkv status shows it.
  *     The default is the variable SILKKV_EXPECTED_CLUSTER_ID.
  * @param deadline Limit for a call with its retries. The client's default is 5s.
@@ -34,6 +36,7 @@ import org.springframework.util.StringUtils;
 record SilkKvProperties(
     @Nullable List<String> endpoints,
     @Nullable List<String> endpoint,
+    @DefaultValue("false") boolean endpointsOnly,
     @Nullable String clusterId,
     @Nullable Duration deadline,
     @Nullable String token,
@@ -108,7 +111,7 @@ record SilkKvProperties(
     if (addresses().isEmpty()) {
       throw invalid("endpoints", "", "Name at least one node, as host:port.");
     }
-    builder.endpoints(addresses());
+    builder.endpoints(addresses()).endpointsOnly(endpointsOnly);
     applyClusterId(builder, environment);
     if (deadline != null) {
       builder.deadline(deadline);

@@ -25,7 +25,7 @@
       <groupId>io.silkkv</groupId>
       <artifactId>silkkv-ops</artifactId>
     </dependency>
-    <!-- For chaos in containers. -->
+    <!-- For its TCP proxy, and for chaos in containers. -->
     <dependency>
       <groupId>io.silkkv</groupId>
       <artifactId>silkkv-testkit-cluster</artifactId>
@@ -152,6 +152,17 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution>
+            <id>dist-test-kit</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>silkkv-testkit-cluster</includeArtifactIds>
+              <outputDirectory>${dist.dir}/lab</outputDirectory>
+            </configuration>
+          </execution>
           <!-- Testcontainers, with what of its tree lib/ lacks. Only chaos sees it. -->
           <execution>
             <id>dist-containers</id>
@@ -160,7 +171,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>silkkv-testkit-cluster,testcontainers,docker-java-api,docker-java-transport,docker-java-transport-zerodep,duct-tape,jackson-annotations,jna,commons-compress,commons-lang3</includeArtifactIds>
+              <includeArtifactIds>testcontainers,docker-java-api,docker-java-transport,docker-java-transport-zerodep,duct-tape,jackson-annotations,jna,commons-compress,commons-lang3</includeArtifactIds>
               <outputDirectory>${dist.dir}/containers</outputDirectory>
             </configuration>
           </execution>

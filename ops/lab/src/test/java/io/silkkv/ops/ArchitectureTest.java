@@ -41,7 +41,7 @@ class ArchitectureTest {
   private static final String REQUEST_PATH = "io.silkkv.node.rpc";
   private static final String CLIENT = "io.silkkv.client..";
   private static final String RESP = "io.silkkv.resp..";
-  private static final String TEST_CLUSTER = "io.silkkv.testkit.cluster..";
+  private static final String TEST_CLUSTER = "io.silkkv.testkit..";
   private static final String OPS = "io.silkkv.ops..";
   private static final String ENGINE_BENCH = "io.silkkv.ops.bench.engine..";
   private static final String ENGINE_COMMANDS = "io.silkkv.ops.engine..";

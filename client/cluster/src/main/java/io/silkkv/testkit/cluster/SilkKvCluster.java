@@ -1,6 +1,7 @@
 package io.silkkv.testkit.cluster;
 
 import io.silkkv.client.KvClient;
+import io.silkkv.testkit.internal.SuppressForbidden;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.certs.CertificateDirectory;
 import io.silkkv.ops.certs.Subject;
 import io.silkkv.ops.local.LocalCluster;
-import io.silkkv.ops.network.TcpProxy;
+import io.silkkv.ops.network.LoopbackProxy;
 import io.silkkv.v1.AccessRole;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessUser;
@@ -34,7 +34,7 @@ public record ApplicationUser(LocalCluster cluster) {
     Duration life = Duration.ofDays(CertificateDirectory.LEAF_DAYS);
     certificates.issue(Subject.client(NAME), life);
     for (String node : cluster.spec().nodeIds()) {
-      certificates.issue(Subject.node(node, List.of(TcpProxy.LISTEN_HOST)), life);
+      certificates.issue(Subject.node(node, List.of(LoopbackProxy.LISTEN_HOST)), life);
     }
   }
 

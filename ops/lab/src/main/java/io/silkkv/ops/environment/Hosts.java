@@ -1,7 +1,7 @@
 package io.silkkv.ops.environment;
 
 import io.silkkv.ops.device.RamDisk;
-import io.silkkv.ops.network.TcpProxy;
+import io.silkkv.testkit.internal.network.TcpProxy;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;

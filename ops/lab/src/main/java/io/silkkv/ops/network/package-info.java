@@ -1,4 +1,4 @@
-/** Faults of the network, and a TCP proxy that makes them between processes of this machine. */
+/** Puts the TCP proxy of the test kit between processes of this machine. */
 @NullMarked
 package io.silkkv.ops.network;
 

@@ -9,7 +9,7 @@ import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
 import io.silkkv.ops.local.ClusterWish;
-import io.silkkv.ops.network.Delays;
+import io.silkkv.testkit.internal.network.Delays;
 import io.silkkv.v1.ReplicaStatus;
 import java.nio.file.Path;
 import java.time.Duration;

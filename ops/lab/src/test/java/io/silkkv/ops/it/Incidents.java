@@ -13,7 +13,8 @@ import io.silkkv.ops.local.ClusterDirectory;
 import io.silkkv.ops.local.ClusterSpec;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.NodeProcess;
-import io.silkkv.ops.network.TcpProxy;
+import io.silkkv.ops.network.LoopbackProxy;
+import io.silkkv.testkit.internal.network.TcpProxy;
 import io.silkkv.v1.EngineOptionStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +85,7 @@ final class Incidents {
             root,
             wish,
             List.of(
-                "node.listen-host=" + TcpProxy.LISTEN_HOST,
+                "node.listen-host=" + LoopbackProxy.LISTEN_HOST,
                 "node.warm-up-millis=0",
                 "io.device-rate=200MB/s",
                 "placement.automatic=false"));
@@ -100,7 +101,7 @@ final class Incidents {
       disks.put(node, disk);
       addresses.put(node, List.of(spec.address(node), spec.raftAddress(node)));
     }
-    proxy = TcpProxy.before(addresses, this::pids, System::nanoTime, new Random(1));
+    proxy = LoopbackProxy.before(addresses, this::pids, System::nanoTime, new Random(1));
     leftovers.add("proxy", proxy::close);
     leftovers.add("cluster", cluster::close);
     cluster.restartAll();

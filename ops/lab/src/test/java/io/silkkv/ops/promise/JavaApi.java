@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class JavaApi {
   /** Applications import these packages, so none of their public classes may go unlisted. */
   private static final Pattern FOR_APPLICATIONS =
-      Pattern.compile("io\\.silkkv\\.(client|testkit)\\..*");
+      Pattern.compile("io\\.silkkv\\.(client|testkit)\\.(?!internal\\.).*");
 
   /** Public only because a record shows its component and its interfaces. */
   private static final Pattern INTERNAL =
@@ -77,7 +77,7 @@ final class JavaApi {
         .filter(method -> !method.getName().matches("equals|hashCode|toString"))
         .map(Method::toGenericString)
         .forEach(facts::add);
-    inheritedDefaults(type).forEach(facts::add);
+    inherited(type).forEach(facts::add);
     return facts.stream()
         .map(fact -> type.getName() + ": " + fact.replace(type.getName() + ".", ""))
         .map(fact -> fact.replaceAll("\\b(public|final|abstract|default|synchronized) ", ""))
@@ -85,10 +85,13 @@ final class JavaApi {
         .filter(fact -> !INTERNAL.matcher(fact).find());
   }
 
-  /** A method that moves into an interface is still there for its callers. */
-  private Stream<String> inheritedDefaults(Class<?> type) {
+  /** A method that moves into an interface or an abstract class is still there for its callers. */
+  private Stream<String> inherited(Class<?> type) {
     return Stream.of(type.getMethods())
-        .filter(method -> method.isDefault() && !method.isSynthetic())
+        .filter(method -> Modifier.isAbstract(method.getDeclaringClass().getModifiers()))
+        .filter(method -> !Modifier.isAbstract(method.getModifiers()) && !method.isSynthetic())
+        .filter(method -> !Modifier.isStatic(method.getModifiers()))
+        .filter(method -> !method.getName().matches("equals|hashCode|toString"))
         .filter(method -> isOffered(method.getDeclaringClass().getName()))
         .map(
             method ->

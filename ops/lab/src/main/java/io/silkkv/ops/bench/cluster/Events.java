@@ -4,8 +4,8 @@ import io.silkkv.ops.bench.load.Settling;
 import io.silkkv.ops.bench.system.ClusterSystem;
 import io.silkkv.ops.device.HeldFault;
 import io.silkkv.ops.environment.Disks;
-import io.silkkv.ops.network.Network;
-import io.silkkv.ops.network.TcpProxy;
+import io.silkkv.testkit.internal.network.Network;
+import io.silkkv.testkit.internal.network.TcpProxy;
 import java.io.Closeable;
 import java.io.IOException;
 

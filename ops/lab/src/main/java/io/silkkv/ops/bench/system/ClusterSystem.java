@@ -5,7 +5,8 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.local.FreePorts;
-import io.silkkv.ops.network.TcpProxy;
+import io.silkkv.ops.network.LoopbackProxy;
+import io.silkkv.testkit.internal.network.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,14 +125,14 @@ public interface ClusterSystem extends AutoCloseable {
 
   /** Before the start: puts a proxy before all ports. It knows the members by their end points. */
   default TcpProxy behindProxy(LongSupplier nanoClock) throws IOException {
-    Proxied servers = listenAt(TcpProxy.LISTEN_HOST);
+    Proxied servers = listenAt(LoopbackProxy.LISTEN_HOST);
     Map<String, List<String>> addresses = new HashMap<>();
     for (int member = 0; member < members(); member++) {
       String endpoint = endpoints().get(member);
       addresses.put(
           endpoint, Stream.of(endpoint, servers.peerAddresses().get(member)).distinct().toList());
     }
-    return TcpProxy.before(addresses, servers.pids(), nanoClock, new Random(0));
+    return LoopbackProxy.before(addresses, servers.pids(), nanoClock, new Random(0));
   }
 
   /** Starts all members and waits until they serve. */

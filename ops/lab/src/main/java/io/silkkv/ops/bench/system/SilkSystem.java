@@ -11,7 +11,7 @@ import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
-import io.silkkv.ops.network.TcpProxy;
+import io.silkkv.ops.network.LoopbackProxy;
 import io.silkkv.router.Shard;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -284,7 +284,7 @@ public final class SilkSystem implements ClusterSystem {
   /** No proxy stands before this port. */
   private String httpAddress(String node) {
     String address = cluster.spec().httpAddress(node);
-    return listening.isEmpty() ? address : TcpProxy.behind(address);
+    return listening.isEmpty() ? address : LoopbackProxy.behind(address);
   }
 
   @Override

@@ -2,8 +2,8 @@ package io.silkkv.ops.chaos.cluster;
 
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.network.Network;
 import io.silkkv.testkit.cluster.SilkKvCluster;
+import io.silkkv.testkit.internal.network.Network;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

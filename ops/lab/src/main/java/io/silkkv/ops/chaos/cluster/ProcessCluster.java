@@ -11,10 +11,10 @@ import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
-import io.silkkv.ops.network.Delays;
-import io.silkkv.ops.network.Network;
-import io.silkkv.ops.network.TcpProxy;
+import io.silkkv.ops.network.LoopbackProxy;
 import io.silkkv.router.Plural;
+import io.silkkv.testkit.internal.network.Delays;
+import io.silkkv.testkit.internal.network.Network;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -107,7 +107,7 @@ public final class ProcessCluster implements ChaosCluster {
     this.cloud = options.cloud();
     this.hosts = new Hosts(cloud);
     this.settings = new ArrayList<>(options.settings());
-    this.settings.add("node.listen-host=" + TcpProxy.LISTEN_HOST);
+    this.settings.add("node.listen-host=" + LoopbackProxy.LISTEN_HOST);
     ClusterSpec spec = cluster.spec();
     for (String node : diskBytes > 0 ? spec.nodeIds() : List.<String>of()) {
       Path root = cluster.directory().root().resolve("disk-" + node);
@@ -121,7 +121,8 @@ public final class ProcessCluster implements ChaosCluster {
     for (String node : spec.nodeIds()) {
       addresses.put(node, List.of(spec.address(node), spec.raftAddress(node)));
     }
-    hosts.addNetwork(TcpProxy.before(addresses, this::pids, nanoClock, new Random(options.seed())));
+    hosts.addNetwork(
+        LoopbackProxy.before(addresses, this::pids, nanoClock, new Random(options.seed())));
     if (cloud != null) {
 
       new ApplicationUser(cluster).issueCertificates();
@@ -168,12 +169,12 @@ public final class ProcessCluster implements ChaosCluster {
 
   @Override
   public String adminAddress(String node) {
-    return TcpProxy.behind(cluster.spec().address(node));
+    return LoopbackProxy.behind(cluster.spec().address(node));
   }
 
   @Override
   public String httpAddress(String node) {
-    return TcpProxy.behind(cluster.spec().httpAddress(node));
+    return LoopbackProxy.behind(cluster.spec().httpAddress(node));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.silkkv.ops.chaos.nemesis;
 
-import io.silkkv.ops.network.Delays;
-import io.silkkv.ops.network.Network;
+import io.silkkv.testkit.internal.network.Delays;
+import io.silkkv.testkit.internal.network.Network;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

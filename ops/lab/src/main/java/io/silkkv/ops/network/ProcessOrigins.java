@@ -1,5 +1,7 @@
 package io.silkkv.ops.network;
 
+import io.silkkv.testkit.internal.network.Network;
+import io.silkkv.testkit.internal.network.Origins;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -10,14 +12,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
  * Finds out which node opened a connection: Linux lists the sockets of the machine with their
  * ports, and those of each process. Thread-safe.
  */
-final class Origins {
+final class ProcessOrigins implements Origins {
   private static final List<String> TABLES = List.of("net/tcp", "net/tcp6");
   private static final int LOCAL_ADDRESS = 1;
   private static final int INODE = 9;
@@ -29,7 +30,7 @@ final class Origins {
    * @param proc the process file system
    * @param pids process ids by node
    */
-  Origins(Path proc, Supplier<Map<String, Long>> pids) {
+  ProcessOrigins(Path proc, Supplier<Map<String, Long>> pids) {
     this.proc = proc;
     this.pids = pids;
   }
@@ -38,7 +39,8 @@ final class Origins {
    * For the sockets that are open now, by their local port: the node whose process holds one, or
    * {@link Network#CLIENTS}. Takes long, however few are asked for.
    */
-  IntFunction<String> now() throws IOException {
+  @Override
+  public Lookup now() throws IOException {
     Map<String, Integer> ports = ports();
     Map<Integer, String> nodes = new HashMap<>();
     for (Map.Entry<String, Long> node : pids.get().entrySet()) {
@@ -49,7 +51,7 @@ final class Origins {
         }
       }
     }
-    return port -> nodes.getOrDefault(port, Network.CLIENTS);
+    return (door, caller) -> nodes.getOrDefault(caller.getPort(), Network.CLIENTS);
   }
 
   /** The local port of each {@code socket:[inode]}. */

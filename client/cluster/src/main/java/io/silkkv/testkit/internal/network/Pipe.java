@@ -1,4 +1,4 @@
-package io.silkkv.ops.network;
+package io.silkkv.testkit.internal.network;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,9 +66,9 @@ final class Pipe {
   /** Reads what is there, through a scratch buffer. */
   void read(LinkState link, Uplink uplink, long now, Random random, ByteBuffer scratch)
       throws IOException {
-    int count = scratch.capacity();
-    while (hasRoom() && count == scratch.capacity()) {
-      count = from.read(scratch.clear());
+    int count = link.chunkBytes();
+    while (hasRoom() && count == link.chunkBytes()) {
+      count = from.read(scratch.clear().limit(link.chunkBytes()));
       if (count < 0) {
         ended = true;
         return;
@@ -89,6 +89,13 @@ final class Pipe {
       due += link.nanosFor(count);
       waiting.addLast(new Chunk(due, bytes));
       waitingBytes += count;
+    }
+  }
+
+  /** Makes all that waits due. */
+  void hurry(long now) {
+    for (int left = waiting.size(); left > 0; left--) {
+      waiting.addLast(new Chunk(now, waiting.removeFirst().bytes()));
     }
   }
 

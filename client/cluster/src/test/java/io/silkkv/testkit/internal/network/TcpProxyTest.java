@@ -1,20 +1,19 @@
-package io.silkkv.ops.network;
+package io.silkkv.testkit.internal.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.testkit.internal.network.LinkOrder.Kind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,17 +32,16 @@ class TcpProxyTest {
   @BeforeEach
   void connect() throws IOException {
     server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-    InetSocketAddress door =
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), TestPorts.one());
+    InetSocketAddress door = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     proxy =
         new TcpProxy(
             List.of(
                 new TcpProxy.Door("a", door, (InetSocketAddress) server.getLocalSocketAddress())),
-            new Origins(Path.of("/proc"), () -> Map.of("b", ProcessHandle.current().pid())),
+            () -> (index, caller) -> "b",
             System::nanoTime,
             new Random(1));
     near = new Socket();
-    near.connect(door);
+    near.connect(new InetSocketAddress(door.getAddress(), proxy.port(0)));
     near.setSoTimeout(LONG_MILLIS);
     server.setSoTimeout(LONG_MILLIS);
     far = server.accept();
@@ -188,11 +186,55 @@ class TcpProxyTest {
     assertThat(receive(far, 10)).isEqualTo("still here");
   }
 
+  private void order(Kind kind, String from, String to, long amount) {
+    proxy.apply(
+        LinkOrder.parseLine(LinkOrder.toLine(List.of(new LinkOrder(kind, from, to, amount)))));
+  }
+
   @Test
-  void theOwnerOfASocketIsFoundByItsPort() throws IOException {
-    Origins mine = new Origins(Path.of("/proc"), () -> Map.of("me", ProcessHandle.current().pid()));
-    Origins others = new Origins(Path.of("/proc"), () -> Map.of("init", 1L << 30));
-    assertThat(mine.now().apply(near.getLocalPort())).isEqualTo("me");
-    assertThat(others.now().apply(near.getLocalPort())).isEqualTo(Network.CLIENTS);
+  void healingDeliversWhatADelayAndAThrottleHold() throws IOException {
+    order(Kind.DELAY, "b", "a", Duration.ofDays(1).toNanos());
+    order(Kind.THROTTLE, "b", "a", 1_000_000);
+    send(near, "late");
+    hearsNothing(far);
+    order(Kind.HEAL, "b", "a", 0);
+    assertThat(receive(far, 4)).isEqualTo("late");
+  }
+
+  @Test
+  void aThrottledConnectionTrickles() throws IOException {
+    order(Kind.THROTTLE, "b", "a", 1_000);
+    // As one chunk, none of it would arrive within a minute.
+    send(near, "x".repeat(64_000));
+    assertThat(receive(far, 100)).hasSize(100);
+  }
+
+  @Test
+  void aResetReachesBothSidesWhicheverHasConnected() throws IOException {
+    send(near, "joined");
+    assertThat(receive(far, 6)).isEqualTo("joined");
+    order(Kind.RESET, "a", "b", 0);
+    assertThatThrownBy(() -> receive(near, 1)).isInstanceOf(SocketException.class);
+    assertThatThrownBy(() -> receive(far, 1)).isInstanceOf(SocketException.class);
+  }
+
+  @Test
+  void aPartitionOutlastsTheHealingOfALink() throws IOException {
+    order(Kind.PARTITION, "a", "a", 1);
+    order(Kind.HEAL, "b", "a", 0);
+    send(near, "x");
+    hearsNothing(far);
+    order(Kind.PARTITION, "a", "a", 0);
+    assertThat(receive(far, 1)).isEqualTo("x");
+  }
+
+  @Test
+  void aNodeThatHasEndedLosesItsConnectionsAndGetsNoNewOne() throws IOException {
+    order(Kind.END, "a", "a", 1);
+    assertThatThrownBy(() -> receive(near, 1)).isInstanceOf(SocketException.class);
+    try (Socket next = new Socket(InetAddress.getLoopbackAddress(), proxy.port(0))) {
+      next.setSoTimeout(LONG_MILLIS);
+      assertThat(next.getInputStream().read()).isEqualTo(-1);
+    }
   }
 }

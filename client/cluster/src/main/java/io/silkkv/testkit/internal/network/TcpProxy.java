@@ -1,7 +1,7 @@
-package io.silkkv.ops.network;
+package io.silkkv.testkit.internal.network;
 
 import java.io.IOException;
-import java.net.InetAddress;
+import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -11,13 +11,11 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,12 +26,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stands before every port of every node, and delays or holds what goes through by where it comes
@@ -45,10 +39,9 @@ import org.slf4j.LoggerFactory;
  * for every byte that is sent after the call that made it, also on connections that are open.
  */
 public final class TcpProxy implements Network, Delays, AutoCloseable {
-  /** Where nodes listen behind {@link #before}. Only Linux has a second loopback address. */
-  public static final String LISTEN_HOST = "127.0.0.2";
+  /** The JDK's, because a {@link Relay} has no libraries. */
+  private static final System.Logger LOG = System.getLogger(TcpProxy.class.getName());
 
-  private static final Logger LOG = LoggerFactory.getLogger(TcpProxy.class);
   private static final long IDLE_MILLIS = 50;
   private static final int BACKLOG = 128;
   private static final int CONNECT_MILLIS = 500;
@@ -56,15 +49,14 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
   /**
    * A port that the proxy answers for.
    *
-   * @param listen where it listens
+   * @param listen where it listens; the port 0 picks a free one
    * @param forward where the node listens
    */
-  record Door(String node, InetSocketAddress listen, InetSocketAddress forward) {}
+  public record Door(String node, InetSocketAddress listen, InetSocketAddress forward) {}
 
-  private record Arrival(SocketChannel near, Door door) {}
+  private record Arrival(SocketChannel near, int door) {}
 
-  private record Direction(String from, String to) {}
-
+  private final List<Door> doors;
   private final Origins origins;
   private final LongSupplier nanoClock;
   private final Random random;
@@ -80,18 +72,11 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
    */
   private final ReentrantLock rules = new ReentrantLock(true);
 
-  private final Map<Direction, LinkState> links = new HashMap<>();
+  private final LinkRules faults = new LinkRules();
   private final Map<String, Uplink> uplinks = new HashMap<>();
-  private final Set<String> unplugged = new HashSet<>();
-
-  /** The state of a link between two nodes that no fault has struck. */
-  private LinkState healthy = LinkState.FREE;
 
   /** The most bytes that are passed on at once. */
   private int packetBytes = Pipe.CHUNK;
-
-  /** Nodes whose connections with clients shall be ended. */
-  private final Set<String> resets = new HashSet<>();
 
   /** Both directions of all connections. */
   private final Set<Pipe> pipes = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -100,7 +85,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           task -> {
-            Thread thread = new Thread(task, "chaos-proxy-timer");
+            Thread thread = new Thread(task, "silkkv-proxy-timer");
             thread.setDaemon(true);
             return thread;
           });
@@ -111,40 +96,10 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
 
   private volatile boolean closed;
 
-  /**
-   * Listens at 127.0.0.1, and forwards to the same ports of {@link #LISTEN_HOST}.
-   *
-   * @param addresses the {@code host:port} that each node advertises
-   * @param pids of the nodes that run; called on a thread of the proxy
-   */
-  public static TcpProxy before(
-      Map<String, List<String>> addresses,
-      Supplier<Map<String, Long>> pids,
-      LongSupplier nanoClock,
-      Random random)
+  /** Listens at all doors. */
+  public TcpProxy(List<Door> doors, Origins origins, LongSupplier nanoClock, Random random)
       throws IOException {
-    InetAddress behind = InetAddress.getAllByName(LISTEN_HOST)[0];
-    List<Door> doors = new ArrayList<>();
-    for (var node : addresses.entrySet()) {
-      for (String address : node.getValue()) {
-        int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-        doors.add(
-            new Door(
-                node.getKey(),
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                new InetSocketAddress(behind, port)));
-      }
-    }
-    return new TcpProxy(doors, new Origins(Path.of("/proc"), pids), nanoClock, random);
-  }
-
-  /** Where a node listens that advertises this {@code host:port}. */
-  public static String behind(String address) {
-    return LISTEN_HOST + address.substring(address.lastIndexOf(':'));
-  }
-
-  TcpProxy(List<Door> doors, Origins origins, LongSupplier nanoClock, Random random)
-      throws IOException {
+    this.doors = List.copyOf(doors);
     this.origins = origins;
     this.nanoClock = nanoClock;
     this.random = random;
@@ -152,7 +107,9 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     this.selector = Selector.open();
     this.arrivals = Selector.open();
     this.threads =
-        List.of(new Thread(this::run, "chaos-proxy"), new Thread(this::acceptAll, "chaos-accept"));
+        List.of(
+            new Thread(this::run, "silkkv-proxy"),
+            new Thread(this::acceptAll, "silkkv-proxy-accept"));
     boolean open = false;
     try {
       for (Door door : doors) {
@@ -160,7 +117,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
         servers.add(server);
         server.bind(door.listen(), BACKLOG);
         server.configureBlocking(false);
-        server.register(arrivals, SelectionKey.OP_ACCEPT, door);
+        server.register(arrivals, SelectionKey.OP_ACCEPT, servers.size() - 1);
       }
       open = true;
     } finally {
@@ -174,11 +131,16 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     }
   }
 
+  /** The port of the door with this index. */
+  public int port(int door) {
+    return servers.get(door).socket().getLocalPort();
+  }
+
   /** Sets the network that {@link #heal} returns to. Clients get its packets, but not its delay. */
   public void setHealthy(Duration roundTrip, int mostPacketBytes) {
     change(
         () -> {
-          healthy = new LinkState(false, roundTrip.toNanos() / 2, 0, 0, 0, Pipe.CHUNK);
+          faults.setHealthy(LinkState.FREE.withDelay(roundTrip.toNanos() / 2));
           packetBytes = mostPacketBytes;
         });
   }
@@ -195,26 +157,29 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
 
   @Override
   public void unplug(String node) {
-    change(() -> unplugged.add(node));
+    apply(List.of(LinkOrder.ofNode(LinkOrder.Kind.UNPLUG, node, true)));
   }
 
   @Override
   public void slow(String from, String to, Duration delay, Duration jitter, double loss) {
-    set(from, to, new LinkState(false, delay.toNanos(), jitter.toNanos(), loss, 0, Pipe.CHUNK));
+    set(
+        from,
+        to,
+        new LinkState(false, delay.toNanos(), jitter.toNanos(), loss, 0, Pipe.CHUNK, Pipe.CHUNK));
   }
 
   @Override
   public void thin(String from, String to, long bytesPerSecond) {
-    set(from, to, new LinkState(false, 0, 0, 0, bytesPerSecond, Pipe.CHUNK));
+    set(from, to, new LinkState(false, 0, 0, 0, bytesPerSecond, Pipe.CHUNK, Pipe.CHUNK));
   }
 
   @Override
   public void passOnly(String from, String to, int mostBytes) {
-    set(from, to, new LinkState(false, 0, 0, 0, 0, mostBytes));
+    set(from, to, new LinkState(false, 0, 0, 0, 0, mostBytes, Pipe.CHUNK));
   }
 
   private void set(String from, String to, LinkState state) {
-    change(() -> links.put(new Direction(from, to), state));
+    change(() -> faults.set(from, to, state));
   }
 
   private void change(Runnable rule) {
@@ -229,25 +194,34 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
 
   @Override
   public void resetClients(String node) {
-    change(() -> resets.add(node));
+    apply(List.of(new LinkOrder(LinkOrder.Kind.RESET, CLIENTS, node, 0)));
   }
 
   @Override
   public void heal() {
-    change(
-        () -> {
-          links.clear();
-          unplugged.clear();
-        });
+    change(faults::clear);
+  }
+
+  /** Follows the orders, all at once. */
+  public void apply(List<LinkOrder> orders) {
+    change(() -> orders.forEach(this::follow));
+  }
+
+  private void follow(LinkOrder order) {
+    faults.apply(order);
+    for (Pipe pipe : List.copyOf(pipes)) {
+      boolean meant = pipe.origin().equals(order.from()) && pipe.target().equals(order.to());
+      if ((meant && order.kind() == LinkOrder.Kind.RESET)
+          || !faults.connects(pipe.origin(), pipe.target())) {
+        reset(pipe);
+      } else if (meant && order.kind() == LinkOrder.Kind.HEAL) {
+        pipe.hurry(nanoClock.getAsLong());
+      }
+    }
   }
 
   private LinkState link(Pipe pipe) {
-    if (unplugged.contains(pipe.origin()) || unplugged.contains(pipe.target())) {
-      return LinkState.CUT;
-    }
-    boolean ofClient = pipe.origin().equals(CLIENTS) || pipe.target().equals(CLIENTS);
-    return links.getOrDefault(
-        new Direction(pipe.origin(), pipe.target()), ofClient ? LinkState.FREE : healthy);
+    return faults.of(pipe.origin(), pipe.target());
   }
 
   private Uplink uplink(Pipe pipe) {
@@ -263,7 +237,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
         moveAll();
         selector.selectedKeys().clear();
       } catch (IOException e) {
-        LOG.warn("the proxy could not wait for bytes", e);
+        LOG.log(Level.WARNING, "the proxy could not wait for bytes", e);
       }
     }
   }
@@ -274,7 +248,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
         arrivals.select();
         acceptWaiting();
       } catch (IOException e) {
-        LOG.warn("the proxy could not take a connection", e);
+        LOG.log(Level.WARNING, "the proxy could not take a connection", e);
       }
     }
   }
@@ -282,7 +256,6 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
   private void moveAll() {
     rules.lock();
     try {
-      resetSome();
       List.copyOf(pipes).forEach(this::move);
       setAlarm();
     } finally {
@@ -317,11 +290,11 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
       for (SelectionKey key : arrivals.selectedKeys()) {
         var server = (ServerSocketChannel) key.channel();
         for (SocketChannel near = server.accept(); near != null; near = server.accept()) {
-          waiting.add(new Arrival(near, (Door) key.attachment()));
+          waiting.add(new Arrival(near, (Integer) key.attachment()));
         }
       }
       arrivals.selectedKeys().clear();
-      IntFunction<String> origin = origins.now();
+      Origins.Lookup origin = origins.now();
       while (!waiting.isEmpty()) {
         Arrival next = waiting.remove();
         accept(next.near(), next.door(), origin);
@@ -331,19 +304,21 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     }
   }
 
-  private void accept(SocketChannel near, Door door, IntFunction<String> byPort)
-      throws IOException {
+  private void accept(SocketChannel near, int index, Origins.Lookup lookup) throws IOException {
+    Door door = doors.get(index);
     @Nullable SocketChannel far = null;
     boolean joined = false;
     try {
-      // On this machine a connection is made or refused at once, unless too many wait already.
-      far = SocketChannel.open();
-      far.socket().connect(door.forward(), CONNECT_MILLIS);
-      String origin = byPort.apply(((InetSocketAddress) near.getRemoteAddress()).getPort());
-      join(near, far, origin, door.node());
-      joined = true;
+      String origin = lookup.of(index, (InetSocketAddress) near.getRemoteAddress());
+      if (connects(origin, door.node())) {
+        // A node that runs takes or refuses a connection at once, unless too many wait already.
+        far = SocketChannel.open();
+        far.socket().connect(door.forward(), CONNECT_MILLIS);
+        join(near, far, origin, door.node());
+        joined = true;
+      }
     } catch (IOException e) {
-      LOG.debug("{} does not take connections at {}", door.node(), door.forward(), e);
+      LOG.log(Level.DEBUG, () -> door.node() + " takes no connection at " + door.forward(), e);
     } finally {
       if (!joined) {
         near.close();
@@ -354,6 +329,15 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     }
   }
 
+  private boolean connects(String origin, String node) {
+    rules.lock();
+    try {
+      return faults.connects(origin, node);
+    } finally {
+      rules.unlock();
+    }
+  }
+
   private void join(SocketChannel near, SocketChannel far, String origin, String node)
       throws IOException {
     for (SocketChannel channel : List.of(near, far)) {
@@ -361,10 +345,15 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       channel.register(selector, SelectionKey.OP_READ);
     }
+    Pipe there = new Pipe(near, far, origin, node);
     change(
-        () ->
-            Collections.addAll(
-                pipes, new Pipe(near, far, origin, node), new Pipe(far, near, node, origin)));
+        () -> {
+          Collections.addAll(pipes, there, new Pipe(far, near, node, origin));
+          // One of the two may have ended while the connection was made.
+          if (!faults.connects(origin, node)) {
+            reset(there);
+          }
+        });
   }
 
   private void move(Pipe pipe) {
@@ -387,7 +376,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
       }
     } catch (IOException | CancelledKeyException e) {
       // Either side went away in the middle: the other one is told by a reset or an end.
-      LOG.debug("a connection from {} to {} broke", pipe.origin(), pipe.target(), e);
+      LOG.log(Level.DEBUG, () -> "a link from " + pipe.origin() + " broke", e);
       drop(pipe);
     }
   }
@@ -405,15 +394,15 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     }
   }
 
-  private void resetSome() {
-    for (String node : List.copyOf(resets)) {
-      resets.remove(node);
-      for (Pipe pipe : List.copyOf(pipes)) {
-        if (pipe.origin().equals(CLIENTS) && pipe.target().equals(node)) {
-          drop(pipe);
-        }
-      }
+  /** Both sides get a TCP reset in place of an orderly end. */
+  private void reset(Pipe pipe) {
+    try {
+      pipe.source().setOption(StandardSocketOptions.SO_LINGER, 0);
+      pipe.sink().setOption(StandardSocketOptions.SO_LINGER, 0);
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "a connection has ended before its reset", e);
     }
+    drop(pipe);
   }
 
   /** Ends a connection with both directions. */
@@ -427,7 +416,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     try {
       channel.close();
     } catch (IOException e) {
-      LOG.debug("a connection did not close", e);
+      LOG.log(Level.DEBUG, "a connection did not close", e);
     }
   }
 

@@ -1,4 +1,4 @@
-package io.silkkv.ops.network;
+package io.silkkv.testkit.internal.network;
 
 import java.io.IOException;
 

@@ -1,4 +1,4 @@
-package io.silkkv.ops.network;
+package io.silkkv.testkit.internal.network;
 
 /** The link through which a node sends to other nodes. Other traffic may compete for it. */
 @FunctionalInterface

@@ -1,4 +1,4 @@
-package io.silkkv.testkit.cluster;
+package io.silkkv.testkit.internal;
 
 /** Allows the real clock. The router's annotation is not on an application's class path. */
-@interface SuppressForbidden {}
+public @interface SuppressForbidden {}

@@ -145,7 +145,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- A single node has no Raft peers, so Ratis can do without BoringSSL for five platforms: 6 MB. -->
+      <!-- Ratis falls back to the JDK's TLS, so it can do without BoringSSL for five platforms: 6 MB. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>

@@ -76,7 +76,7 @@ public final class GuestNode implements AutoCloseable {
   }
 
   /**
-   * Starts a node, and returns when it is ready and offers all features of this release.
+   * Starts a node, and returns when its ports are open. It may need other nodes to become ready.
    *
    * @param overrides {@code key=value}
    * @param fault is completed with the reason if the node stops itself
@@ -85,14 +85,11 @@ public final class GuestNode implements AutoCloseable {
    * @throws IllegalStateException when it does not start for another reason
    */
   @SuppressForbidden(reason = "the border of the node: it has the JVM's clock")
-  public static AutoCloseable start(
-      Path file, List<String> overrides, CompletableFuture<String> fault)
-      throws BindException, InterruptedException {
+  public static GuestNode launch(Path file, List<String> overrides, CompletableFuture<String> fault)
+      throws BindException {
     try {
       NodeConfig config = NodeConfigLoader.load(file, Map.of(), overrides, CAPACITY);
-      GuestNode guest = new GuestNode(config, System::nanoTime, fault);
-      guest.awaitReadyOrClose();
-      return guest;
+      return new GuestNode(config, System::nanoTime, fault);
     } catch (ConfigException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     } catch (StartException e) {
@@ -103,10 +100,24 @@ public final class GuestNode implements AutoCloseable {
     }
   }
 
+  /** Like {@link #launch}, but returns when the node {@link #offersAllFeatures}. */
+  public static AutoCloseable start(
+      Path file, List<String> overrides, CompletableFuture<String> fault)
+      throws BindException, InterruptedException {
+    GuestNode guest = launch(file, overrides, fault);
+    guest.awaitReadyOrClose();
+    return guest;
+  }
+
+  /** Whether it is ready, and offers all features of this release. */
+  public boolean offersAllFeatures() {
+    return node.ready().isDone() && node.map().featureLevel() >= Feature.SUPPORTED_LEVEL;
+  }
+
   private void awaitReadyOrClose() throws InterruptedException {
     try {
       long polls = TimeUnit.SECONDS.toMillis(START_SECONDS) / POLL_MILLIS;
-      while (!node.ready().isDone() || node.map().featureLevel() < Feature.SUPPORTED_LEVEL) {
+      while (!offersAllFeatures()) {
         if (failed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
           throw new IllegalStateException("the node stopped while it started: " + faults.fault());
         }

@@ -46,6 +46,7 @@ public final class SilkKvAutoConfiguration {
   @ConditionalOnMissingBean
   KvClient silkkvClient(
       SilkKvProperties properties,
+      ObjectProvider<ServiceEndpoint> service,
       ObjectProvider<KvClientCustomizer> customizers,
       Environment environment) {
     // No failure: the application may keep properties of its own under the same prefix.
@@ -53,7 +54,7 @@ public final class SilkKvAutoConfiguration {
       LOG.warn("The SilkKV client ignores the unknown property " + name + "; check its spelling.");
     }
     KvClientBuilder builder = KvClient.builder();
-    properties.applyTo(builder, environment);
+    properties.applyTo(builder, service.getIfAvailable(), environment);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     KvClient client = builder.build();
     try {

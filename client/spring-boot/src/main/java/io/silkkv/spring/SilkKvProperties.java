@@ -107,15 +107,28 @@ record SilkKvProperties(
     return List.of();
   }
 
-  void applyTo(KvClientBuilder builder, Environment environment) {
+  /**
+   * @param service null without a service connection
+   */
+  void applyTo(
+      KvClientBuilder builder, @Nullable ServiceEndpoint service, Environment environment) {
+    if (deadline != null) {
+      builder.deadline(deadline);
+    }
+    if (service == null) {
+      applyConnection(builder, environment);
+    } else {
+      // The address that a container advertises may be that of another node on this machine.
+      builder.endpoint(service.address()).endpointsOnly(true);
+    }
+  }
+
+  private void applyConnection(KvClientBuilder builder, Environment environment) {
     if (addresses().isEmpty()) {
       throw invalid("endpoints", "", "Name at least one node, as host:port.");
     }
     builder.endpoints(addresses()).endpointsOnly(endpointsOnly);
     applyClusterId(builder, environment);
-    if (deadline != null) {
-      builder.deadline(deadline);
-    }
     if (!Boolean.FALSE.equals(tls.enabled())) {
       applyTls(builder, environment);
       applyToken(builder);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EmbeddedSilkKv implements AutoCloseable {
   /** Another process may take a free port before the node does. */
-  private static final int PORT_ATTEMPTS = 5;
+  static final int PORT_ATTEMPTS = 5;
 
   private final NodeDirectory directory;
   private final Map<String, String> settings;
@@ -29,7 +29,7 @@ public final class EmbeddedSilkKv implements AutoCloseable {
   private volatile CompletableFuture<String> fault = new CompletableFuture<>();
 
   // These three are guarded by this.
-  private @Nullable AutoCloseable node;
+  private NodeClasses.@Nullable Guest node;
   private @Nullable KvClient client;
   private boolean closed;
 
@@ -93,7 +93,7 @@ public final class EmbeddedSilkKv implements AutoCloseable {
 
   /** Stops the node and keeps its data: an outage, until {@link #restart}. */
   public synchronized void stop() {
-    AutoCloseable running = node;
+    NodeClasses.Guest running = node;
     node = null;
     if (running != null) {
       try {
@@ -162,7 +162,7 @@ public final class EmbeddedSilkKv implements AutoCloseable {
     }
   }
 
-  private static RuntimeException unchecked(String verb, Exception failure) {
+  static RuntimeException unchecked(String verb, Exception failure) {
     if (failure instanceof InterruptedException) {
       Thread.currentThread().interrupt();
     }

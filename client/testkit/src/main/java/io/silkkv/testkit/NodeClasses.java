@@ -1,8 +1,10 @@
 package io.silkkv.testkit;
 
+import io.silkkv.testkit.internal.tls.Certificates;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -10,8 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,22 +24,32 @@ import org.jspecify.annotations.Nullable;
  * Relocation could not do that: the native code of zstd, LZ4 and JNA names its classes.
  */
 final class NodeClasses {
-  /** One for the JVM, so that later nodes find their classes loaded. Guarded by this class. */
-  private static @Nullable NodeClasses shared;
+  private static final String GUEST = "io.silkkv.node.GuestNode";
+  private static final String DETOURS = "io.silkkv.router.names.Detours";
 
-  private final ClassLoader loader;
+  /**
+   * By a node's place in its cluster. They last, so that later nodes find their classes loaded.
+   * Guarded by this class.
+   */
+  private static final List<NodeClasses> SHARED = new ArrayList<>();
 
-  private NodeClasses(ClassLoader loader) {
-    this.loader = loader;
+  private final URLClassLoader loader;
+
+  private NodeClasses(URL[] path) {
+    this.loader = new URLClassLoader("silkkv-node", path, ClassLoader.getPlatformClassLoader());
   }
 
-  static synchronized NodeClasses get() throws IOException {
-    if (shared == null) {
-      shared =
-          new NodeClasses(
-              new URLClassLoader("silkkv-node", unpack(), ClassLoader.getPlatformClassLoader()));
+  /** For a single node. */
+  static NodeClasses get() throws IOException {
+    return ofNode(0);
+  }
+
+  /** The nodes of a cluster have a loader each, and so their own detours. */
+  static synchronized NodeClasses ofNode(int index) throws IOException {
+    while (SHARED.size() <= index) {
+      SHARED.add(new NodeClasses(SHARED.isEmpty() ? unpack() : SHARED.get(0).loader.getURLs()));
     }
-    return shared;
+    return SHARED.get(index);
   }
 
   private static URL[] unpack() throws IOException {
@@ -73,38 +87,68 @@ final class NodeClasses {
     return in;
   }
 
-  /** Calls {@code io.silkkv.node.GuestNode.start}, and throws what that throws. */
-  AutoCloseable start(Path config, List<String> overrides, CompletableFuture<String> fault)
-      throws Exception {
-    AutoCloseable node = inside(() -> invokeStart(config, overrides, fault));
-    return () ->
-        inside(
-            () -> {
-              node.close();
-              return node;
-            });
-  }
+  /** A {@code GuestNode} of these classes. */
+  final class Guest {
+    private final Object node;
 
-  private AutoCloseable invokeStart(
-      Path config, List<String> overrides, CompletableFuture<String> fault) throws Exception {
-    try {
-      return (AutoCloseable)
-          loader
-              .loadClass("io.silkkv.node.GuestNode")
-              .getMethod("start", Path.class, List.class, CompletableFuture.class)
-              .invoke(null, config, overrides, fault);
-    } catch (InvocationTargetException e) {
-      throw e.getCause() instanceof Exception thrown ? thrown : e;
+    private Guest(Object node) {
+      this.node = node;
+    }
+
+    boolean offersAllFeatures() throws Exception {
+      return Objects.equals(call(GUEST, node, "offersAllFeatures"), true);
+    }
+
+    void close() throws Exception {
+      var unused = call(GUEST, node, "close");
     }
   }
 
-  /** Libraries find their services by the thread's loader, which the node's threads inherit. */
-  private <T> T inside(Callable<T> work) throws Exception {
+  /** Returns when a single node serves all calls. */
+  Guest start(Path config, List<String> overrides, CompletableFuture<String> fault)
+      throws Exception {
+    return new Guest(Objects.requireNonNull(call(GUEST, null, "start", config, overrides, fault)));
+  }
+
+  /** Returns when a node of a cluster has opened its ports. */
+  Guest launch(Path config, List<String> overrides, CompletableFuture<String> fault)
+      throws Exception {
+    return new Guest(Objects.requireNonNull(call(GUEST, null, "launch", config, overrides, fault)));
+  }
+
+  void addDetours(Map<String, String> byAdvertised) throws Exception {
+    var unused = call(DETOURS, null, "add", byAdvertised);
+  }
+
+  void removeDetours(Map<String, String> byAdvertised) throws Exception {
+    var unused = call(DETOURS, null, "remove", byAdvertised);
+  }
+
+  void addUsers(List<String> endpoints, Certificates tls, Map<String, Map<String, String>> users)
+      throws Exception {
+    Path cert = tls.certificateFile(Certificates.ROOT);
+    Path key = tls.keyFile(Certificates.ROOT);
+    var unused =
+        call("io.silkkv.node.GuestUsers", null, "add", endpoints, tls.caFile(), cert, key, users);
+  }
+
+  /** Calls a class's only public method of a name, and throws what that throws. */
+  private @Nullable Object call(
+      String className, @Nullable Object target, String name, Object... arguments)
+      throws Exception {
+    Method method =
+        Stream.of(loader.loadClass(className).getMethods())
+            .filter(each -> each.getName().equals(name))
+            .findFirst()
+            .orElseThrow();
+    // Libraries find their services by the thread's loader, which the node's threads inherit.
     Thread thread = Thread.currentThread();
     ClassLoader outside = thread.getContextClassLoader();
     thread.setContextClassLoader(loader);
     try {
-      return work.call();
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause() instanceof Exception thrown ? thrown : e;
     } finally {
       thread.setContextClassLoader(outside);
     }

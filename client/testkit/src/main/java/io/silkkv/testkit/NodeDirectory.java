@@ -1,56 +1,58 @@
 package io.silkkv.testkit;
 
+import io.silkkv.testkit.internal.nodes.Member;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.Locale;
-import java.util.UUID;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The temporary directory of an embedded node, with a configuration on ports that were free. */
 record NodeDirectory(Path root, String endpoint, String httpEndpoint) {
   private static final String HOST = "127.0.0.1";
 
+  /** For a single node, which waits for no election longer than it must. */
   static NodeDirectory create() throws IOException {
-    String defaults = NodeClasses.text("node.yaml");
     try (ServerSocket client = freePort();
         ServerSocket raft = freePort();
         ServerSocket http = freePort()) {
-      NodeDirectory directory =
-          new NodeDirectory(Files.createTempDirectory("silkkv-"), address(client), address(http));
-      Files.writeString(
-          directory.config(),
-          defaults + cluster(directory.endpoint, address(raft), directory.httpEndpoint));
-      return directory;
+      Member self =
+          new Member(
+              "n1",
+              address(client.getLocalPort()),
+              address(raft.getLocalPort()),
+              address(http.getLocalPort()));
+      return create(
+          self,
+          Member.founding(List.of(self))
+              + "raft: {election-timeout-min-millis: 500ms, election-timeout-max-millis: 750ms}\n");
     }
   }
 
-  /** The section of a configuration that founds a cluster of the one node n1. */
-  static String cluster(String address, String raftAddress, String httpAddress) {
-    return String.format(
-        Locale.ROOT,
-        """
-        cluster:
-          id: %s
-          bootstrap: true
-          nodes:
-            - {id: n1, address: "%s", raft-address: "%s", http-address: "%s"}
-        """,
-        UUID.randomUUID(),
-        address,
-        raftAddress,
-        httpAddress);
+  /**
+   * @param sections of the configuration, beside those that all embedded nodes have
+   */
+  static NodeDirectory create(Member self, String sections) throws IOException {
+    String config = NodeClasses.text("node.yaml") + sections;
+    NodeDirectory directory =
+        new NodeDirectory(Files.createTempDirectory("silkkv-"), self.address(), self.httpAddress());
+    Files.writeString(directory.config(), config);
+    return directory;
   }
 
-  private static ServerSocket freePort() throws IOException {
-    return new ServerSocket(0, 1, InetAddress.getAllByName(HOST)[0]);
+  static ServerSocket freePort() throws IOException {
+    return new ServerSocket(0, 1, host());
   }
 
-  private static String address(ServerSocket socket) {
-    return HOST + ":" + socket.getLocalPort();
+  static InetAddress host() throws IOException {
+    return InetAddress.getAllByName(HOST)[0];
+  }
+
+  static String address(int port) {
+    return HOST + ":" + port;
   }
 
   Path config() {

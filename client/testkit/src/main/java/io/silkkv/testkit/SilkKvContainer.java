@@ -1,6 +1,8 @@
 package io.silkkv.testkit;
 
 import io.silkkv.client.KvClient;
+import io.silkkv.testkit.internal.images.NeededImages;
+import io.silkkv.testkit.internal.nodes.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,6 +42,7 @@ public final class SilkKvContainer extends GenericContainer<SilkKvContainer> {
         probe-millis: 0ms
       """;
 
+  private final DockerImageName image;
   private final Map<String, String> settings = new LinkedHashMap<>();
 
   /** For an image such as {@code silkkv:latest}. */
@@ -50,11 +53,14 @@ public final class SilkKvContainer extends GenericContainer<SilkKvContainer> {
   /** For an image under any name. */
   public SilkKvContainer(DockerImageName image) {
     super(image);
+    this.image = image;
     addExposedPorts(CLIENT_PORT, HTTP_PORT);
     // Else the node would size itself for the whole machine.
     addEnv("SILKKV_MEMORY_MIB", "512");
     // Clients stay with the endpoint at which the node answered them, so it may name any address.
-    String cluster = NodeDirectory.cluster(local(CLIENT_PORT), local(RAFT_PORT), local(HTTP_PORT));
+    String cluster =
+        Member.founding(
+            List.of(new Member("n1", local(CLIENT_PORT), local(RAFT_PORT), local(HTTP_PORT))));
     withCopyToContainer(Transferable.of(NODE + cluster), CONFIG_FILE);
     waitingFor(Wait.forLogMessage(STARTED_LINES, 2).withStartupTimeout(Duration.ofMinutes(2)));
   }
@@ -65,6 +71,24 @@ public final class SilkKvContainer extends GenericContainer<SilkKvContainer> {
     List<String> command = new ArrayList<>(List.of("node", "--config", CONFIG_FILE));
     settings.forEach((name, given) -> command.addAll(List.of("--set", name + "=" + given)));
     return withCommand(command.toArray(String[]::new));
+  }
+
+  /**
+   * Starts the node.
+   *
+   * @throws IllegalStateException within seconds, if the engine lacks an image and cannot pull it
+   */
+  @Override
+  public void start() {
+    NeededImages.require(image);
+    super.start();
+  }
+
+  /** Spring Boot asks for it before the start, and Testcontainers then pulls. */
+  @Override
+  public String getDockerImageName() {
+    NeededImages.require(image);
+    return super.getDockerImageName();
   }
 
   /** The node's {@code host:port} as this JVM reaches it. */

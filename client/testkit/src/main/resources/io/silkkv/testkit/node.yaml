@@ -1,5 +1,4 @@
-# The embedded node; NodeDirectory adds its cluster. It measures and schedules no disk, and waits
-# for no election longer than it must.
+# An embedded node; NodeDirectory adds its cluster. It measures and schedules no disk.
 node:
   id: n1
   disk-reserve-bytes: 64MiB
@@ -9,9 +8,6 @@ engine:
 io:
   policy: none
   probe-millis: 0ms
-raft:
-  election-timeout-min-millis: 500ms
-  election-timeout-max-millis: 750ms
 requests:
   # A cold JVM makes first calls slow.
   slow-millis: 0ms

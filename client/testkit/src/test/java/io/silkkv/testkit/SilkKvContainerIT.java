@@ -8,7 +8,9 @@ import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
 import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.Tool;
+import io.silkkv.testkit.cluster.SilkKvCluster;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -56,8 +58,30 @@ class SilkKvContainerIT {
     }
   }
 
+  @Test
+  void anImageThatCannotBePulledIsNamedWithItsRemedy() throws IOException {
+    String missing;
+    try (ServerSocket closed = NodeDirectory.freePort()) {
+      missing = "127.0.0.1:" + closed.getLocalPort() + "/silkkv:none";
+    }
+    try (SilkKvContainer node = new SilkKvContainer(missing);
+        SilkKvCluster cluster = new SilkKvCluster(missing)) {
+      assertThatThrownBy(node::start).hasMessageContainingAll(missing, "ops/docker/build");
+      assertThatThrownBy(cluster::start).hasMessageContainingAll(missing, "ops/docker/build");
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void aRegistryThatNeverAnswersIsGivenUp() throws IOException {
+    try (ServerSocket silent = NodeDirectory.freePort();
+        var node = new SilkKvContainer("127.0.0.1:" + silent.getLocalPort() + "/silkkv:none")) {
+      assertThatThrownBy(node::start).hasMessageContaining("no registry answers within 10 s");
+    }
+  }
+
   /** Of the distribution that the checkout has; the last word that the script prints. */
-  private static String image() throws IOException, InterruptedException {
+  static String image() throws IOException, InterruptedException {
     Process build =
         new ProcessBuilder("../../ops/docker/build", "--local-base")
             .redirectErrorStream(true)

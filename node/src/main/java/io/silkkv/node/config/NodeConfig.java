@@ -168,17 +168,16 @@ public final class NodeConfig {
     return get(Setting.NODE_DATA_DIRS).get(0);
   }
 
-  /** Where this process listens: {@link #self} with the host that it binds. */
+  /** Where this process listens: {@link #self} with the host and the port that it binds. */
   public Member listen() {
     Member self = self();
+    NodeAddress clients = get(Setting.NODE_LISTEN_ADDRESS).orElse(bound(self.address()));
+    return new Member(self.id(), clients, bound(self.raft()), bound(self.http()));
+  }
+
+  private NodeAddress bound(NodeAddress advertised) {
     String host = get(Setting.NODE_LISTEN_HOST);
-    return host.equals("advertised")
-        ? self
-        : new Member(
-            self.id(),
-            new NodeAddress(host, self.address().port()),
-            new NodeAddress(host, self.raft().port()),
-            new NodeAddress(host, self.http().port()));
+    return host.equals("advertised") ? advertised : new NodeAddress(host, advertised.port());
   }
 
   /** Whether these settings alone keep strangers out. */

@@ -206,6 +206,12 @@ public final class Setting<T> {
 
   public static final Setting<String> NODE_LISTEN_HOST =
       of("node.listen-host", text(), "advertised", "Host to bind. Use `0.0.0.0` in a container.");
+  public static final Setting<Optional<NodeAddress>> NODE_LISTEN_ADDRESS =
+      of(
+          "node.listen-address",
+          optionalAddress(),
+          "",
+          "Address to bind for clients, if a proxy has node.address.");
   public static final Setting<List<String>> NODE_HTTP_HOSTS =
       of(
           "node.http-hosts",

@@ -316,6 +316,14 @@ class NodeConfigLoaderTest {
   }
 
   @Test
+  void listensForClientsBehindAProxyAtTheAdvertisedAddress() {
+    NodeConfig config = load("node.listen-address=127.0.0.1:8400");
+    assertThat(config.listen().address()).isEqualTo(new NodeAddress("127.0.0.1", 8400));
+    assertThat(config.listen().raft()).isEqualTo(config.self().raft());
+    assertThat(config.self().address()).isEqualTo(new NodeAddress("127.0.0.1", 7400));
+  }
+
+  @Test
   void listensOnAnotherHostThanOthersReachItBy() {
     NodeConfig config = load("node.listen-host=127.0.0.2");
     assertThat(config.listen().address()).isEqualTo(new NodeAddress("127.0.0.2", 7400));

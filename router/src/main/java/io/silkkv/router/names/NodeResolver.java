@@ -27,9 +27,9 @@ public final class NodeResolver extends NameResolverProvider {
     this.hosts = hosts;
   }
 
-  /** The target to build a channel for, from {@code host:port}. */
+  /** The target to build a channel for, from {@code host:port}, with its {@link Detours}. */
   public static String target(String address) {
-    String checked = HostPort.parseWithOptionalBrackets(address).toString();
+    String checked = HostPort.parseWithOptionalBrackets(Detours.of(address)).toString();
     return SCHEME + ":///" + checked.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
   }
 

@@ -2,42 +2,32 @@ package io.silkkv.testkit.cluster;
 
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.NotModifiedException;
-import com.github.dockerjava.api.model.ContainerNetwork;
-import com.github.dockerjava.api.model.ExposedPort;
-import com.github.dockerjava.api.model.Ports;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.Proxy;
-import java.net.ServerSocket;
-import java.net.URI;
-import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
+import org.testcontainers.utility.MountableFile;
 
 /**
- * One node of a {@link SilkKvCluster}. It keeps its data, address and published ports across
- * restarts. Each fault and each repair does nothing if the node is in that state already. Once it
- * has started, it is thread-safe: its monitor orders the changes.
+ * One node of a {@link SilkKvCluster}. It keeps its data across restarts. Each fault and each
+ * repair does nothing if the node is in that state already. Once it has started, it is thread-safe:
+ * its monitor orders the changes.
  */
-final class NodeContainer extends GenericContainer<NodeContainer> {
+final class NodeContainer extends PeerContainer<NodeContainer> {
   static final int CLIENT_PORT = 7400;
-  static final int RAFT_PORT = 7401;
   static final int HTTP_PORT = 7402;
 
   private static final String CONFIG_FILE = "/etc/silkkv/node.yaml";
   private static final int STOP_SECONDS = 30;
-  private static final int HTTP_MILLIS = 2_000;
+  private static final int RETRIES = 2;
+  private static final int READABLE = 0b110_100_100;
 
   /** Makes a node small, and quick to start. Settings override it. */
   private static final Map<String, String> FOR_TESTS =
@@ -47,96 +37,62 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
           "SILKKV_NODE_WARM_UP_MILLIS", "0",
           "SILKKV_IO_PROBE_MILLIS", "0");
 
-  private final Network peers;
-  private final String peerIp;
+  /**
+   * @param relayed whether clients come through a relay, and get no port here
+   */
+  NodeContainer(DockerImageName image, Network peers, String peerIp, boolean relayed) {
+    super(image, peers, peerIp, relayed ? List.of(HTTP_PORT) : List.of(CLIENT_PORT, HTTP_PORT));
+    withEnv(FOR_TESTS);
+  }
 
-  /** Chosen here, because the engine would choose others at each restart. */
-  private final int publishedClientPort;
-
-  private final int publishedHttpPort;
-  private volatile boolean partitioned;
-
-  NodeContainer(
-      DockerImageName image,
-      String config,
-      Map<String, String> settings,
-      Network peers,
-      String peerIp) {
-    super(image);
-    this.peers = peers;
-    this.peerIp = peerIp;
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (ServerSocket client = new ServerSocket(0, 1, loopback);
-        ServerSocket http = new ServerSocket(0, 1, loopback)) {
-      this.publishedClientPort = client.getLocalPort();
-      this.publishedHttpPort = http.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot find free ports for a node", e);
-    }
+  /**
+   * @param files settings that name files of this machine
+   */
+  void configure(String config, Map<String, Path> files, Map<String, String> settings) {
+    Map<String, String> all = new LinkedHashMap<>();
+    files.forEach(
+        (key, file) -> {
+          withCopyFileToContainer(MountableFile.forHostPath(file, READABLE), copyOf(key));
+          all.put(key, copyOf(key));
+        });
+    all.putAll(settings);
     List<String> command = new ArrayList<>(List.of("node", "--config", CONFIG_FILE));
-    settings.forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
+    all.forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
     setCommand(command.toArray(String[]::new));
     withCopyToContainer(Transferable.of(config), CONFIG_FILE);
-    withEnv(FOR_TESTS);
-    withCreateContainerCmdModifier(
-        create -> Objects.requireNonNull(create.getHostConfig()).withPortBindings(ports()));
   }
 
-  private Ports ports() {
-    String ip = isEngineLocal() ? host() : "0.0.0.0";
-    Ports ports = new Ports();
-    ports.bind(ExposedPort.tcp(CLIENT_PORT), Ports.Binding.bindIpAndPort(ip, publishedClientPort));
-    ports.bind(ExposedPort.tcp(HTTP_PORT), Ports.Binding.bindIpAndPort(ip, publishedHttpPort));
-    return ports;
+  private static String copyOf(String setting) {
+    return "/etc/silkkv/" + setting + ".pem";
   }
 
-  private boolean isEngineLocal() {
-    return Set.of("localhost", "127.0.0.1").contains(getHost());
-  }
-
-  private String host() {
-    return isEngineLocal() ? "127.0.0.1" : getHost();
-  }
-
-  @Override
-  protected void containerIsCreated(String containerId) {
-    joinPeers();
-  }
-
-  @Override
-  protected void waitUntilContainerStarted() {
-    // No node is ready before others have started, so the cluster waits.
-  }
-
-  String endpoint() {
-    return host() + ":" + publishedClientPort;
-  }
-
-  String httpEndpoint() {
-    return host() + ":" + publishedHttpPort;
-  }
-
-  String peerIp() {
-    return peerIp;
-  }
-
-  /** The answer to an HTTP GET; empty after any error. */
-  Optional<String> fetch(String route) {
+  /** Runs a command of the launcher with the node's certificate, which has all rights. */
+  void runAsNode(String... arguments) {
+    List<String> command = new ArrayList<>(List.of("silkkv"));
+    command.addAll(List.of(arguments));
+    command.addAll(List.of("--endpoint", "127.0.0.1:" + CLIENT_PORT, "--deadline", "60"));
+    command.addAll(List.of("--cacert", copyOf("tls.ca")));
+    command.addAll(List.of("--cert", copyOf("tls.cert"), "--key", copyOf("tls.key")));
+    String failed = "'silkkv " + String.join(" ", arguments) + "' has failed";
     try {
-      URLConnection http =
-          URI.create("http://" + httpEndpoint() + route).toURL().openConnection(Proxy.NO_PROXY);
-      http.setConnectTimeout(HTTP_MILLIS);
-      http.setReadTimeout(HTTP_MILLIS);
-      try (InputStream body = http.getInputStream()) {
-        return Optional.of(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+      ExecResult result = execInContainer(command.toArray(String[]::new));
+      // On a busy machine, a cold JVM may take longer over a handshake than the node waits.
+      for (int i = 0; i < RETRIES && result.getStderr().contains("no node answers"); i++) {
+        result = execInContainer(command.toArray(String[]::new));
+      }
+      if (result.getExitCode() != 0) {
+        throw new IllegalStateException(failed + ": " + result.getStderr().strip());
       }
     } catch (IOException e) {
-      return Optional.empty();
+      throw new UncheckedIOException(failed, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while waiting for the cluster", e);
     }
   }
 
   boolean hasFault() {
-    return partitioned || !isRunning() || isPaused();
+    return !isRunning() || isPaused();
   }
 
   private boolean isPaused() {
@@ -175,33 +131,5 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
     if (isPaused()) {
       getDockerClient().unpauseContainerCmd(getContainerId()).exec();
     }
-  }
-
-  synchronized void partition() {
-    if (!partitioned) {
-      getDockerClient()
-          .disconnectFromNetworkCmd()
-          .withNetworkId(peers.getId())
-          .withContainerId(getContainerId())
-          .exec();
-      partitioned = true;
-    }
-  }
-
-  synchronized void reconnect() {
-    if (partitioned) {
-      joinPeers();
-      partitioned = false;
-    }
-  }
-
-  private void joinPeers() {
-    var fixed = new ContainerNetwork.Ipam().withIpv4Address(peerIp);
-    getDockerClient()
-        .connectToNetworkCmd()
-        .withNetworkId(peers.getId())
-        .withContainerId(getContainerId())
-        .withContainerNetwork(new ContainerNetwork().withIpamConfig(fixed))
-        .exec();
   }
 }

@@ -67,6 +67,11 @@ record PeerNetwork(Network network, int subnet) {
     return address(subnet, FIRST_HOST + nodeIndex);
   }
 
+  /** Just before those of the nodes. */
+  String relayIp() {
+    return address(subnet, FIRST_HOST - 1);
+  }
+
   private static String address(int subnet, int host) {
     return "172.29." + subnet + "." + host;
   }

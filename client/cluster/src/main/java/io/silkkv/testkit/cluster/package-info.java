@@ -1,4 +1,4 @@
-/** A cluster in containers, for tests that take an application through a failover. */
+/** Clusters for tests that take an application through failovers and faults of the network. */
 @NullMarked
 package io.silkkv.testkit.cluster;
 

@@ -2,6 +2,8 @@ package com.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.silkkv.client.KvClient;
 import io.silkkv.testkit.cluster.SilkKvCluster;
@@ -55,6 +57,12 @@ class FailoverTest {
 
     URI live = URI.create("http://" + cluster.httpEndpoint(old) + "/livez");
     assertEquals(200, ((HttpURLConnection) live.toURL().openConnection()).getResponseCode());
+  }
+
+  @Test
+  void linksNeedTheProxy() {
+    var refusal = assertThrows(IllegalStateException.class, () -> cluster.links("n1", "n2"));
+    assertTrue(refusal.getMessage().contains("withLinkFaults()"), refusal.getMessage());
   }
 
   /** Strikes the leader while calls are in flight, and returns its name. */

@@ -1,0 +1,116 @@
+package io.silkkv.testkit;
+
+import io.silkkv.testkit.internal.SuppressForbidden;
+import io.silkkv.testkit.internal.network.Network;
+import io.silkkv.testkit.internal.network.TcpProxy;
+import io.silkkv.testkit.internal.nodes.Member;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+
+/**
+ * The ports of an embedded cluster, and its proxy. The proxy has a door for each caller and each
+ * port of a node, so the door tells who calls. A node advertises its door for clients, and so no
+ * client goes around the proxy. Thread-safe.
+ */
+final class Wiring implements AutoCloseable {
+  /** Where a node listens. */
+  record Ports(int client, int raft, int http) {}
+
+  /** A door: the caller, and the node's port behind it. */
+  private record Way(String from, String to, int port) {}
+
+  private final List<String> nodes;
+
+  // The constructor fills these two.
+  private final Map<String, Ports> ports = new HashMap<>();
+  private final List<Way> ways = new ArrayList<>();
+
+  private final TcpProxy proxy;
+
+  /** Finds free ports, and starts the proxy. */
+  @SuppressForbidden
+  Wiring(List<String> nodes) throws IOException {
+    this.nodes = nodes;
+    InetAddress host = NodeDirectory.host();
+    // Held until the proxy has its own ports, which could otherwise be the same.
+    List<ServerSocket> held = new ArrayList<>();
+    try {
+      for (String node : nodes) {
+        Ports own = new Ports(hold(held), hold(held), hold(held));
+        ports.put(node, own);
+        ways.add(new Way(Network.CLIENTS, node, own.client()));
+        for (String caller : nodes) {
+          ways.add(new Way(caller, node, own.client()));
+          ways.add(new Way(caller, node, own.raft()));
+        }
+      }
+      proxy =
+          new TcpProxy(
+              ways.stream().map(way -> door(host, way)).toList(),
+              () -> (door, caller) -> ways.get(door).from(),
+              System::nanoTime,
+              new Random(0));
+    } finally {
+      for (ServerSocket socket : held) {
+        socket.close();
+      }
+    }
+  }
+
+  private static int hold(List<ServerSocket> held) throws IOException {
+    ServerSocket socket = NodeDirectory.freePort();
+    held.add(socket);
+    return socket.getLocalPort();
+  }
+
+  private static TcpProxy.Door door(InetAddress host, Way way) {
+    return new TcpProxy.Door(
+        way.to(), new InetSocketAddress(host, 0), new InetSocketAddress(host, way.port()));
+  }
+
+  TcpProxy proxy() {
+    return proxy;
+  }
+
+  Ports ports(String node) {
+    return Objects.requireNonNull(ports.get(node));
+  }
+
+  /** What a node advertises. */
+  Member member(String node) {
+    Ports own = ports(node);
+    return new Member(
+        node,
+        address(new Way(Network.CLIENTS, node, own.client())),
+        NodeDirectory.address(own.raft()),
+        NodeDirectory.address(own.http()));
+  }
+
+  /** The doors of a calling node, by the advertised addresses that they stand for. */
+  Map<String, String> detours(String caller) {
+    Map<String, String> detours = new HashMap<>();
+    for (String node : nodes) {
+      Member member = member(node);
+      detours.put(member.address(), address(new Way(caller, node, ports(node).client())));
+      detours.put(member.raftAddress(), address(new Way(caller, node, ports(node).raft())));
+    }
+    return detours;
+  }
+
+  private String address(Way way) {
+    return NodeDirectory.address(proxy.port(ways.indexOf(way)));
+  }
+
+  @Override
+  public void close() throws IOException {
+    proxy.close();
+  }
+}

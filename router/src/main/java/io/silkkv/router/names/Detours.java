@@ -1,0 +1,30 @@
+package io.silkkv.router.names;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Addresses at which this class loader's channels reach nodes, in place of the advertised ones.
+ * Only the test kit has any, and calls this class by reflection. Its nodes have a class loader
+ * each, and ports of their own at a proxy, which so knows who opens a connection. Thread-safe.
+ */
+public final class Detours {
+  /** Bounded by the clusters that run. */
+  private static final Map<String, String> BY_ADVERTISED = new ConcurrentHashMap<>();
+
+  private Detours() {}
+
+  /** For the channels that are built from now on. Keys and values are {@code host:port}. */
+  public static void add(Map<String, String> byAdvertised) {
+    BY_ADVERTISED.putAll(byAdvertised);
+  }
+
+  /** Takes back what {@link #add} was given. */
+  public static void remove(Map<String, String> byAdvertised) {
+    byAdvertised.forEach(BY_ADVERTISED::remove);
+  }
+
+  static String of(String advertised) {
+    return BY_ADVERTISED.getOrDefault(advertised, advertised);
+  }
+}

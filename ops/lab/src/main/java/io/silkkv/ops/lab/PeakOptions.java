@@ -293,7 +293,8 @@ final class PeakOptions {
         new ClusterSystem.Scale(
             memory == null ? 0 : size("--memory", memory, "512MiB"),
             size("--memtable", memtable, "64KiB"),
-            isSlice() ? SLICE_UPKEEP_SECONDS : peaks.peakSeconds() + peaks.valleySeconds());
+            isSlice() ? SLICE_UPKEEP_SECONDS : peaks.peakSeconds() + peaks.valleySeconds(),
+            isSlice());
     return new Hardware(devices, null, scale, 0, busyThreads);
   }
 

@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.system;
 
 import com.alipay.sofa.jraft.rhea.client.DefaultRheaKVStore;
+import com.alipay.sofa.jraft.rhea.options.RheaKVStoreOptions;
 import com.alipay.sofa.jraft.rhea.storage.RocksRawKVStore;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
@@ -8,7 +9,10 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.WorkerLoop;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
 import org.rocksdb.RocksDB;
 
 /** The worker that is one server of RheaKV. */
@@ -28,7 +32,15 @@ public final class RheaNode {
     System.setProperty(RheaLoopbackRpc.HOST_PROPERTY, listenHost);
     fit(scale);
     DefaultRheaKVStore store = new DefaultRheaKVStore();
-    if (!store.init(RheaOptions.server(dir, address, members, splitAt))) {
+    RheaKVStoreOptions options = RheaOptions.server(dir, address, members, splitAt);
+    if (scale.smallDisk()) {
+      // Only a snapshot cuts the log.
+      options
+          .getStoreEngineOptions()
+          .getCommonNodeOptions()
+          .setSnapshotIntervalSecs(scale.upkeepSeconds());
+    }
+    if (!store.init(options)) {
       throw new OpsException(
           ExitCode.FAULT,
           "RheaKV did not start in "
@@ -50,12 +62,17 @@ public final class RheaNode {
       return;
     }
     for (Class<?> user : List.of(RocksDBLogStorage.class, RocksRawKVStore.class)) {
-      StorageOptionsFactory.registerRocksDBColumnFamilyOptions(
-          user,
+      ColumnFamilyOptions family =
           StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions()
               .setWriteBufferSize(scale.memtableBytes())
               .setMaxBytesForLevelBase(4 * scale.memtableBytes())
-              .setTargetFileSizeBase(scale.memtableBytes()));
+              .setTargetFileSizeBase(scale.memtableBytes());
+      if (scale.smallDisk()) {
+        // By default the top levels are not compressed, and the log's files move down as they are.
+        family.setCompressionPerLevel(
+            Collections.nCopies(family.numLevels(), CompressionType.LZ4_COMPRESSION));
+      }
+      StorageOptionsFactory.registerRocksDBColumnFamilyOptions(user, family);
     }
   }
 }

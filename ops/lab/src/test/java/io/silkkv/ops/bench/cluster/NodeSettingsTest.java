@@ -68,7 +68,8 @@ class NodeSettingsTest {
   void aNodeWithAMemoryBudgetSizesItsOwnCache() {
     ClusterLoad load = ClusterLoad.plain(8, 1).under(CloudProfile.DEFAULTS, 1);
     Hardware budget =
-        new Hardware(Hardware.Devices.NONE, null, new ClusterSystem.Scale(1L << 30, 0, 0), 0, 0);
+        new Hardware(
+            Hardware.Devices.NONE, null, new ClusterSystem.Scale(1L << 30, 0, 0, false), 0, 0);
     SilkVariants variants = SilkVariants.of(List.of());
     assertThat(
             new NodeSettings(ClusterEnvironment.of(variants, load, Hardware.PLAIN), "silkkv")

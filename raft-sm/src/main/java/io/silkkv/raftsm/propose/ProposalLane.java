@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. The lock is a leaf: nothing is called while it is held, but the clock and the
  * {@link Caller}s.
  */
+@SuppressWarnings("UnnecessaryLambda") // Its tasks are made once, and not for each command.
 final class ProposalLane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProposalLane.class);
 

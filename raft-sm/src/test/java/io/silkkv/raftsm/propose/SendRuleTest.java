@@ -65,7 +65,7 @@ class SendRuleTest {
     LaneState lane = lane(queued.split(" "), inFlight.split(" "), start);
     long now = start;
     for (String word : rest == null ? new String[0] : rest.split(" ")) {
-      String[] pair = (word + "=0").split("=");
+      String[] pair = (word + "=0").split("=", -1);
       int value = Integer.parseInt(pair[1]);
       switch (pair[0]) {
         case "allowed" -> lane.allowedBytes = value;

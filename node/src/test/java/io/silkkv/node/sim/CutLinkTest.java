@@ -2,9 +2,11 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -47,10 +49,19 @@ class CutLinkTest extends TransactionFixture {
     cut.accept(leaderOf("z").name, leaderOf("a").name);
   }
 
-  private void assertServed(StreamCall.Builder request) {
+  /** The cut moves a leader. A call that chases it is sent back, and retried as by a client. */
+  @CanIgnoreReturnValue
+  private StreamReply assertServed(StreamCall.Builder request) {
     long began = world.now();
-    assertThat(call(request).getError().getMessage()).isEmpty();
+    StreamReply reply = call(request);
+    Reason reason = reply.getError().getReason();
+    if (reason == Reason.TOO_MANY_HOPS || reason == Reason.NO_LEADER) {
+      world.run(Duration.ofMillis(reply.getError().getRetryAfterMillis()));
+      reply = call(request);
+    }
+    assertThat(reply.hasError()).as("%s", reply).isFalse();
     assertThat(world.since(began)).isLessThan(Duration.ofSeconds(1));
+    return reply;
   }
 
   @Test
@@ -79,7 +90,8 @@ class CutLinkTest extends TransactionFixture {
     for (int i = 0; i < 10; i++) {
       assertServed(StreamCall.newBuilder().setWrite(write(put("y", "v"))));
       assertServed(commit(write(put("a", "v" + i), put("z", "v" + i))));
-      assertThat(snapshot("a", "z")).containsExactly("v" + i, "v" + i);
+      assertThat(values(assertServed(StreamCall.newBuilder().setSnapshotGet(keys("a", "z")))))
+          .containsExactly("v" + i, "v" + i);
       world.run(world.between(0, 4000));
     }
   }

@@ -198,8 +198,11 @@ class ReplicationSettingsTest extends SettingsFixture {
     node.heal();
     timeUntil(() -> node.running().isPresent());
     ReplicaServer server = node.running().orElseThrow().server();
-    timeUntil(() -> server.group(DATA) != null);
+    // A new replica may make its copy before it opens the group.
     return timeUntil(
-        () -> server.group(DATA).whole() && server.group(DATA).state().appliedIndex() >= end);
+        () ->
+            server.group(DATA) != null
+                && server.group(DATA).whole()
+                && server.group(DATA).state().appliedIndex() >= end);
   }
 }

@@ -50,7 +50,7 @@ final class PeakOptions {
           Map.entry("--tail-limit", 250),
           Map.entry("--peak-seconds", 30),
           Map.entry("--valley-seconds", 30),
-          Map.entry("--max-rounds", 15));
+          Map.entry("--max-rounds", 45));
 
   /** How often Kubernetes compacts the history of its etcd. */
   private static final int SLICE_UPKEEP_SECONDS = 300;

@@ -138,6 +138,16 @@ public record PeakPlan(
     return Math.max(least, (long) bytes + SPARE_BYTES);
   }
 
+  /**
+   * The rounds in which a peer has to keep the limit, since it tells no backlog. It takes as many
+   * bytes as it stores in them, and drops its old versions once.
+   */
+  int peerRounds(Peaks step) {
+    double upkeep = (double) hardware.scale().upkeepSeconds() / step.round().seconds();
+    double rounds = Math.max(upkeep, load.keys() / step.roundPuts());
+    return (int) Math.min(step.mostRounds(), Math.ceil(rounds));
+  }
+
   /** Names a rate in a report: figures of different loads must not be compared. */
   String workload(Peaks step) {
     Hardware.Devices devices = hardware.devices();

@@ -131,9 +131,8 @@ final class PeakRounds implements Climb.Trials {
       if (step.climb() > 1 && !hold.keepsLimit()) {
         return hold;
       }
-      // A peer tells no backlog, so it has to take as many bytes as it stores, or the most rounds.
       boolean told = !lasts || cluster.system() instanceof SilkSystem;
-      boolean enough = done >= step.mostRounds() || done * step.roundPuts() >= plan.load().keys();
+      boolean enough = done >= plan.peerRounds(step);
       backlog = told || enough ? trend.hold() : Hold.UNPROVEN;
     }
     return backlog;

@@ -60,7 +60,7 @@ class BenchAllCommandTest {
     }
     Files.writeString(dir.resolve("docs/benchmarks.md"), manual);
     StringBuilder readme = new StringBuilder("before\n");
-    for (String row : List.of("highest-peak", "transfer", "lone-puts", "puts", "gets")) {
+    for (String row : List.of("highest-peak", "lone-puts", "puts", "gets")) {
       readme.append("| " + row + " | stale | stale <!-- bench all: " + row + " --> |\n");
     }
     Files.writeString(dir.resolve("README.md"), readme + "after\n");
@@ -151,10 +151,7 @@ class BenchAllCommandTest {
         .endsWith("--> |\nafter\n")
         .isEqualTo(written("README.md"));
     assertThat(readme)
-        .contains(
-            "| transfer | 679 | 7.1 <!-- bench all: transfer --> |\n",
-            "| highest-peak | stale | stale <!--",
-            "| puts | without a valid run |");
+        .contains("| highest-peak | stale | stale <!--", "| puts | without a valid run |");
   }
 
   @Test
@@ -340,6 +337,8 @@ class BenchAllCommandTest {
             "| SilkKV | 3.0 ‡ |",
             "| etcd | 1.0 |",
             "](curve-time.svg)");
+    assertThat(written("README.md"))
+        .contains("| highest-peak | 3.0 | none | none | none <!-- bench all: highest-peak --> |\n");
     assertThat(written("docs/curve.svg"))
         .contains(">SilkKV<", ">etcd<", ">limit: 100 ms<")
         .doesNotContain("NaN");

@@ -1,16 +1,15 @@
 package io.silkkv.ops.bench.all;
 
-import io.silkkv.ops.bench.eventful.EventKind;
-import io.silkkv.ops.bench.eventful.EventfulResult;
 import io.silkkv.ops.bench.peaks.Curve;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.page.Cell;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 
 /**
- * A row of the README's table, which repeats one figure of a section for SilkKV and for etcd.
+ * A row of the README's table, which repeats one figure of a section for each of four systems.
  *
  * @param label ends the row as a comment; the first cell is written by hand
  * @param figure of a section's report and a system
@@ -24,18 +23,12 @@ record Headline(String label, Section section, BiFunction<Path, String, String> 
               (file, system) ->
                   Curve.of(ReportJson.read(file), "")
                       .highest(system.replace("etcd", "etcd-uncompacted"))),
-          event("transfer", EventKind.TRANSFER),
           rate("lone-puts", "put", 1),
           rate("puts", "put", 64),
           rate("gets", "get", 64));
 
-  private static Headline event(String label, EventKind event) {
-    return new Headline(
-        label,
-        Section.EVENTFUL,
-        (file, system) ->
-            Results.read(file, EventfulResult.class).worstWindow(system, event).inWords());
-  }
+  /** The systems of the table's columns. */
+  private static final List<String> SYSTEMS = List.of("silkkv", "silkkv-none", "rheakv", "etcd");
 
   private static Headline rate(String label, String op, int calls) {
     return new Headline(
@@ -53,11 +46,9 @@ record Headline(String label, Section section, BiFunction<Path, String, String> 
   /** The row with the figures of a report. */
   String filled(String row, Path report) {
     return row.substring(0, row.indexOf('|', 1))
-        + "| "
-        + figure.apply(report, "silkkv")
-        + " | "
-        + figure.apply(report, "etcd")
-        + " "
+        + SYSTEMS.stream()
+            .map(system -> "| " + figure.apply(report, system) + " ")
+            .collect(Collectors.joining())
         + marker();
   }
 }

@@ -56,9 +56,9 @@ public enum Section {
       "--prefill 8MB --rate 100 --peak-seconds 5 --valley-seconds 1 --rounds 1 --warm-up-seconds 2",
       file -> PeakTable.of(ReportJson.read(file))),
   THROUGHPUT(
-      9,
-      "cluster --systems silkkv,silkkv-tls,silkkv-resp,etcd,redis --op put,get --inflight 1,64"
-          + " --keys 2000 --seconds 2 --rounds 3 --warm-up-seconds 30",
+      18,
+      "cluster --systems silkkv,silkkv-none,silkkv-tls,silkkv-resp,rheakv,etcd,redis --op put,get"
+          + " --inflight 1,64 --keys 2000 --seconds 2 --rounds 5 --warm-up-seconds 45",
       "--keys 100 --seconds 1 --rounds 1 --warm-up-seconds 0",
       file -> loads(file).throughput()),
   CAPACITY(

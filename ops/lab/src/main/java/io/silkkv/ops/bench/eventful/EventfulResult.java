@@ -113,7 +113,7 @@ public record EventfulResult(
   }
 
   /** The highest of all valid samples. */
-  public Cell worstWindow(String system, EventKind event) {
+  private Cell worstWindow(String system, EventKind event) {
     Samples own = of(system, event);
     return Cell.of(own.median(Sample::worstP99Millis).max(), own.invalid());
   }

@@ -193,8 +193,12 @@ class ReplicationSettingsTest extends SettingsFixture {
     }
     world.run(Duration.ofSeconds(2));
     cluster.running().forEach(up -> await(up.server().replica(DATA).flush()));
-    world.run(Duration.ofSeconds(2));
     long end = group().state().appliedIndex();
+    // Peers keep their logs for a while if the node took a checkpoint just before it stopped.
+    timeUntil(
+        () ->
+            cluster.running().stream()
+                .allMatch(up -> up.server().group(DATA).state().logStartIndex() >= end));
     node.heal();
     timeUntil(() -> node.running().isPresent());
     ReplicaServer server = node.running().orElseThrow().server();

@@ -102,7 +102,7 @@ public interface ClusterSystem extends AutoCloseable {
    * @param memoryBytes of each member; 0 for no limit
    * @param memtableBytes 0 for the default
    * @param upkeepSeconds how often old versions are dropped; 0 for the default
-   * @param smallDisk whether a disk holds only a few times the data, and so not the whole log
+   * @param smallDisk whether a disk holds only a few times the data
    */
   record Scale(long memoryBytes, long memtableBytes, int upkeepSeconds, boolean smallDisk) {
     public static final Scale DEFAULTS = new Scale(0, 0, 0, false);

@@ -33,13 +33,6 @@ public final class RheaNode {
     fit(scale);
     DefaultRheaKVStore store = new DefaultRheaKVStore();
     RheaKVStoreOptions options = RheaOptions.server(dir, address, members, splitAt);
-    if (scale.smallDisk()) {
-      // Only a snapshot cuts the log.
-      options
-          .getStoreEngineOptions()
-          .getCommonNodeOptions()
-          .setSnapshotIntervalSecs(scale.upkeepSeconds());
-    }
     if (!store.init(options)) {
       throw new OpsException(
           ExitCode.FAULT,
@@ -73,6 +66,13 @@ public final class RheaNode {
             Collections.nCopies(family.numLevels(), CompressionType.LZ4_COMPRESSION));
       }
       StorageOptionsFactory.registerRocksDBColumnFamilyOptions(user, family);
+    }
+    if (scale.smallDisk()) {
+      // An idle column family keeps up to 1 GiB of each region's WAL, a second copy of its log.
+      StorageOptionsFactory.registerRocksDBOptions(
+          RocksDBLogStorage.class,
+          StorageOptionsFactory.getDefaultRocksDBOptions()
+              .setMaxTotalWalSize(4 * scale.memtableBytes()));
     }
   }
 }

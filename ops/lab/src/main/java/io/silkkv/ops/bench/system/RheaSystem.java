@@ -122,8 +122,6 @@ public final class RheaSystem implements ClusterSystem {
     facts.put("members", String.valueOf(MEMBERS));
     facts.put("shards", String.valueOf(splitAt.size() + 1));
     if (!scale.equals(Scale.DEFAULTS)) {
-      facts.put(
-          "snapshots", scale.smallDisk() ? "every " + scale.upkeepSeconds() + " s" : "default");
       facts.put("memtable_bytes", String.valueOf(scale.memtableBytes()));
     }
     return facts;

@@ -153,7 +153,7 @@ public final class EngineRun {
                 OperationSource.fill(plan.seed, workload.sizes()),
                 Driver.blocking(target, plan.threads),
                 oracle,
-                Progress.Listener.none());
+                Progress.Listener.untilAnError());
     check(result, "the pre-fill");
     oracle.alwaysPresent(initialKeys);
     parent.note("pre-fill took %.1f s", result.seconds());

@@ -155,7 +155,7 @@ public final class LoadGenerator {
                     load.batch() == 1 ? target.forFilling() : clients,
                     Math.min(load.inFlight(), inFlight)),
                 oracle,
-                Progress.Listener.none());
+                Progress.Listener.untilAnError());
     if (!filled.firstErrors().isEmpty()) {
       throw new OpsException(
           ExitCode.UNAVAILABLE, "not every key could be put: " + filled.firstErrors().get(0));

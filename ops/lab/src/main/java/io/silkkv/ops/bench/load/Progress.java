@@ -51,5 +51,28 @@ public record Progress(
     static Listener none() {
       return progress -> {};
     }
+
+    /** Ends a load at its first error, since each further call might wait for its deadline. */
+    static Listener untilAnError() {
+      return new Listener() {
+        /** Set by any thread. */
+        private volatile boolean failed;
+
+        @Override
+        public void progress(Progress progress) {}
+
+        @Override
+        public void ended(OpKind kind, long due, long end, @Nullable Throwable error) {
+          if (error != null) {
+            failed = true;
+          }
+        }
+
+        @Override
+        public boolean isOver(double elapsedSeconds) {
+          return failed;
+        }
+      };
+    }
   }
 }

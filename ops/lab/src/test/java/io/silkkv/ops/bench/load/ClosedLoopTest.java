@@ -45,6 +45,26 @@ class ClosedLoopTest {
   }
 
   @Test
+  void anErrorEndsAFillThatHasNoOtherBound() throws Exception {
+    MapTarget full =
+        new MapTarget() {
+          @Override
+          void served() throws IOException {
+            throw new IOException("no space");
+          }
+        };
+    LoadResult result =
+        loop.run(
+            Double.POSITIVE_INFINITY,
+            Long.MAX_VALUE,
+            n -> Operation.put(n % 8, 64),
+            Driver.blocking(full, 1),
+            oracle,
+            Progress.Listener.untilAnError());
+    assertThat(result.firstErrors()).first().asString().contains("no space");
+  }
+
+  @Test
   void timeEndsARun() throws Exception {
     MapTarget target =
         new MapTarget() {

@@ -13,10 +13,14 @@ import java.util.Collections;
 import java.util.List;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDB;
 
 /** The worker that is one server of RheaKV. */
 public final class RheaNode {
+  /** The usual {@code bytes_per_sync} of 1 MiB, scaled down for disks a tenth as fast. */
+  private static final long SYNC_BYTES = 128 << 10;
+
   /**
    * @param members host:port of all servers, this one included
    * @param splitAt first keys of all regions but the first
@@ -67,12 +71,23 @@ public final class RheaNode {
       }
       StorageOptionsFactory.registerRocksDBColumnFamilyOptions(user, family);
     }
+    DBOptions log = syncingInPieces();
     if (scale.smallDisk()) {
       // An idle column family keeps up to 1 GiB of each region's WAL, a second copy of its log.
-      StorageOptionsFactory.registerRocksDBOptions(
-          RocksDBLogStorage.class,
-          StorageOptionsFactory.getDefaultRocksDBOptions()
-              .setMaxTotalWalSize(4 * scale.memtableBytes()));
+      log.setMaxTotalWalSize(4 * scale.memtableBytes());
     }
+    StorageOptionsFactory.registerRocksDBOptions(RocksDBLogStorage.class, log);
+    StorageOptionsFactory.registerRocksDBOptions(RocksRawKVStore.class, syncingInPieces());
+  }
+
+  /**
+   * By default a whole SST file reaches the volume at once, and the fsync of the Raft log waits
+   * behind it.
+   */
+  private static DBOptions syncingInPieces() {
+    return StorageOptionsFactory.getDefaultRocksDBOptions()
+        .setWritableFileMaxBufferSize(SYNC_BYTES)
+        .setBytesPerSync(SYNC_BYTES)
+        .setStrictBytesPerSync(true);
   }
 }

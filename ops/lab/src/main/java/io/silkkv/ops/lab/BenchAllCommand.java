@@ -25,7 +25,7 @@ import picocli.CommandLine.ParseResult;
     name = "all",
     description = {
       "Measures all that docs/benchmarks.md and the README show, and writes their tables and plots.",
-      "Takes about two hours of a quiet machine. Needs root, etcd, redis-server and 24 GiB of memory.",
+      "Takes several hours of a quiet machine. Needs root, etcd, redis-server and 24 GiB of memory.",
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
@@ -33,28 +33,30 @@ final class BenchAllCommand implements Callable<Integer> {
   /** Names that earlier releases accept, with the sections that answer their questions. */
   private static final Map<String, String> DEPRECATED =
       Map.of(
-          "scheduler-1k",
           "curve",
+          "slice",
+          "scheduler-1k",
+          "slice",
           "scheduler-16k",
           "peaks",
           "catch-up",
-          "curve",
+          "slice",
           "checkpoint",
-          "curve",
+          "slice",
           "curve-128",
-          "curve",
+          "slice",
           "twins",
-          "curve",
+          "slice",
           "followers",
-          "curve");
+          "slice");
 
   @Option(
       names = "--only",
       paramLabel = "SECTION",
       split = ",",
       description =
-          "Measure only these, and keep the figures of the others: eventful, faults, curve, "
-              + "peaks, orders, throughput,"
+          "Measure only these, and keep the figures of the others: slice, slice-peers,"
+              + " small-slice, eventful, faults, peaks, orders, throughput,"
               + " capacity, engine, transactions, bulk, speed.")
   private List<String> only = List.of();
 

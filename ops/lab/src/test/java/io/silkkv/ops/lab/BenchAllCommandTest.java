@@ -1,5 +1,6 @@
 package io.silkkv.ops.lab;
 
+import static io.silkkv.ops.bench.peaks.CurveTest.peak;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -8,13 +9,11 @@ import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.bench.all.Section;
-import io.silkkv.ops.bench.report.BacklogTrend;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.Rounds;
-import io.silkkv.ops.bench.report.RoundsTest;
 import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.bench.report.SyntheticRun;
@@ -29,7 +28,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,8 +58,8 @@ class BenchAllCommandTest {
     }
     Files.writeString(dir.resolve("docs/benchmarks.md"), manual);
     StringBuilder readme = new StringBuilder("before\n");
-    for (String row : List.of("highest-peak", "lone-puts", "puts", "gets")) {
-      readme.append("| " + row + " | stale | stale <!-- bench all: " + row + " --> |\n");
+    for (String row : List.of("steady-rate", "burst", "lone-puts", "puts", "gets")) {
+      readme.append("| " + row + " | stale | b | c | d <!-- bench all: " + row + " --> |\n");
     }
     Files.writeString(dir.resolve("README.md"), readme + "after\n");
   }
@@ -151,7 +149,7 @@ class BenchAllCommandTest {
         .endsWith("--> |\nafter\n")
         .isEqualTo(written("README.md"));
     assertThat(readme)
-        .contains("| highest-peak | stale | stale <!--", "| puts | without a valid run |");
+        .contains("| burst | stale | b | c | d <!--", "| puts | without a valid run |");
   }
 
   @Test
@@ -191,7 +189,7 @@ class BenchAllCommandTest {
     LocalCluster.deleteTree(dir.resolve("results/peaks"));
     assertThat(written("docs/benchmarks.md"))
         .contains("`eventful` did not run to its end", "kill -9", block("peaks"));
-    assertThat(written("README.md")).contains("| highest-peak | stale |");
+    assertThat(written("README.md")).contains("| burst | stale |");
   }
 
   @Test
@@ -293,58 +291,39 @@ class BenchAllCommandTest {
   }
 
   @Test
-  void allSectionsFitIntoThreeHours() {
-    assertThat(Stream.of(Section.values()).mapToInt(Section::minutes).sum())
-        .isLessThanOrEqualTo(180);
+  void theManualSaysHowLongAllSectionsTake() throws IOException {
+    long hours = Math.round(Stream.of(Section.values()).mapToInt(Section::minutes).sum() / 60.0);
+    assertThat(Path.of("../../docs/benchmark-method.md"))
+        .content(UTF_8)
+        .contains("`bench all` takes about " + hours + " hours");
   }
 
-  private static Measurement peak(String system, String workload, long millis, String... invalid) {
-    return RoundsTest.measurement(system, "open", 1, millis * 1_000_000, 0, List.of(invalid))
-        .withWorkload(workload)
-        .with(
-            Map.of(
-                Metric.CPU_IDLE_PERCENT,
-                20.0,
-                Metric.WORST_P99_US,
-                millis * 1e3,
-                Metric.TAIL_LIMIT_US,
-                100e3))
-        .with(Measurement.Watched.of(new TreeMap<>(Map.of("T", List.of(40e6, 20e6)))));
+  /** Saves the rounds as the results of a section. */
+  private void measured(Section section, Measurement... rounds) throws IOException {
+    Path own = Files.createDirectories(dir.resolve("results").resolve(section.label()));
+    Files.copy(SAVED.resolve("peaks/run.json"), own.resolve("run.json"));
+    Files.writeString(
+        own.resolve("report.json"),
+        ReportJson.encode(
+            Rounds.report("silkkv", "now", MachineFacts.read(null), List.of(rounds))));
   }
 
   @Test
-  void aCurveNamesTheHighestPeakHeldAndMarksAnIdleDisk() throws IOException {
-    Path own = Files.move(dir.resolve("results/peaks"), dir.resolve("results/curve"));
-    String low = "burst-100/s-1000B-batch20";
-    String high = "burst-300/s-1000B-batch20";
-    List<Measurement> rounds =
-        List.of(
-            peak("silkkv", low, 12).with(new BacklogTrend(1, Double.NaN).figures()),
-            peak("silkkv", high, 90).with(Map.of(Metric.BACKGROUND_BYTES_PER_S, 4e6)),
-            peak("silkkv", "burst-900/s-1000B-batch20", 95).with(new BacklogTrend(3, 40).figures()),
-            peak("etcd", low, 55),
-            peak("etcd", high, 150),
-            peak("rheakv", high, 55, "late"));
-    var disk = new MachineFacts.DeviceFacts("ram", "", 20e6, Double.NaN, Double.NaN);
-    Files.writeString(
-        own.resolve("report.json"),
-        ReportJson.encode(Rounds.report("silkkv", "now", MachineFacts.read(disk), rounds)));
-
-    assertThat(written("docs/benchmarks.md"))
-        .contains(
-            "| SilkKV | 12 | 90 | 95 ✗ backlog rising |",
-            "| etcd | 55 | 150 ✗ | – |",
-            "| SilkKV | 3.0 ‡ |",
-            "| etcd | 1.0 |",
-            "](curve-time.svg)");
+  void theReadmeTakesEachRateFromTheSectionThatMeasuredItsSystem() throws IOException {
+    measured(
+        Section.SLICE,
+        peak("silkkv", "burst-300/s-1000B-batch20", 90),
+        peak("silkkv", "steady-100/s-1000B-batch20", 12),
+        peak("etcd", "burst-100/s-1000B-batch20", 150));
     assertThat(written("README.md"))
-        .contains("| highest-peak | 3.0 | none | none | none <!-- bench all: highest-peak --> |\n");
-    assertThat(written("docs/curve.svg"))
-        .contains(">SilkKV<", ">etcd<", ">limit: 100 ms<")
-        .doesNotContain("NaN");
-    assertThat(written("docs/curve-time.svg"))
-        .contains(">SilkKV<", ">T: the disk&#39;s total<")
-        .doesNotContain("RheaKV", "NaN");
+        .contains(
+            "| steady-rate | 1.0 | – | c | d <!-- bench all: steady-rate --> |\n",
+            "| burst | 3.0 | – | c | d <!-- bench all: burst --> |\n");
+    assertThat(written("docs/slice.svg")).contains(">SilkKV<", ">etcd<");
+
+    measured(Section.SLICE_PEERS, peak("rheakv", "burst-200/s-1000B-batch20", 50));
+    assertThat(written("README.md")).contains("| burst | 3.0 | – | 2.0 | – <!--");
+    assertThat(written("docs/slice.svg")).doesNotContain("RheaKV");
   }
 
   @Test

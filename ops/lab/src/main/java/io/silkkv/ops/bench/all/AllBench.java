@@ -60,7 +60,7 @@ public record AllBench(
       try {
         check.accept(section.words(trial));
         if (section.needsRoot()) {
-          tryDevice(bench, section.words(trial).contains("--profile"));
+          tryDevice(bench, section.needsCloudVolumes());
         }
         if (section.words(trial).contains("--overload-cpu")) {
           try (Site site = bench.site()) {

@@ -1,28 +1,27 @@
 package io.silkkv.ops.bench.all;
 
-import io.silkkv.ops.bench.peaks.Curve;
-import io.silkkv.ops.bench.report.ReportJson;
+import io.silkkv.ops.bench.peaks.SliceRates;
+import io.silkkv.ops.bench.system.SilkVariants;
 import io.silkkv.ops.page.Cell;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 
 /**
- * A row of the README's table, which repeats one figure of a section for each of four systems.
+ * A row of the README's table, which repeats one figure of the manual for each of four systems.
  *
  * @param label ends the row as a comment; the first cell is written by hand
- * @param figure of a section's report and a system
+ * @param section the one that measures a system
+ * @param figure of that section's report and the system
  */
-record Headline(String label, Section section, BiFunction<Path, String, String> figure) {
+record Headline(
+    String label, Function<String, Section> section, BiFunction<Path, String, String> figure) {
   static final List<Headline> ALL =
       List.of(
-          new Headline(
-              "highest-peak",
-              Section.CURVE,
-              (file, system) ->
-                  Curve.of(ReportJson.read(file), "")
-                      .highest(system.replace("etcd", "etcd-uncompacted"))),
+          slice("steady-rate", SliceRates::highestSteady),
+          slice("burst", SliceRates::highestBurst),
           rate("lone-puts", "put", 1),
           rate("puts", "put", 64),
           rate("gets", "get", 64));
@@ -30,10 +29,17 @@ record Headline(String label, Section section, BiFunction<Path, String, String> 
   /** The systems of the table's columns. */
   private static final List<String> SYSTEMS = List.of("silkkv", "silkkv-none", "rheakv", "etcd");
 
+  private static Headline slice(String label, BiFunction<SliceRates, String, String> rate) {
+    return new Headline(
+        label,
+        system -> SilkVariants.isSilkKv(system) ? Section.SLICE : Section.SLICE_PEERS,
+        (file, system) -> rate.apply(Section.rates(file), system));
+  }
+
   private static Headline rate(String label, String op, int calls) {
     return new Headline(
         label,
-        Section.THROUGHPUT,
+        system -> Section.THROUGHPUT,
         (file, system) ->
             Cell.of(Section.loads(file).inFlight(calls, system, op).rate().value(), List.of())
                 .inWords());
@@ -43,12 +49,22 @@ record Headline(String label, Section section, BiFunction<Path, String, String> 
     return "<!-- bench all: " + label + " --> |";
   }
 
-  /** The row with the figures of a report. */
-  String filled(String row, Path report) {
-    return row.substring(0, row.indexOf('|', 1))
-        + SYSTEMS.stream()
-            .map(system -> "| " + figure.apply(report, system) + " ")
-            .collect(Collectors.joining())
-        + marker();
+  /**
+   * The row with new figures. A cell whose section has no results keeps its text.
+   *
+   * @param row up to its marker
+   */
+  String filled(String row, Results results) {
+    List<String> old = List.of(row.substring(1).split("\\|", -1));
+    StringJoiner cells = new StringJoiner(" | ", "| ", " ").add(old.get(0).strip());
+    for (int i = 0; i < SYSTEMS.size(); i++) {
+      String system = SYSTEMS.get(i);
+      cells.add(
+          results
+              .report(section.apply(system))
+              .map(report -> figure.apply(report, system))
+              .orElse(i + 1 < old.size() ? old.get(i + 1).strip() : Cell.NONE.text()));
+    }
+    return cells.toString();
   }
 }

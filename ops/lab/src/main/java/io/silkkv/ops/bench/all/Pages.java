@@ -41,7 +41,7 @@ public record Pages(Path checkout) {
           .forEach(plot -> files.put("docs/" + plot.file(), plot.svg()));
     }
     for (Headline headline : Headline.ALL) {
-      fill(readme, headline, results.report(headline.section()));
+      fill(readme, headline, results);
     }
     files.put(README, readme.toString());
     files.put(MANUAL, manual.toString());
@@ -57,16 +57,14 @@ public record Pages(Path checkout) {
     return new StringBuilder(Files.readString(file));
   }
 
-  private void fill(StringBuilder text, Headline headline, Optional<Path> report) {
+  private void fill(StringBuilder text, Headline headline, Results results) {
     int to = text.indexOf(headline.marker());
-    if (to < 0) {
+    int from = text.lastIndexOf("\n", to) + 1;
+    if (to < 0 || text.charAt(from) != '|') {
       throw Flags.bad(
           checkout.resolve(README) + " needs a table row that ends in " + headline.marker());
     }
-    int from = text.lastIndexOf("\n", to) + 1;
-    String row = text.substring(from, to);
-    report.ifPresent(
-        file -> text.replace(from, to + headline.marker().length(), headline.filled(row, file)));
+    text.replace(from, to, headline.filled(text.substring(from, to), results));
   }
 
   private void fill(StringBuilder text, Section section, Optional<String> block) {

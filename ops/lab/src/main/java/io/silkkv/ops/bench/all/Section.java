@@ -5,8 +5,8 @@ import io.silkkv.ops.bench.capacity.Goodput;
 import io.silkkv.ops.bench.engine.SpeedReport;
 import io.silkkv.ops.bench.engine.SpeedStep;
 import io.silkkv.ops.bench.eventful.EventfulResult;
-import io.silkkv.ops.bench.peaks.Curve;
 import io.silkkv.ops.bench.peaks.PeakTable;
+import io.silkkv.ops.bench.peaks.SliceRates;
 import io.silkkv.ops.bench.report.Loads;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.transactions.TransactionSteps;
@@ -19,6 +19,10 @@ import java.util.function.Function;
 
 /** The parts of docs/benchmarks.md, the most important first. */
 public enum Section {
+  SLICE(140, "cluster --workload slice --systems silkkv,silkkv-none,etcd", SliceRates::document),
+  SLICE_PEERS(
+      60, "cluster --workload slice --systems rheakv,etcd --device-size 4GB", SliceRates::tables),
+  SMALL_SLICE(45, "cluster --workload small-slice --systems silkkv,etcd", SliceRates::tables),
   EVENTFUL(
       18,
       "cluster --workload eventful --systems silkkv,etcd --rounds 1 --repeats 3 --keys 40000 --bulk 128MiB"
@@ -31,17 +35,6 @@ public enum Section {
           + " --rate 200 --keys 2000 --seconds 10 --warm-up-seconds 10",
       "--events stalled-disk --rate 50 --keys 100 --warm-up-seconds 2",
       file -> Results.read(file, EventfulResult.class).faults()),
-  CURVE(
-      28,
-      "cluster --profile cloud --workload burst"
-          + " --systems silkkv,silkkv-none,silkkv-fixed,silkkv-uncounted,etcd-uncompacted,rheakv"
-          + " --variant fixed:io.policy=fixed:6400KiB/s --device-limit 12800KiB/s --device-iops 300"
-          + " --shards 1 --prefill 32MB --memtable 320KiB --batch 128 --value 1024 --rate 9 --climb 1.5"
-          + " --tail-limit 250 --peak-seconds 6 --valley-seconds 4 --rounds 3 --max-rounds 18"
-          + " --warm-up-seconds 10",
-      "--prefill 8MB --rate 30 --climb 3 --peak-seconds 2 --valley-seconds 1 --rounds 1"
-          + " --max-rounds 1 --warm-up-seconds 2",
-      file -> Curve.of(ReportJson.read(file), "").document("curve")),
   PEAKS(
       8,
       "cluster --workload burst --systems silkkv,etcd --rate 500 --value 16384 --device-limit 40MB/s"
@@ -118,6 +111,16 @@ public enum Section {
     this.table = table;
   }
 
+  /** A section that searches the highest rates of a slice. */
+  Section(int minutes, String command, Function<SliceRates, Document> shown) {
+    this(
+        minutes,
+        command,
+        "--prefill 8MB --climb 10 --peak-seconds 2 --valley-seconds 1 --rounds 1 --max-rounds 1"
+            + " --warm-up-seconds 2",
+        file -> shown.apply(rates(file)));
+  }
+
   /** Its name on the command line, in the pages' markers and among the results. */
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -129,7 +132,11 @@ public enum Section {
   }
 
   boolean needsRoot() {
-    return this == FAULTS || command.contains("--device-limit") || command.contains("--profile");
+    return this == FAULTS || command.contains("--device-limit") || needsCloudVolumes();
+  }
+
+  boolean needsCloudVolumes() {
+    return command.contains("slice");
   }
 
   /** What follows {@code silkkv bench}. */
@@ -145,6 +152,10 @@ public enum Section {
       }
     }
     return words;
+  }
+
+  static SliceRates rates(Path report) {
+    return SliceRates.of(ReportJson.read(report));
   }
 
   static Loads loads(Path report) {

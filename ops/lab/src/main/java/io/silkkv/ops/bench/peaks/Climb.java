@@ -13,6 +13,12 @@ import java.util.Optional;
  * next lower one does.
  */
 final class Climb {
+  /**
+   * A slice tries no rate below this share of its first one. The rounds of lower rates put too
+   * little to meet a compaction, so they would be held for no merit.
+   */
+  private static final double LOWEST_SHARE = 0.25;
+
   private Climb() {}
 
   /** A system under load. */
@@ -56,6 +62,7 @@ final class Climb {
    */
   static Optional<Peaks> throughSlice(Peaks first, Trials trials)
       throws IOException, InterruptedException {
+    double lowest = first.rate() * LOWEST_SHARE;
     Peaks burst = first;
     if (trials.prove(first).keepsLimit()) {
       while (trials.sample(burst.higher()).keepsLimit()) {
@@ -64,9 +71,9 @@ final class Climb {
     } else {
       do {
         burst = burst.lower();
-      } while (burst.rate() > 1 && !trials.prove(burst).keepsLimit());
+      } while (burst.rate() >= lowest && !trials.prove(burst).keepsLimit());
     }
-    for (Peaks steady = burst.steady(); steady.rate() > 1; steady = steady.lower()) {
+    for (Peaks steady = burst.steady(); steady.rate() >= lowest; steady = steady.lower()) {
       Hold hold = trials.prove(steady);
       if (hold == Hold.HELD || hold == Hold.UNPROVEN) {
         return hold == Hold.HELD ? Optional.of(steady) : Optional.empty();

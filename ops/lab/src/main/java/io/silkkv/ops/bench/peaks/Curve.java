@@ -10,7 +10,6 @@ import io.silkkv.ops.bench.system.SilkVariants;
 import io.silkkv.ops.page.Axis;
 import io.silkkv.ops.page.Cell;
 import io.silkkv.ops.page.Document;
-import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.Plot;
 import io.silkkv.ops.page.Sheet;
 import java.util.ArrayList;
@@ -26,6 +25,10 @@ import java.util.stream.Stream;
 
 /** The steps of a climb: each system's worst window against the rate of its peaks. */
 public record Curve(RunReport report, List<Step> steps) {
+  /** Stands below the {@link #table}s. */
+  static final String LEGEND =
+      "Figures are worst windows in ms, of puts or of gets, whichever are higher. ✗ marks a rate that was not held.";
+
   private static final Pattern LOAD = Pattern.compile("-(\\d+)/s-(\\d+)B(?:-batch(\\d+))?");
 
   /**
@@ -39,7 +42,7 @@ public record Curve(RunReport report, List<Step> steps) {
   /**
    * @param name begins the names of its workloads
    */
-  public static Curve of(RunReport report, String name) {
+  static Curve of(RunReport report, String name) {
     Loads puts =
         Loads.of(report)
             .where(
@@ -66,52 +69,20 @@ public record Curve(RunReport report, List<Step> steps) {
         Hold.of(report, run));
   }
 
-  /** The tables and plots of a climb, whose files begin with this name. */
-  public Document document(String name) {
-    Document document = table("Peak").append(costs());
+  /** The tables and plots of a climb. */
+  Document document() {
+    Document document = new Document();
     if (!steps.isEmpty()) {
-      document.plot(plot(name + ".svg"));
+      document.table(table("Peak")).paragraph(LEGEND).append(costs()).plot(plot("curve.svg"));
     }
     highestHeld(SilkVariants.DEFAULTS)
         .ifPresent(
             step ->
-                document.plot(TimePlot.of(report.only(step.run().workload()), name + "-time.svg")));
+                document.plot(TimePlot.of(report.only(step.run().workload()), "curve-time.svg")));
     return document;
   }
 
-  /** The two searches of a slice, after their results. */
-  public static Document slice(RunReport report, String name) {
-    Curve bursts = of(report, Peaks.BURST);
-    Curve steady = of(report, Peaks.STEADY);
-    Sheet sheet =
-        new Sheet(
-            1,
-            "System",
-            "Highest steady rate, MB/s",
-            "Highest burst, MB/s",
-            "Memory with page cache, MiB",
-            "Fullest volume, in multiples of the data");
-    for (String system : bursts.systems()) {
-      List<Row> runs = Stream.concat(bursts.of(system), steady.of(system)).map(Step::run).toList();
-      Function<Metric, Double> highest =
-          metric ->
-              Figure.worst(runs.stream().map(run -> run.figure(metric).max()).toList()).value();
-      sheet.row(
-          SystemFacts.title(system),
-          steady.highest(system),
-          bursts.highest(system),
-          Cell.count(highest.apply(Metric.MEMORY_LIMIT_BYTES) / (1 << 20)),
-          Cell.number(highest.apply(Metric.SPACE_HIGHEST)));
-    }
-    Document document =
-        new Document()
-            .table(sheet)
-            .append(bursts.table("Burst"))
-            .append(steady.table("Steady rate"));
-    return bursts.steps.isEmpty() ? document : document.plot(bursts.plot(name + ".svg"));
-  }
-
-  private List<String> systems() {
+  List<String> systems() {
     return steps.stream().map(step -> step.run().system()).distinct().toList();
   }
 
@@ -131,24 +102,33 @@ public record Curve(RunReport report, List<Step> steps) {
             .isPresent();
   }
 
-  private Stream<Step> of(String system) {
+  Stream<Step> of(String system) {
     return steps.stream().filter(step -> step.run().system().equals(system));
   }
 
-  private Optional<Step> highestHeld(String system) {
+  Optional<Step> highestHeld(String system) {
     return of(system)
         .filter(step -> step.hold() == Hold.HELD && step.worst().isKnown())
         .max(Comparator.comparingDouble(Step::megabytes));
   }
 
-  /** The highest rate that a system held, in MB/s of puts. */
-  public String highest(String system) {
-    String otherwise =
-        of(system).anyMatch(step -> step.hold() == Hold.UNPROVEN) ? "unproven" : "none";
-    return highestHeld(system).map(step -> Cell.number(step.megabytes())).orElse(otherwise);
+  /** The highest rate that a system held, in MB/s of puts, or else what is known of it. */
+  String highest(String system) {
+    return highestHeld(system)
+        .map(step -> Cell.number(step.megabytes()))
+        .or(() -> of(system).min(Comparator.comparingDouble(Step::megabytes)).map(Curve::unheld))
+        .orElse(Cell.NONE.text());
   }
 
-  private Document table(String what) {
+  private static String unheld(Step lowest) {
+    if (!lowest.worst().isKnown()) {
+      return lowest.worst().inWords();
+    }
+    return lowest.hold() == Hold.UNPROVEN ? "unproven" : "under " + Cell.number(lowest.megabytes());
+  }
+
+  /** The worst window of each system at each rate. */
+  Sheet table(String what) {
     Sheet sheet =
         new Sheet(
             1,
@@ -166,12 +146,7 @@ public record Curve(RunReport report, List<Step> steps) {
                           .orElse(Cell.NONE))
               .toList());
     }
-    return sheet.isEmpty()
-        ? new Document()
-        : new Document()
-            .table(sheet)
-            .paragraph(
-                "Figures are worst windows in ms, of puts or of gets, whichever are higher. ✗ marks a rate that was not held.");
+    return sheet;
   }
 
   private Cell cell(Step step) {
@@ -222,7 +197,7 @@ public record Curve(RunReport report, List<Step> steps) {
   }
 
   /** A panel for each system: in a single one, the lines would hide each other below the limit. */
-  private Plot plot(String file) {
+  Plot plot(String file) {
     List<Double> rates = rates();
     double limit = steps.get(0).run().figure(Metric.TAIL_LIMIT_US).value() / 1e3;
     Plot.Trace allowed =

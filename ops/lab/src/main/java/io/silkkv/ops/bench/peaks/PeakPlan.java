@@ -187,7 +187,7 @@ public record PeakPlan(
     if (peaks.climb() > 1) {
       document
           .heading("The highest rates")
-          .append(slice ? Curve.slice(report, "slice") : Curve.of(report, "").document("curve"));
+          .append(slice ? SliceRates.of(report).document() : Curve.of(report, "").document());
     }
     return Result.of(report, document);
   }

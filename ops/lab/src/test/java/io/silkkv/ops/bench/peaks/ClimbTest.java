@@ -53,15 +53,13 @@ class ClimbTest {
     assertThat(climb(Hold.UNPROVEN, Hold.SLOW, Hold.UNPROVEN)).isEmpty();
   }
 
-  /**
-   * The rates that a slice tries from 8 on, if bursts and steady rates end as the functions say.
-   */
-  private static String slice(DoubleFunction<Hold> burst, DoubleFunction<Hold> steady)
+  /** The rates that a slice tries, if bursts and steady rates end as the functions say. */
+  private static String slice(int first, DoubleFunction<Hold> burst, DoubleFunction<Hold> steady)
       throws Exception {
     StringJoiner tried = new StringJoiner(" ");
     Optional<Peaks> held =
         Climb.throughSlice(
-            new Peaks("burst", 8, 6, 1, 4, 0, 3, 9, 2, 100),
+            new Peaks("burst", first, 6, 1, 4, 0, 3, 9, 2, 100),
             new Climb.Trials() {
               @Override
               public Hold sample(Peaks step) {
@@ -84,6 +82,7 @@ class ClimbTest {
   void aSliceFindsItsHighestBurstAndThenASteadyRateBelowIt() throws Exception {
     assertThat(
             slice(
+                8,
                 rate -> rate <= 16 ? Hold.HELD : Hold.SLOW,
                 rate -> rate <= 4 ? Hold.HELD : Hold.RISING))
         .isEqualTo("b8 b16 b32 s16 s8 s4: 4.0");
@@ -91,14 +90,20 @@ class ClimbTest {
 
   @Test
   void aSliceGoesDownFromABurstThatWasTooHigh() throws Exception {
-    assertThat(slice(rate -> rate <= 2 ? Hold.HELD : Hold.FAILED, rate -> Hold.HELD))
+    assertThat(slice(8, rate -> rate <= 2 ? Hold.HELD : Hold.FAILED, rate -> Hold.HELD))
         .isEqualTo("b8 b4 b2 s2: 2.0");
-    assertThat(slice(rate -> Hold.SLOW, rate -> Hold.HELD)).isEqualTo("b8 b4 b2: 0.0");
+  }
+
+  @Test
+  void aSliceTriesNoRateBelowAQuarterOfItsFirst() throws Exception {
+    assertThat(slice(64, rate -> Hold.SLOW, rate -> Hold.HELD)).isEqualTo("b64 b32 b16: 0.0");
+    assertThat(slice(64, rate -> rate <= 32 ? Hold.HELD : Hold.SLOW, rate -> Hold.SLOW))
+        .isEqualTo("b64 b32 s32 s16: 0.0");
   }
 
   @Test
   void aSliceGivesUpAtASteadyRateWithoutATrend() throws Exception {
-    assertThat(slice(rate -> rate <= 8 ? Hold.HELD : Hold.SLOW, rate -> Hold.UNPROVEN))
+    assertThat(slice(8, rate -> rate <= 8 ? Hold.HELD : Hold.SLOW, rate -> Hold.UNPROVEN))
         .isEqualTo("b8 b16 s8: 0.0");
   }
 }

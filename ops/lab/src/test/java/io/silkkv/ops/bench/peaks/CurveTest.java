@@ -1,0 +1,108 @@
+package io.silkkv.ops.bench.peaks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.ops.bench.report.BacklogTrend;
+import io.silkkv.ops.bench.report.MachineFacts;
+import io.silkkv.ops.bench.report.Measurement;
+import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.report.Rounds;
+import io.silkkv.ops.bench.report.RoundsTest;
+import io.silkkv.ops.bench.report.RunReport;
+import io.silkkv.ops.page.Document;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** What the searches for the highest rates report. */
+public class CurveTest {
+  private static final String ONE = "-100/s-1000B-batch20";
+  private static final String THREE = "-300/s-1000B-batch20";
+  private static final String NINE = "-900/s-1000B-batch20";
+
+  /** A round with this worst window, under a limit of 100 ms. */
+  public static Measurement peak(String system, String workload, long millis, String... invalid) {
+    return RoundsTest.measurement(system, "open", 1, millis * 1_000_000, 0, List.of(invalid))
+        .withWorkload(workload)
+        .with(
+            Map.of(
+                Metric.CPU_IDLE_PERCENT,
+                20.0,
+                Metric.WORST_P99_US,
+                millis * 1e3,
+                Metric.TAIL_LIMIT_US,
+                100e3))
+        .with(Measurement.Watched.of(new TreeMap<>(Map.of("T", List.of(40e6, 20e6)))));
+  }
+
+  private static RunReport report(Measurement... rounds) {
+    var disk = new MachineFacts.DeviceFacts("ram", "", 20e6, Double.NaN, Double.NaN);
+    return Rounds.report("silkkv", "now", MachineFacts.read(disk), List.of(rounds));
+  }
+
+  @Test
+  void aCurveNamesTheHighestPeakHeldAndMarksAnIdleDisk() {
+    RunReport report =
+        report(
+            peak("silkkv", "burst" + ONE, 12).with(new BacklogTrend(1, Double.NaN).figures()),
+            peak("silkkv", "burst" + THREE, 90).with(Map.of(Metric.BACKGROUND_BYTES_PER_S, 4e6)),
+            peak("silkkv", "burst" + NINE, 95).with(new BacklogTrend(3, 40).figures()),
+            peak("etcd", "burst" + ONE, 55),
+            peak("etcd", "burst" + THREE, 150),
+            peak("rheakv", "burst" + THREE, 55, "late"));
+
+    Document curve = Curve.of(report, "").document();
+
+    assertThat(curve.markdown())
+        .contains(
+            "| SilkKV | 12 | 90 | 95 ✗ backlog rising |",
+            "| etcd | 55 | 150 ✗ | – |",
+            "| SilkKV | 3.0 ‡ |",
+            "| etcd | 1.0 |",
+            "](curve-time.svg)");
+    assertThat(curve.plots().get(0).svg())
+        .contains(">SilkKV<", ">etcd<", ">limit: 100 ms<")
+        .doesNotContain("NaN");
+    assertThat(curve.plots().get(1).svg())
+        .contains(">SilkKV<", ">T: the disk&#39;s total<")
+        .doesNotContain("RheaKV", "NaN");
+  }
+
+  @Test
+  void aSliceSaysWhatIsKnownOfASystemThatHeldNoRate() {
+    RunReport report =
+        report(
+            peak("silkkv", "burst" + THREE, 90),
+            peak("silkkv", "steady" + THREE, 150),
+            peak("silkkv", "steady" + ONE, 20).with(new BacklogTrend(1, Double.NaN).figures()),
+            peak("silkkv-none", "burst" + THREE, 90),
+            peak("silkkv-none", "steady" + THREE, 150),
+            peak("silkkv-none", "steady" + ONE, 120),
+            peak("etcd", "burst" + NINE, 300),
+            peak("etcd", "burst" + THREE, 200),
+            peak("rheakv", "burst" + THREE, 200, "late"));
+
+    assertThat(SliceRates.of(report).tables().markdown())
+        .contains(
+            "| SilkKV | unproven | 3.0 |",
+            "| SilkKV without scheduler | under 1.0 | 3.0 |",
+            "| etcd | under 3.0 | under 3.0 |",
+            "| RheaKV | without a valid run | without a valid run |");
+  }
+
+  @Test
+  void aSliceShowsTheCostOfTheHighestSteadyRateAndTheFullestVolumeOfAll() {
+    RunReport report =
+        report(
+            peak("etcd", "burst" + THREE, 90)
+                .with(Map.of(Metric.DEVICE_AMP, 2.0, Metric.SPACE_HIGHEST, 2.5)),
+            peak("etcd", "steady" + THREE, 150)
+                .with(Map.of(Metric.DEVICE_AMP, 3.0, Metric.SPACE_HIGHEST, 1.5)),
+            peak("etcd", "steady" + ONE, 20)
+                .with(Map.of(Metric.DEVICE_AMP, 4.0, Metric.SPACE_HIGHEST, 1.2)));
+
+    assertThat(SliceRates.of(report).tables().markdown())
+        .contains("| etcd | 1.0 | 3.0 | 4.0 | – | 2.5 |", "| etcd | 20 | 150 ✗ |");
+  }
+}

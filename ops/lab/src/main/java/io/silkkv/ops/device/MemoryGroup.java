@@ -58,7 +58,7 @@ public final class MemoryGroup implements AutoCloseable {
    *     yet
    */
   public long squeeze(long pid, long budget) throws IOException {
-    long anonymous = number(proc.resolve(pid + "/status"), "RssAnon:") << 10;
+    long anonymous = anonymousBytes(pid);
     long cache = Math.max(budget - anonymous, budget / LEAST_CACHE_PART);
     // The group is not charged with what the process had before it joined.
     long charged = number(group.resolve("memory.stat"), versionOne ? "rss " : "anon ");
@@ -68,6 +68,15 @@ public final class MemoryGroup implements AutoCloseable {
           Long.toString(charged + cache));
       return anonymous + cache;
     } catch (IOException busy) {
+      return 0;
+    }
+  }
+
+  /** None for a process that has ended. */
+  private long anonymousBytes(long pid) {
+    try {
+      return number(proc.resolve(pid + "/status"), "RssAnon:") << 10;
+    } catch (IOException ended) {
       return 0;
     }
   }

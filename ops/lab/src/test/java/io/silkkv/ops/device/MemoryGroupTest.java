@@ -38,6 +38,9 @@ class MemoryGroupTest {
     write("7/status", "RssAnon:\t 9 kB");
     assertThat(group.squeeze(7, 8192)).isEqualTo(11 << 10);
     assertThat(dir.resolve(path).resolve(limit)).hasContent("3048");
+
+    Files.delete(dir.resolve("7/status"));
+    assertThat(group.squeeze(7, 8192)).as("of a process that has ended").isEqualTo(8192);
   }
 
   @Test

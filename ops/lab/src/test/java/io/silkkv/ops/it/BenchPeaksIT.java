@@ -1,5 +1,6 @@
 package io.silkkv.ops.it;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.Needs;
@@ -8,6 +9,9 @@ import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.bench.report.Series;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,5 +92,38 @@ class BenchPeaksIT {
     assertThat(report.rows().get(0).figure(Metric.MEMORY_LIMIT_BYTES).isKnown()).isTrue();
     assertThat(dir.resolve("a.md")).content().contains("](slice.svg)");
     assertThat(dir.resolve("slice.svg")).isNotEmptyFile();
+  }
+
+  @Test
+  void aPeerThatLosesAMemberGetsANewClusterAndItsSearchGoesOn() throws Exception {
+    String arguments =
+        "bench cluster --workload small-slice --systems rheakv --prefill 8MB --peak-seconds 2 --valley-seconds 1 --rounds 1 --max-rounds 1 --warm-up-seconds 2 --rate 40 --climb 3 --tail-limit 3000 --device-limit 4MiB/s";
+    ProcessBuilder bench = TestCluster.launcher().command(List.of(arguments.split(" ")));
+    bench.command().add("--json=" + dir.resolve("a.json"));
+    Process process = bench.redirectErrorStream(true).start();
+    StringBuilder said = new StringBuilder();
+    try (BufferedReader lines = process.inputReader(UTF_8)) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (line.contains("worst window") && said.indexOf("worst window") < 0) {
+          killFirstMember(process);
+        }
+        said.append(line).append('\n');
+      }
+      assertThat(process.waitFor()).as("%s", said).isZero();
+    } finally {
+      process.destroy();
+    }
+
+    assertThat(said).containsSubsequence("rheakv does not recover", "starting rheakv", "Highest");
+    assertThat(ReportJson.read(dir.resolve("a.json")).rows())
+        .anyMatch(row -> row.workload().startsWith("steady"));
+  }
+
+  private static void killFirstMember(Process bench) throws IOException {
+    for (ProcessHandle child : bench.children().toList()) {
+      if (new File("/proc/" + child.pid() + "/cwd").getCanonicalPath().endsWith("rheakv/r0")) {
+        child.destroyForcibly();
+      }
+    }
   }
 }

@@ -136,6 +136,7 @@ class BenchAllCommandTest {
             "silkkv bench transactions --seconds 1 --rounds 1 --warm-up-rounds 0\n",
             "| puts, 64 in flight | 1,120 | 55 | 108 | 0 |",
             "| ingest | 0.77 | 0.62 |")
+        .doesNotContain("| no command |")
         .as("without its warm-up")
         .containsOnlyOnce("| etcd | put |");
   }

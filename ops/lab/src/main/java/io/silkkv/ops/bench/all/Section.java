@@ -30,15 +30,16 @@ public enum Section {
       "--events transfer,kill --repeats 1 --reruns 0 --keys 1000 --seconds 1 --warm-up-seconds 2",
       file -> Results.read(file, EventfulResult.class).sideBySide()),
   FAULTS(
-      8,
+      12,
       "cluster --workload eventful --events faults --systems silkkv,etcd --rounds 1 --reruns 0"
-          + " --rate 200 --keys 2000 --seconds 10 --warm-up-seconds 10",
+          + " --rate 200 --keys 2000 --seconds 10 --warm-up-seconds 30",
       "--events stalled-disk --rate 50 --keys 100 --warm-up-seconds 2",
       file -> Results.read(file, EventfulResult.class).faults()),
   PEAKS(
-      8,
-      "cluster --workload burst --systems silkkv,etcd --rate 500 --value 16384 --device-limit 40MB/s"
-          + " --prefill 480MB --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 60",
+      12,
+      "cluster --workload burst --systems silkkv,etcd,etcd-uncompacted --rate 500 --value 16384"
+          + " --device-limit 40MB/s --prefill 480MB --peak-seconds 25 --valley-seconds 5 --rounds 3"
+          + " --warm-up-seconds 60",
       "--prefill 8MB --rate 100 --peak-seconds 2 --valley-seconds 1 --rounds 1 --warm-up-seconds 2",
       file -> loads(file).tails()),
   ORDERS(
@@ -82,7 +83,7 @@ public enum Section {
       3,
       "bulk --size 1GiB --puts-size 128MiB --rate 2 --calm-seconds 1",
       "--size 2MiB --puts-size 1MiB",
-      file -> new Document().table(BulkSteps.table(ReportJson.read(file)).firstColumns(3))),
+      file -> new Document().table(BulkSteps.rates(ReportJson.read(file)))),
   SPEED(
       2,
       "speed --only fill-100,read-cached,read-absent,scan,read-disk --keys 1000000 --seconds 1",

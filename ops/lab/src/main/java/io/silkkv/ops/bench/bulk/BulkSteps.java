@@ -93,12 +93,17 @@ public record BulkSteps(int callsPerSecond, int calmSeconds, int nice, List<Stri
 
   public static Result result(Bench bench, List<Measurement> phases) {
     RunReport report = bench.report(null, phases);
-    return Result.of(
-        report, LoadReport.of(new Document().table(table(report)), report, workload -> false));
+    Sheet table = table(report, "puts", "ingest", "backup", "alone");
+    return Result.of(report, LoadReport.of(new Document().table(table), report, workload -> false));
+  }
+
+  /** The rate of each command, without what it costs other clients. */
+  public static Sheet rates(RunReport report) {
+    return table(report, "puts", "ingest", "backup").firstColumns(3);
   }
 
   /** Its first three columns do not depend on how punctual the live traffic was. */
-  public static Sheet table(RunReport report) {
+  private static Sheet table(RunReport report, String... phases) {
     Sheet sheet =
         new Sheet(
             1,
@@ -111,7 +116,7 @@ public record BulkSteps(int callsPerSecond, int calmSeconds, int nice, List<Stri
             "Command RSS",
             "Node RSS");
     Loads loads = Loads.of(report);
-    for (String phase : List.of("puts", "ingest", "backup", "alone")) {
+    for (String phase : phases) {
       Loads own = loads.only(SilkVariants.DEFAULTS, phase);
       double rate = own.figure(Metric.BULK_BYTES_PER_S);
       sheet.row(

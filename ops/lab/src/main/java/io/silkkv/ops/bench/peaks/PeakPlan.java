@@ -65,7 +65,8 @@ public record PeakPlan(
     return new Benchmark<>(scenarios, this::result, true);
   }
 
-  private Scenario<Contestant, Measurement> scenario(String name, String pass) {
+  /** The loads that a new cluster gets before its rounds. */
+  List<PeakStep> warmUp(String name, String pass) {
     List<PeakStep> warmUp = new ArrayList<>();
     // Peers have been running since before the pre-fill.
     String first = SilkVariants.isSilkKv(name) ? Loads.START : Loads.WARM_UP;
@@ -76,6 +77,10 @@ public record PeakPlan(
             part ->
                 warmUp.add(
                     new PeakStep(this, peaks, part, pass + Loads.WARM_UP, warmUp.size() + 1)));
+    return warmUp;
+  }
+
+  private Scenario<Contestant, Measurement> scenario(String name, String pass) {
     Environment<Contestant> environment =
         (site, system) -> {
           Contestant cluster = environment(system).start(site, system);
@@ -89,7 +94,7 @@ public record PeakPlan(
               site.keepArranged(ScheduledThreads.ofSenders(cluster.generatorTasks())));
           return cluster;
         };
-    return Scenario.of(List.of(name), environment, warmUp)
+    return Scenario.of(List.of(name), environment, warmUp(name, pass))
         .then(runner -> new PeakRounds(this, pass, runner, runner.system(name)).search());
   }
 

@@ -38,7 +38,9 @@ final class PeakRounds implements Climb.Trials {
   private final PeakPlan plan;
   private final String pass;
   private final Runner<Contestant, Measurement> runner;
-  private final Contestant cluster;
+
+  /** A peer's is replaced when it is broken. */
+  private Contestant cluster;
 
   /** The rounds that count so far, of each rate. */
   private final Map<Peaks, Integer> counted = new HashMap<>();
@@ -76,24 +78,52 @@ final class PeakRounds implements Climb.Trials {
 
   @Override
   public Hold prove(Peaks step) throws IOException, InterruptedException {
-    for (int i = 1; i <= MOST_GRACES && !isRested(i); i++) {
-      cluster.site().bench().note("  %s has not recovered yet", cluster.system().name());
+    // SilkKV must recover by itself.
+    if (!recover() && !(cluster.system() instanceof SilkSystem)) {
+      replace();
     }
     Hold hold = rounds(step, step.mostRounds());
     runner.save();
     return hold;
   }
 
-  /** Runs a short valley, and tells whether its disks were calm and its calls quick. */
-  private boolean isRested(int number) throws IOException, InterruptedException {
+  /**
+   * Runs short valleys until the disks are calm and the calls quick.
+   *
+   * @return false if a member has exited, or calls still fail in the last valley
+   */
+  private boolean recover() throws IOException, InterruptedException {
     List<Path> disks = cluster.system().dataDirectories();
-    BlockDevice.Traffic before = BlockDevice.traffic(disks);
-    Measurement rest = watch(plan.peaks(), GRACE, Loads.REST, number).round();
-    runner.report(rest);
     double calmBytes =
         CALM_SHARE * plan.hardware().devices().limit() * GRACE.seconds() * disks.size();
-    return BlockDevice.traffic(disks).since(before).bytes() < calmBytes
-        && Hold.of(rest.load(), plan.peaks().limitMillis(), BacklogTrend.UNKNOWN).keepsLimit();
+    Hold hold = Hold.FAILED;
+    for (int i = 1; i <= MOST_GRACES && isWhole(); i++) {
+      BlockDevice.Traffic before = BlockDevice.traffic(disks);
+      Measurement rest = watch(plan.peaks(), GRACE, Loads.REST, i).round();
+      runner.report(rest);
+      hold = Hold.of(rest.load(), plan.peaks().limitMillis(), BacklogTrend.UNKNOWN);
+      if (hold.keepsLimit() && BlockDevice.traffic(disks).since(before).bytes() < calmBytes) {
+        break;
+      }
+      cluster.site().bench().note("  %s has not recovered yet", cluster.system().name());
+    }
+    return hold != Hold.FAILED && isWhole();
+  }
+
+  private boolean isWhole() {
+    return cluster.system().exited().isEmpty();
+  }
+
+  /** A peer that has filled its volume stays broken, and would fail the lower rates too. */
+  private void replace() throws IOException, InterruptedException {
+    String name = cluster.system().name();
+    cluster.site().bench().note("%s does not recover, and gets a new cluster", name);
+    runner.retire(name);
+    cluster = runner.system(name);
+    for (PeakStep part : plan.warmUp(name, pass)) {
+      PeakStep.Watched unused = part.watch(cluster);
+    }
+    boolean unused = recover();
   }
 
   /**
@@ -116,6 +146,10 @@ final class PeakRounds implements Climb.Trials {
       looks = looks.then(watched.looks());
       BacklogTrend trend = lasts ? looks.trend() : BacklogTrend.UNKNOWN;
       Measurement round = doubted(watched.round()).with(trend.figures());
+      if (!isWhole()) {
+        runner.report(round.doubted(List.of("a member has exited")));
+        return Hold.FAILED;
+      }
       Hold hold = Hold.of(round.load(), step.limitMillis(), trend);
       if (step.climb() > 1 && hold.keepsLimit()) {
         // A late generator and stolen CPU only add latency, so the limit was kept in spite of them.

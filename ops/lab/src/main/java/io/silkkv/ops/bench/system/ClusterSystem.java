@@ -184,14 +184,18 @@ public interface ClusterSystem extends AutoCloseable {
   /** Starts a killed member again with its data, and waits until it serves. */
   void restart(int member) throws IOException, InterruptedException;
 
+  /** The members whose process is gone. */
+  default List<Integer> exited() {
+    return IntStream.range(0, members())
+        .filter(member -> ProcessHandle.of(pid(member)).isEmpty())
+        .boxed()
+        .toList();
+  }
+
   /** Starts the members whose process is gone, and returns them. */
   @CanIgnoreReturnValue
   default List<Integer> restartKilled() throws IOException, InterruptedException {
-    List<Integer> gone =
-        IntStream.range(0, members())
-            .filter(member -> ProcessHandle.of(pid(member)).isEmpty())
-            .boxed()
-            .toList();
+    List<Integer> gone = exited();
     for (int member : gone) {
       restart(member);
     }

@@ -21,10 +21,10 @@ import java.util.function.Function;
 public enum Section {
   SLICE(140, "cluster --workload slice --systems silkkv,silkkv-none,etcd", SliceRates::document),
   SLICE_PEERS(
-      60, "cluster --workload slice --systems rheakv,etcd --device-size 4GB", SliceRates::tables),
+      75, "cluster --workload slice --systems rheakv,etcd --device-size 4GB", SliceRates::tables),
   SMALL_SLICE(45, "cluster --workload small-slice --systems silkkv,etcd", SliceRates::tables),
   EVENTFUL(
-      18,
+      22,
       "cluster --workload eventful --systems silkkv,etcd --rounds 1 --repeats 3 --keys 40000 --bulk 128MiB"
           + " --rate 200 --seconds 5 --warm-up-seconds 30",
       "--events transfer,kill --repeats 1 --reruns 0 --keys 1000 --seconds 1 --warm-up-seconds 2",

@@ -114,7 +114,7 @@ final class PeakRounds implements Climb.Trials {
     return cluster.system().exited().isEmpty();
   }
 
-  /** A peer that has filled its volume stays broken, and would fail the lower rates too. */
+  /** A peer with a full volume or a long stall would fail the lower rates too. */
   private void replace() throws IOException, InterruptedException {
     String name = cluster.system().name();
     cluster.site().bench().note("%s does not recover, and gets a new cluster", name);

@@ -19,10 +19,10 @@ import java.util.function.Function;
 
 /** The parts of docs/benchmarks.md, the most important first. */
 public enum Section {
-  SLICE(140, "cluster --workload slice --systems silkkv,silkkv-none,etcd", SliceRates::document),
+  SLICE(90, "cluster --workload slice --systems silkkv,silkkv-none", SliceRates::document),
   SLICE_PEERS(
       75, "cluster --workload slice --systems rheakv,etcd --device-size 4GB", SliceRates::tables),
-  SMALL_SLICE(45, "cluster --workload small-slice --systems silkkv,etcd", SliceRates::tables),
+  SMALL_SLICE(40, "cluster --workload small-slice --systems silkkv,etcd", SliceRates::tables),
   EVENTFUL(
       22,
       "cluster --workload eventful --systems silkkv,etcd --rounds 1 --repeats 3 --keys 40000 --bulk 128MiB"

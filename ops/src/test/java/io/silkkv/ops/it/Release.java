@@ -15,7 +15,8 @@ enum Release {
   THIRD("6977bedb", "0.1.0"),
   FOURTH("a91b9849", "0.2.0"),
   FIFTH("e7d87a6d", "0.3.0"),
-  SIXTH("2a379498", "0.4.0");
+  SIXTH("2a379498", "0.4.0"),
+  SEVENTH("e2c842bb", "0.5.0");
 
   private static final String WITH_SDK = "-Dno-release -Psdk --projects=ops,client/sdk --also-make";
   private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * A plain and an encrypted destination, with its key. Each has a base, and points after a split, a
@@ -49,6 +50,30 @@ final class SampleArchive {
     }
     client.put("later", "backup");
     commands.run(build, "backup", dir.resolve("plain"));
+  }
+
+  /**
+   * A destination whose last point is partial, with the locks of its killed follower. The cluster
+   * must be empty.
+   */
+  void writePartial(Path destination) throws Exception {
+    Path records = Files.writeString(Files.createTempFile("silkkv-test-", ".tsv"), "bulk/1\t1\n");
+    cluster.client().put("beside/1", "base");
+    try (Follower follower = follow(destination)) {
+      follower.nextPoint();
+      // The next base waits for this prune.
+      Path prune = Files.createFile(destination.resolve("locks/PRUNE-" + new UUID(1, 2)));
+      new SampleFeatures(cluster).run(build, "load", "--ingest", records);
+      cluster.client().put("beside/2", "change");
+      Object[] export = {"backup", "export", destination, "--at=latest", "--prefix=beside/"};
+      TestCluster.within(TestCluster.START_LIMIT)
+          .until(() -> Invocation.silkkv(export).out().contains("change"));
+      follower.process().descendants().forEach(ProcessHandle::destroyForcibly);
+      follower.process().destroyForcibly().waitFor();
+      Files.delete(prune);
+    } finally {
+      Files.delete(records);
+    }
   }
 
   private Follower follow(Path destination, String... options) throws IOException {

@@ -40,6 +40,9 @@ final class SampleData {
       try (TestCluster cluster = TestCluster.start(dir, STORED_CLUSTER, build, List.of())) {
         write(cluster);
       }
+      for (SampleSplit split : SampleSplit.values()) {
+        split.write(dir, build);
+      }
     } else {
       try (TestCluster cluster = SampleFeatures.start(dir, STORED_CLUSTER, build)) {
         if (release == Release.SECOND) {
@@ -63,6 +66,9 @@ final class SampleData {
     }
     if (release.compareTo(Release.SIXTH) >= 0) {
       SampleLevelEight.write(dir, build);
+    }
+    if (release.compareTo(Release.SEVENTH) >= 0) {
+      SampleFounding.write(dir, build);
     }
   }
 

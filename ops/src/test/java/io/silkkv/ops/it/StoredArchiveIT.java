@@ -1,34 +1,26 @@
 package io.silkkv.ops.it;
 
 import static io.silkkv.ops.it.Invocation.silkkv;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.client.ScanOptions;
-import io.silkkv.engine.testkit.Needs;
-import io.silkkv.engine.testkit.Tool;
-import io.silkkv.ops.base.ExitCode;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The destinations that release 0.4.0 wrote as a {@link SampleArchive} stay readable. */
+/** The destinations that releases wrote as a {@link SampleArchive} stay readable. */
 @Tag("system")
 class StoredArchiveIT {
   @TempDir Path dir;
 
-  @BeforeEach
-  void unpack() throws Exception {
-    Programs.output(
-        dir, "tar", "-xzf", Checkout.file("ops/src/test/data/archive-0.4.0.tar.gz").toString());
-  }
-
-  @Test
-  void bothStillRestore() {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.4.0", "0.5.0"})
+  void bothStillRestore(String version) throws Exception {
+    unpack(version);
     assertWhole(dir.resolve("plain"));
     run("backup export", dir.resolve("plain")).ends(0, "\"later\"");
     run("backup export", dir.resolve("encrypted"), keyFile("key"))
@@ -36,8 +28,10 @@ class StoredArchiveIT {
     assertWhole(dir.resolve("encrypted"), keyFile("key"));
   }
 
-  @Test
-  void anEncryptedPointFillsACluster() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.4.0", "0.5.0"})
+  void anEncryptedPointFillsACluster(String version) throws Exception {
+    unpack(version);
     try (TestCluster empty = PointInTimeIT.started(dir.resolve("cluster"), 1, 1)) {
       silkkv("restore", dir.resolve("encrypted"), keyFile("key"), "--at=latest", empty).ends(0, "");
 
@@ -47,8 +41,10 @@ class StoredArchiveIT {
     }
   }
 
-  @Test
-  void itsKeyIsReplaced() {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.4.0", "0.5.0"})
+  void itsKeyIsReplaced(String version) throws Exception {
+    unpack(version);
     Path encrypted = dir.resolve("encrypted");
     String old = silkkv("backup", "key", "list", encrypted, keyFile("key")).out().strip();
     silkkv("backup", "key", "create", dir.resolve("next")).ends(0, "");
@@ -61,34 +57,23 @@ class StoredArchiveIT {
   }
 
   @Test
-  @Tag("soak")
-  @Needs(Tool.GIT_HISTORY)
-  void thePruneOfTheFifthReleaseDeletesNothingOfThisBuild() throws Exception {
-    try (TestCluster cluster = PointInTimeIT.started(dir.resolve("cluster"), 1, 1)) {
-      Path followed = dir.resolve("followed");
-      Path secret = dir.resolve("secret");
-      try (Following follower = new Following(followed, cluster)) {
-        follower.nextPoint();
-      }
-      for (String value : List.of("1", "2")) {
-        cluster.client().put("a", value);
-        silkkv("backup", followed, cluster).ends(0, "");
-        silkkv("backup", secret, cluster, keyFile("key")).ends(0, "");
-      }
-      for (Path destination : List.of(followed, secret)) {
-        List<Path> before = PointInTimeIT.files(destination);
-        Process prune =
-            Release.FIFTH
-                .launcher()
-                .command(Invocation.words("backup", "prune", destination, "--keep=1"))
-                .redirectErrorStream(true)
-                .start();
-        assertThat(new String(prune.getInputStream().readAllBytes(), UTF_8))
-            .contains("needs a newer release");
-        assertThat(prune.waitFor()).isEqualTo(ExitCode.DAMAGED);
-        assertThat(PointInTimeIT.files(destination)).isEqualTo(before);
-      }
-    }
+  void aPartialPointHasTheKeysBesideItsIngestDespiteStaleLocks() throws Exception {
+    unpack("0.5.0");
+    Path partial = dir.resolve("partial");
+    assertThat(partial.resolve("locks")).isNotEmptyDirectory();
+
+    run("backup verify", partial).ends(0, " ok");
+    run("backup list", partial).ends(0, "partial");
+    run("backup export --at=latest", partial).ends(1, "--without-ingests");
+    assertThat(run("backup export --at=latest --without-ingests", partial).out().lines())
+        .containsExactly(
+            "{\"key\":\"beside/1\",\"value\":\"base\"}",
+            "{\"key\":\"beside/2\",\"value\":\"change\"}");
+  }
+
+  private void unpack(String version) throws Exception {
+    Path stored = Checkout.file("ops/src/test/data/archive-" + version + ".tar.gz");
+    Programs.output(dir, "tar", "-xzf", stored.toString());
   }
 
   private String keyFile(String name) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Data directories that releases wrote with {@link SampleData#main} open whole. */
 @Tag("system")
@@ -62,7 +63,7 @@ class StoredDataIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"FOURTH, false", "FIFTH, true", "SIXTH, true"})
+  @CsvSource({"FOURTH, false", "FIFTH, true", "SIXTH, true", "SEVENTH, true"})
   void aClusterKilledWhileItPreparedASplitFinishesItAndItsBackupRestores(
       Release release, boolean hasRecordings) throws Exception {
     release.unpackCluster(dir);
@@ -86,7 +87,8 @@ class StoredDataIT {
     "THIRD, LEVEL_SIX",
     "FOURTH, LEVEL_SEVEN",
     "FIFTH, LEVEL_SEVEN",
-    "SIXTH, LEVEL_SEVEN"
+    "SIXTH, LEVEL_SEVEN",
+    "SEVENTH, LEVEL_SEVEN"
   })
   void transactionsThatAReleaseLeftOpenEndAsTheirVotesSay(Release release, SampleIntents intents)
       throws Exception {
@@ -94,10 +96,17 @@ class StoredDataIT {
     intents.assertDecided(dir);
   }
 
-  @Test
-  void aKilledNodeWithCompressedEntriesAndWaitingRunsGoesOn() throws Exception {
-    Release.SIXTH.unpackCluster(dir);
+  @ParameterizedTest
+  @EnumSource(names = {"SIXTH", "SEVENTH"})
+  void aKilledNodeWithCompressedEntriesAndWaitingRunsGoesOn(Release release) throws Exception {
+    release.unpackCluster(dir);
     SampleLevelEight.assertWhole(dir);
+  }
+
+  @Test
+  void aKilledNodeKeepsItsFoundingIdAndItsTermAfterALoss() throws Exception {
+    Release.SEVENTH.unpackCluster(dir);
+    SampleFounding.assertWhole(dir);
   }
 
   @Test

@@ -147,7 +147,7 @@ public final class EngineMerge {
   public static Rebuilder rebuilder(EngineResources resources, EngineOptions options) {
     return new Rebuilder(
         resources.files(),
-        options.layout(Tier.LAST, resources.allowsBlobs()),
+        options.layout(Tier.LAST),
         options.targetFileBytes(),
         resources.room(),
         resources.wallClock());

@@ -63,71 +63,6 @@ public record EngineOptions(Map<EngineOption, Object> values) implements Compact
     values = Collections.unmodifiableMap(all);
   }
 
-  /**
-   * Options by position. This list never grows: further options get their defaults.
-   *
-   * @deprecated use {@code DEFAULTS.toBuilder()}
-   */
-  @Deprecated
-  @SuppressWarnings("checkstyle:ParameterNumber")
-  public EngineOptions(
-      long memtableBytes,
-      int maxWaitingMemtables,
-      int blockBytes,
-      int restartInterval,
-      int bloomBitsPerKey,
-      int bloomBitsPerKeyLast,
-      PrefixRule prefixes,
-      TierCompression compression,
-      int dictionaryBytes,
-      long targetFileBytes,
-      int l0CompactionTrigger,
-      int l0StopWrites,
-      long levelBaseBytes,
-      int levelMultiplier,
-      List<Integer> levelMultipliers,
-      long maxJobBytes,
-      int maxL0Jobs,
-      int maxSubJobs,
-      int maxDeepJobs,
-      int tombstonePercent,
-      long fileTtlSeconds,
-      long scrubPeriodSeconds,
-      long flushAgeSeconds,
-      long deleteBytesPerSecond,
-      boolean keyVersions,
-      long manifestRollBytes) {
-    this(
-        DEFAULTS.toBuilder()
-            .memtableBytes(memtableBytes)
-            .maxWaitingMemtables(maxWaitingMemtables)
-            .blockBytes(blockBytes)
-            .restartInterval(restartInterval)
-            .bloomBitsPerKey(bloomBitsPerKey)
-            .bloomBitsPerKeyLast(bloomBitsPerKeyLast)
-            .prefixes(prefixes)
-            .compression(compression)
-            .dictionaryBytes(dictionaryBytes)
-            .targetFileBytes(targetFileBytes)
-            .l0CompactionTrigger(l0CompactionTrigger)
-            .l0StopWrites(l0StopWrites)
-            .levelBaseBytes(levelBaseBytes)
-            .levelMultiplier(levelMultiplier)
-            .levelMultipliers(levelMultipliers)
-            .maxJobBytes(maxJobBytes)
-            .maxL0Jobs(maxL0Jobs)
-            .maxSubJobs(maxSubJobs)
-            .maxDeepJobs(maxDeepJobs)
-            .tombstonePercent(tombstonePercent)
-            .fileTtlSeconds(fileTtlSeconds)
-            .scrubPeriodSeconds(scrubPeriodSeconds)
-            .flushAgeSeconds(flushAgeSeconds)
-            .deleteBytesPerSecond(deleteBytesPerSecond)
-            .keyVersions(keyVersions)
-            .manifestRollBytes(manifestRollBytes)
-            .values);
-  }
-
   public long memtableBytes() {
     return number(EngineOption.MEMTABLE_BYTES);
   }
@@ -305,14 +240,14 @@ public record EngineOptions(Map<EngineOption, Object> values) implements Compact
         prefixes());
   }
 
-  /** The same with blob files, if they are allowed. */
-  TableLayout layout(Tier tier, boolean blobs) {
+  /** The same with blob files. */
+  TableLayout layout(Tier tier) {
     // A blob file stays as it is while its keys move down to the last level.
     Compression packing = compression().of(Tier.LAST);
     return new TableLayout(
         tableOptions(tier),
         new SSTableOptions(blockBytes(), restartInterval(), 0, packing, 0, PrefixRule.NONE),
-        blobs ? blobMinBytes() : 0,
+        blobMinBytes(),
         targetFileBytes() / SMALL_FLUSH_ONE_IN);
   }
 

@@ -4,9 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.api.IopsFigures;
-import io.silkkv.engine.api.Strain;
 import io.silkkv.engine.api.SyncCost;
-import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.compaction.EngineClocks;
 import io.silkkv.engine.compaction.SpaceBudget;
@@ -25,7 +23,6 @@ import io.silkkv.engine.volume.Volumes;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -68,9 +65,6 @@ public final class EngineResources implements AutoCloseable {
 
   /** Written by the owner. */
   private volatile double firstMemtableShare = 1;
-
-  /** Set before the first engine opens. */
-  private volatile BooleanSupplier blobsAllowed = () -> true;
 
   /** Null with one volume. Set before the first engine opens. */
   private volatile @Nullable Volumes volumes;
@@ -288,14 +282,6 @@ public final class EngineResources implements AutoCloseable {
   }
 
   /**
-   * Has no effect.
-   *
-   * @deprecated background work gets half of the CPU time that clients leave
-   */
-  @Deprecated
-  public void watchPressure(DoubleSupplier pressure) {}
-
-  /**
    * Tells the I/O scheduler what the volume can do, as was measured. Holds soon, and takes the
    * place of what the policy says; policies without a budget take no notice.
    */
@@ -320,17 +306,9 @@ public final class EngineResources implements AutoCloseable {
     io.logSynced(nanos);
   }
 
-  /**
-   * Has no effect.
-   *
-   * @deprecated replicas take no turns to compact
-   */
-  @Deprecated
-  public void take(Turn turn) {}
-
-  /** What compactions are due. */
-  public Strain strain() {
-    return new Strain(false, 0, io.dueBytes(), 0, 0);
+  /** What compactions have to read and write until none is due. */
+  public long dueBytes() {
+    return io.dueBytes();
   }
 
   /**
@@ -358,18 +336,6 @@ public final class EngineResources implements AutoCloseable {
    */
   public void keepWithin(Supplier<Space> space) {
     room.watch(space);
-  }
-
-  /**
-   * From now on jobs write blob files only while this holds, whatever {@code blob-min-bytes} says.
-   * For an owner whose files an older release may have to read.
-   */
-  public void writeBlobsOnlyIf(BooleanSupplier allowed) {
-    blobsAllowed = allowed;
-  }
-
-  boolean allowsBlobs() {
-    return blobsAllowed.getAsBoolean();
   }
 
   /** Derives the budget of range tombstones from this heap, not from that of the whole JVM. */

@@ -118,7 +118,7 @@ public final class LsmEngine implements StorageEngine {
         new TableStore(
             resources.files(),
             directory,
-            tier -> options.get().layout(tier, resources.allowsBlobs()),
+            tier -> options.get().layout(tier),
             resources.cache(),
             obsoleteFiles,
             resources.tableMemory());

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -152,13 +151,13 @@ class EngineBlobsTest {
   }
 
   @Test
-  void noneIsWrittenUntilTheOwnerAllowsItAndThenCompactionsSeparateOldValues() {
-    AtomicBoolean allowed = new AtomicBoolean();
-    fixture.resources.writeBlobsOnlyIf(allowed::get);
+  void compactionsSeparateValuesThatWereWrittenWithoutBlobFiles() {
+    String usual = Long.toString(fixture.settings.now().blobMinBytes());
+    fixture.settings.change(Map.of("blob-min-bytes", "0"));
     fill();
     assertThat(stats().blobs()).isEqualTo(EngineStats.Blobs.NONE);
 
-    allowed.set(true);
+    fixture.settings.change(Map.of("blob-min-bytes", usual));
     overwrite(KEYS / 2);
     idle(60);
 

@@ -3,10 +3,6 @@ package io.silkkv.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.api.Compression;
-import io.silkkv.engine.api.PrefixRule;
-import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class EngineOptionsTest {
@@ -48,44 +44,5 @@ class EngineOptionsTest {
   void builderStartsFromTheGivenValues() {
     EngineOptions options = EngineFixture.TINY.toBuilder().build();
     assertThat(options).isEqualTo(EngineFixture.TINY);
-  }
-
-  @Test
-  @SuppressWarnings("deprecation")
-  void constructorByPositionSetsEachOption() {
-    EngineOptions options =
-        new EngineOptions(
-            2001,
-            12,
-            103,
-            14,
-            15,
-            16,
-            PrefixRule.length(7),
-            TierCompression.all(Compression.LZ4),
-            19,
-            2010,
-            21,
-            22,
-            2013,
-            24,
-            List.of(25),
-            2016,
-            3,
-            4,
-            5,
-            30,
-            31,
-            32,
-            33,
-            34,
-            false,
-            2026);
-
-    assertThat(Stream.of(EngineOption.values()).map(option -> option.get(options)))
-        .containsSubsequence(
-            ("2001 12 103 14 15 16 length:7 lz4,lz4,lz4 19 2010 21 22 2013 24 25 2016 3 4 5 30 31"
-                    + " 32 33 34 false 2026")
-                .split(" "));
   }
 }

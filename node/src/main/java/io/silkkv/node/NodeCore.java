@@ -230,7 +230,6 @@ public final class NodeCore implements AutoCloseable {
   }
 
   private ReplicaServer startReplicas(boolean countsLog) throws IOException {
-    resources.writeBlobsOnlyIf(allowed(Feature.BLOB_FILES));
     ReplicaServer started =
         closers.add(
             "Raft server",
@@ -357,7 +356,7 @@ public final class NodeCore implements AutoCloseable {
         resources::iops,
         () -> Traffic.of(volumes.io(), server),
         events::recent,
-        () -> resources.strain().dueBytes(),
+        resources::dueBytes,
         engine,
         config.capacity().processors(),
         backups);

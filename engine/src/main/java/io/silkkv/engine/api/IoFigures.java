@@ -17,7 +17,6 @@ import java.util.List;
  * @param internalRate I: what internal work may use now
  * @param flushFloor part of I that is kept for flushes
  * @param l0Floor part of I that is kept for L0 compactions
- * @param paceRate what compactions together may use of I: all of it
  * @param deepPaused whether deeper compactions wait, because clients leave nothing for them
  * @param pauses how often they were paused since the start
  * @param deepCores processors that compactions, transfers and scrubs may keep busy now
@@ -33,7 +32,6 @@ public record IoFigures(
     long internalRate,
     long flushFloor,
     long l0Floor,
-    long paceRate,
     boolean deepPaused,
     long pauses,
     double deepCores,

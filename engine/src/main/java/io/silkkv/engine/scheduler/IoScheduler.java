@@ -297,11 +297,11 @@ public final class IoScheduler implements AutoCloseable {
   /** What it does now. */
   public IoFigures figures() {
     if (limiter == null) {
-      return new IoFigures(policy, 0, 0, 0, 0, 0, 0, 0, 0, 0, false, 0, 0, List.of());
+      return new IoFigures(policy, 0, 0, 0, 0, 0, 0, 0, 0, false, 0, 0, List.of());
     }
     if (control == null) {
       return new IoFigures(
-          policy, 0, 0, 0, 0, 0, limiter.ratePerSecond(), 0, 0, 0, false, 0, 0, limiter.figures());
+          policy, 0, 0, 0, 0, 0, limiter.ratePerSecond(), 0, 0, false, 0, 0, limiter.figures());
     }
     return control.figures(policy);
   }

@@ -393,7 +393,6 @@ final class SilkControl implements AutoCloseable {
         now.internal().total(),
         now.flushFloor(),
         now.l0Floor(),
-        now.internal().total(),
         now.deepPaused(),
         pauses.get(),
         now.cores(),

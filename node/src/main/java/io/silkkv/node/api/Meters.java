@@ -110,9 +110,7 @@ public final class Meters {
     rate(metrics, resources, "internal", "Left for internal work (I)", IoFigures::internalRate);
     rate(metrics, resources, "flush.floor", "Part of I kept for flushes", IoFigures::flushFloor);
     rate(metrics, resources, "l0.floor", "Part of I kept for level 0", IoFigures::l0Floor);
-    rate(metrics, resources, "pace", "Deprecated: the same as I", IoFigures::paceRate);
     addIops(metrics, resources::iops);
-    addRetired(metrics);
     metrics.gauge(
         "silkkv.io.deep.paused",
         "1 while deeper compactions wait for clients",
@@ -154,20 +152,6 @@ public final class Meters {
         "silkkv.io.counted.bytes",
         "Bytes of those requests, with the file system's metadata",
         () -> now.get().countedBytes());
-  }
-
-  /** Promised to the dashboards of earlier releases. */
-  private static void addRetired(NodeMetrics metrics) {
-    for (String turn : List.of("plain", "defer", "compact")) {
-      Gauge.builder("silkkv.io.turn", () -> turn.equals("plain") ? 1 : 0)
-          .description("Deprecated: always plain")
-          .tag("turn", turn)
-          .register(metrics.registry());
-    }
-    Gauge.builder("silkkv.io.deferred.fill", () -> 0)
-        .description("Deprecated: always 0")
-        .register(metrics.registry());
-    metrics.gauge("silkkv.io.brake.rate", "Deprecated: always 0", () -> 0);
   }
 
   private static void rate(

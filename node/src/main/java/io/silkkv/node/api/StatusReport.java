@@ -193,7 +193,6 @@ public final class StatusReport {
             .setInternalIops(iops.internalIops())
             .setFlushFloor(figures.flushFloor())
             .setL0Floor(figures.l0Floor())
-            .setPaceRate(figures.paceRate())
             .setDeepPaused(figures.deepPaused())
             .setPauses(figures.pauses())
             .setDeepCores(figures.deepCores())

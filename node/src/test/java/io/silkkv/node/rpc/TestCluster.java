@@ -77,7 +77,6 @@ public final class TestCluster implements AutoCloseable {
           40,
           15,
           20,
-          38,
           true,
           3,
           0.5,

@@ -239,11 +239,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
       }
       write.answered();
     }
-    ErrorDetail last = operation.lastFailure();
-    if (last != null && last.getReason() == Reason.NO_LEADER) {
-      // There is a leader again. A node of an older release forwards to it without a word.
-      loader.refresh();
-    }
+
     streams.markReachable(attempt.stream().address());
     finish(operation, operation.completion(reply));
   }

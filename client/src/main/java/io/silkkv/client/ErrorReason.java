@@ -57,7 +57,7 @@ public enum ErrorReason {
   NOT_A_NUMBER,
   /** The result of an increment does not fit 64 bits. */
   COUNTER_OVERFLOW,
-  /** The cluster's feature level is too low for the call. */
+  /** Some node runs a release that is too old for the call. */
   UNSUPPORTED,
   /** Changes that a watch needs are not kept any more. */
   HISTORY_LOST,

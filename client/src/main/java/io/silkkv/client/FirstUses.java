@@ -1,7 +1,6 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.router.Feature;
 import io.silkkv.router.MapChanges;
 import io.silkkv.router.MapHistory;
 import io.silkkv.router.Merging;
@@ -24,11 +23,10 @@ final class FirstUses {
   static void play() {
     ShardMap split =
         ShardMap.initial(
-                new UUID(1, 0),
-                List.of(new NodeInfo("n", "n:1", "n:2", "n:3")),
-                List.of(ByteString.copyFromUtf8("m")),
-                1)
-            .withFeatureLevel(Feature.SUPPORTED_LEVEL);
+            new UUID(1, 0),
+            List.of(new NodeInfo("n", "n:1", "n:2", "n:3")),
+            List.of(ByteString.copyFromUtf8("m")),
+            1);
     long left = split.shards().get(0).shardId();
     ShardMap merging = Merging.plan(split, left, split.shards().get(1).shardId());
     ShardMap merged = Merging.done(merging, Objects.requireNonNull(merging.merge(left)));

@@ -219,8 +219,8 @@ public final class KvClient implements AutoCloseable {
 
   /**
    * Makes all changes of a batch at one moment if all its conditions hold, else none, wherever its
-   * keys lie. It may have 10,000 keys and 5 MiB, in 64 shards, and needs feature level 6. Within
-   * one shard, and up to 2 MiB, it costs what {@link #write} does.
+   * keys lie. It may have 10,000 keys and 5 MiB, in 64 shards. Within one shard, and up to 2 MiB,
+   * it costs what {@link #write} does.
    */
   public CommitResult commit(KvBatch batch) {
     return core.call(Requests.commit(batch, deadline()));
@@ -228,7 +228,7 @@ public final class KvClient implements AutoCloseable {
 
   /**
    * The values of up to 10,000 keys as of one moment during the call, one for each, in their order.
-   * The read mode does not apply. Needs feature level 6.
+   * The read mode does not apply.
    */
   public List<Optional<KvEntry>> snapshotGet(List<byte[]> keys) {
     return keys.isEmpty()

@@ -192,22 +192,7 @@ public abstract sealed class KvException extends RuntimeException {
   /** The exception for an error of a node (or of the way to it). */
   static KvException of(ErrorDetail detail, boolean maybeApplied) {
     ErrorReason reason = reason(detail.getReason());
-    if (reason == ErrorReason.INVALID_ARGUMENT && detail.getField().matches("mutations\\[\\d+]")) {
-      // This client sends no empty mutation, so the node does not know its kind.
-      return new InvalidRequest(
-          ErrorReason.UNSUPPORTED,
-          "TTLs and increments need feature level 4, but a node is older: upgrade all nodes",
-          detail.getField(),
-          maybeApplied);
-    }
-    if (reason == ErrorReason.INVALID_ARGUMENT && detail.getField().equals("call")) {
-      // Nor does it send an empty call.
-      return new InvalidRequest(
-          ErrorReason.UNSUPPORTED,
-          "transactions need feature level 6, but a node is older: upgrade all nodes",
-          detail.getField(),
-          maybeApplied);
-    }
+
     String message = detail.getMessage().isEmpty() ? reason.toString() : detail.getMessage();
     return switch (reason) {
       case INVALID_ARGUMENT,

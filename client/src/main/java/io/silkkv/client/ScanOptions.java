@@ -130,7 +130,7 @@ public final class ScanOptions {
   /**
    * Like {@link #snapshot}, for a reader that may pause for any time. The client renews the lease
    * until the scan ends or is closed, so a forgotten scan holds its snapshot as long as the client
-   * is open. Nodes before release 0.4.0 ignore renewals.
+   * is open.
    */
   public ScanOptions snapshotUntilClosed() {
     return new ScanOptions(start, end, reverse, limit, keysOnly, pageBytes, Snapshot.UNTIL_CLOSED);

@@ -125,11 +125,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     String why = KvErrors.fromStatus(status.asException(trailers)).getMessage();
     if (denial != null) {
       end(denial);
-    } else if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-      end(
-          KvErrors.refused(
-              Reason.UNSUPPORTED,
-              "the node at " + address + " is too old for watches; upgrade all nodes"));
+
     } else {
       end(KvErrors.refused(Reason.UNAVAILABLE, "the connection to " + address + " ended: " + why));
     }

@@ -1,7 +1,6 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
@@ -201,9 +200,7 @@ final class FakeCluster implements AutoCloseable {
   /** Puts all shards into the group of the first; before any call. */
   synchronized void shareOneGroup() {
     List<ByteString> points = map.shards().stream().skip(1).map(Shard::start).toList();
-    map =
-        ShardMap.initial(CLUSTER, map.nodes(), points, 1)
-            .withFeatureLevel(Feature.SHARED_GROUPS.level());
+    map = ShardMap.initial(CLUSTER, map.nodes(), points, 1);
   }
 
   /** Merges the shards of one group that meet at a key. */

@@ -106,7 +106,7 @@ class KvTransactionTest {
   }
 
   @Test
-  void limitsAndOlderNodesAreNamed() {
+  void limitsAreNamed() {
     KvBatch large = KvBatch.create();
     String[] many = IntStream.rangeClosed(0, 10_000).mapToObj(i -> "k" + i).toArray(String[]::new);
     Stream.of(many).forEach(large::delete);
@@ -115,14 +115,6 @@ class KvTransactionTest {
     assertThatThrownBy(() -> client.commit(KvBatch.create().ifAbsent("a")))
         .hasMessageContaining("one change");
     assertThat(cluster.calls()).isZero();
-
-    cluster.script(
-        (node, call) ->
-            FakeCluster.error(KvErrors.badField(Reason.INVALID_ARGUMENT, "call", "empty")));
-    assertThatThrownBy(() -> client.commit(KvBatch.create().delete("a")))
-        .hasMessageContaining("feature level 6")
-        .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.UNSUPPORTED));
   }
 
   @ParameterizedTest

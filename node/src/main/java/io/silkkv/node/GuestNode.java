@@ -10,7 +10,6 @@ import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.fault.UncaughtErrors;
 import io.silkkv.raftsm.runtime.Threads;
-import io.silkkv.router.Feature;
 import io.silkkv.router.SuppressForbidden;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -100,7 +99,7 @@ public final class GuestNode implements AutoCloseable {
     }
   }
 
-  /** Like {@link #launch}, but returns when the node {@link #offersAllFeatures}. */
+  /** Like {@link #launch}, but returns when the node {@link #isReady}. */
   public static AutoCloseable start(
       Path file, List<String> overrides, CompletableFuture<String> fault)
       throws BindException, InterruptedException {
@@ -109,15 +108,10 @@ public final class GuestNode implements AutoCloseable {
     return guest;
   }
 
-  /** Whether it is ready, and offers all features of this release. */
-  public boolean offersAllFeatures() {
-    return node.ready().isDone() && node.map().featureLevel() >= Feature.SUPPORTED_LEVEL;
-  }
-
   private void awaitReadyOrClose() throws InterruptedException {
     try {
       long polls = TimeUnit.SECONDS.toMillis(START_SECONDS) / POLL_MILLIS;
-      while (!offersAllFeatures()) {
+      while (!node.ready().isDone()) {
         if (failed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
           throw new IllegalStateException("the node stopped while it started: " + faults.fault());
         }

@@ -63,7 +63,6 @@ import io.silkkv.node.member.GroupChanger;
 import io.silkkv.node.member.Joiner;
 import io.silkkv.node.member.ReplicaKeeper;
 import io.silkkv.node.member.RosterChanger;
-import io.silkkv.node.member.SoloSplitter;
 import io.silkkv.node.placement.Journal;
 import io.silkkv.node.placement.PlacementMeters;
 import io.silkkv.node.placement.Placer;
@@ -75,13 +74,13 @@ import io.silkkv.node.rpc.DataPlane;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.runtime.Machine;
 import io.silkkv.node.shard.MapWriter;
+import io.silkkv.node.shard.Migration;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.NodeDisks;
 import io.silkkv.node.watch.WatchService;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.runtime.Platform;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
 import io.silkkv.router.Shard;
@@ -143,6 +142,7 @@ public final class NodeCore implements AutoCloseable {
   private final NodeState state;
   private final Readiness readiness;
   private final Placer placer;
+  private final Migration migration;
 
   // Services.
   private final DataPlane data;
@@ -212,6 +212,7 @@ public final class NodeCore implements AutoCloseable {
     placer = new Placer(client::figures, journal, LEADERS_CALM, groups, nanoTime);
 
     data = closers.add("request path", dataPlane());
+    migration = new Migration(maps, data.mapWriter(), faults);
     watches = closers.add("watches", watchService());
     access = closers.add("access control", accessControl());
     backups = new LastBackups(data.meta(), loop);
@@ -244,11 +245,7 @@ public final class NodeCore implements AutoCloseable {
     started.findShardsIn(maps::map);
     started.closeEntriesOn(channels.threads()::own);
     started.receiveOnlyIf(disks.logs()::takesEntries);
-    started.countDowntimeIf(allowed(Feature.DOWNTIME));
-    started.hintExpiryIf(allowed(Feature.EXPIRY_HINTS));
-    if (config.get(Setting.RAFT_COMPRESS_ENTRIES)) {
-      started.compressEntriesIf(allowed(Feature.COMPRESSED_ENTRIES));
-    }
+    started.compressEntries(config.get(Setting.RAFT_COMPRESS_ENTRIES));
     resources.countTraffic(
         countsLog ? listener::logWrites : () -> 0, () -> started.replication().appendBytesSent());
     if (config.deviceIops().isEmpty()) {
@@ -261,10 +258,6 @@ public final class NodeCore implements AutoCloseable {
       resources.countSyncs(volumes.syncCost(), () -> 0, () -> 0);
     }
     return started;
-  }
-
-  private BooleanSupplier allowed(Feature feature) {
-    return () -> maps.map().allows(feature);
   }
 
   private ReplicaKeeper openGroups() {
@@ -459,7 +452,7 @@ public final class NodeCore implements AutoCloseable {
         joiner,
         new GroupChanger(peerId, maps, replicas, peers, successors, data::readMap),
         soon -> new RosterChanger(maps, replicas, hasRoom, data::refreshMap, soon),
-        new SoloSplitter(maps, replicas, hasRoom),
+        migration,
         new Coordinator(maps, writer, peers, placer, loop.lane(), nanoTime),
         () -> resources.staggerFlushes(FlushStagger.share(maps.map(), peerId)),
         room);

@@ -15,7 +15,7 @@ import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.runtime.LocalMount;
 import io.silkkv.node.storage.DataDirectory;
-import io.silkkv.router.Feature;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.ShardMap;
 import io.silkkv.v1.WriteRequest;
@@ -143,7 +143,7 @@ class KvNodeTest {
         ManagedChannelBuilder.forTarget(config.self().address().toString()).usePlaintext().build();
     try (KvNode node = start(config)) {
       node.ready().get();
-      Awaitility.await().forever().until(() -> node.map().allows(Feature.COMPRESSED_ENTRIES));
+
       long before = metric(config, series);
       WriteRequest.Builder write = WriteRequest.newBuilder();
       write
@@ -237,7 +237,7 @@ class KvNodeTest {
     try (DataDirectory data =
         DataDirectory.openStopped(new LocalMount(), config.get(Setting.NODE_DATA_DIR))) {
       ShardMap.Builder map = ShardMap.parseFrom(data.readShardMap()).toBuilder();
-      data.writeShardMap(map.setFeatureLevel(Feature.SUPPORTED_LEVEL + 1).build().toByteArray());
+      data.writeShardMap(map.setFeatureLevel(FeatureLevel.CURRENT + 1).build().toByteArray());
     }
     assertThatExceptionOfType(StartException.class)
         .isThrownBy(() -> start(config))

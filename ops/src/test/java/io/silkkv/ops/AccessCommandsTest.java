@@ -77,10 +77,7 @@ class AccessCommandsTest {
     words.addAll(List.of(more));
     int actual =
         OpsMain.run(new Console(out, out, false, () -> 0, Map.of()), words.toArray(String[]::new));
-    if (text.toString(UTF_8).contains("need feature level")) {
-      // A new cluster raises its level after it is ready.
-      return run(exitCode, command, more);
-    }
+
     assertThat(actual).as("%s: %s", command, text.toString(UTF_8)).isEqualTo(exitCode);
     return text.toString(UTF_8);
   }

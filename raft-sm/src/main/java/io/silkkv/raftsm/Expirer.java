@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,12 +59,10 @@ final class Expirer {
   /** Written by the thread that ticks. */
   private volatile boolean anyLate;
 
-  /**
-   * @param hints see {@link Sweep.Shared}
-   */
-  Expirer(Executor threads, LongAdder expiredKeys, Platform platform, BooleanSupplier hints) {
+  /** */
+  Expirer(Executor threads, LongAdder expiredKeys, Platform platform) {
     this.expiredKeys = expiredKeys;
-    this.shared = new Sweep.Shared(memory, new ExpiryDebt(), hints, platform.nanoTime());
+    this.shared = new Sweep.Shared(memory, new ExpiryDebt(), platform.nanoTime());
     this.queue = new SweepQueue(threads);
     this.platform = platform;
   }

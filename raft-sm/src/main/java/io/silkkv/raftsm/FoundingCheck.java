@@ -1,13 +1,14 @@
 package io.silkkv.raftsm;
 
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps Raft apart from the nodes of a cluster that was founded from the same settings. Those have
  * the same group ids, peer ids and first terms, so Raft would take their entries for its own. Each
- * request and answer therefore names the founding id of its sender. Releases before 0.5.0 name
- * none, and the node must find theirs out in another way.
+ * request and answer therefore names the founding id of its sender. A release before 0.5.0 names
+ * none, so the same rule keeps it out.
  *
  * <p>Called from any thread; must return fast.
  */
@@ -21,12 +22,7 @@ public interface FoundingCheck {
         }
 
         @Override
-        public boolean hasOwn(String peerId) {
-          return false;
-        }
-
-        @Override
-        public boolean hasAnother(String peerId) {
+        public boolean shuns(String peerId) {
           return false;
         }
       };
@@ -34,22 +30,16 @@ public interface FoundingCheck {
   /** This node's founding id; null while it has none. Once there, it never changes. */
   @Nullable UUID own();
 
-  /** Whether a peer has last been seen with this node's founding id. */
-  boolean hasOwn(String peerId);
-
-  /** Whether a peer has last been seen with another founding id. Nothing is sent to it. */
-  boolean hasAnother(String peerId);
+  /** Whether nothing is sent to a peer: it is of another founding, or too old to refuse a call. */
+  boolean shuns(String peerId);
 
   /**
-   * Whether a peer's request or answer counts.
+   * Whether a peer's request or answer counts. Nodes without an id hear each other, because data of
+   * an older release may have its id only in the log of the meta group.
    *
    * @param named the founding id in it, as text; null if there is none
    */
-  default boolean admits(String peerId, @Nullable String named) {
-    UUID own = own();
-    if (named == null) {
-      return own == null || hasOwn(peerId);
-    }
-    return own != null && named.equals(own.toString());
+  default boolean admits(@Nullable String named) {
+    return Objects.equals(named, Objects.toString(own(), null));
   }
 }

@@ -8,7 +8,6 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.RosterChange;
-import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.group.GroupState;
@@ -175,11 +174,6 @@ public final class GroupReplica implements Group {
           tellCommitted();
           return outcome instanceof CommandResult.Applied;
         });
-  }
-
-  CompletableFuture<CommandResult> splitSolo(Split split) {
-    var entry = new LogEntry.SoloSplit(now(), sessionBytes(), split);
-    return giveAway(number(), entry, EntryCodec.entry(entry));
   }
 
   long sessionBytes() {

@@ -42,7 +42,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -86,13 +85,7 @@ public final class ReplicaServer implements AutoCloseable {
   private final EntrySpacing entrySpacing = new EntrySpacing();
 
   /** Set while the node starts. */
-  private volatile BooleanSupplier countsDowntime = () -> false;
-
-  /** Set while the node starts. */
-  private volatile BooleanSupplier hintsExpiry = () -> false;
-
-  /** Set while the node starts. */
-  private volatile BooleanSupplier compressesEntries = () -> false;
+  private volatile boolean compressesEntries;
 
   /** Set right after construction, before this object is handed out. */
   private @Nullable Consensus consensus;
@@ -144,9 +137,7 @@ public final class ReplicaServer implements AutoCloseable {
                 history::recorder),
             around.room());
     this.walls = new WallClocks(options.peerId(), around.channels()::channel, platform);
-    this.open =
-        new OpenReplicas(
-            new Timekeeper.Means(walls, () -> countsDowntime.getAsBoolean(), nanoTime));
+    this.open = new OpenReplicas(new Timekeeper.Means(walls, nanoTime));
     this.fetcher =
         new CheckpointFetcher(
             files,
@@ -259,14 +250,8 @@ public final class ReplicaServer implements AutoCloseable {
         "sharing fsyncs",
         () ->
             ticks.shareSyncs(entrySpacing, logSyncs.getAsLong(), platform.nanoTime().getAsLong()));
-    started.everyTick(
-        "reading wall clocks", () -> ticks.followWallClocks(walls, countsDowntime.getAsBoolean()));
-    Expirer expirer =
-        new Expirer(
-            threads.of(ReplicaThreads.Work.EXPIRY),
-            expiredKeys,
-            platform,
-            () -> hintsExpiry.getAsBoolean());
+    started.everyTick("reading wall clocks", () -> ticks.followWallClocks(walls));
+    Expirer expirer = new Expirer(threads.of(ReplicaThreads.Work.EXPIRY), expiredKeys, platform);
     started.everyTick("expiring keys", () -> expirer.tick(open.shards()));
     started.everyTick(
         "sweeping staged tables",
@@ -289,7 +274,7 @@ public final class ReplicaServer implements AutoCloseable {
         platform.nanoTime(),
         platform.wallClock(),
         loggedBytes,
-        () -> compressesEntries.getAsBoolean());
+        () -> compressesEntries);
   }
 
   private @Nullable CheckpointSource checkpointSource(long shardId) {
@@ -343,21 +328,6 @@ public final class ReplicaServer implements AutoCloseable {
   }
 
   /**
-   * Opens the group that has a shard's number, and returns the shard's replica.
-   *
-   * @throws IllegalStateException when the shard has left that group
-   */
-  public ShardReplica open(ShardSpec spec) {
-    GroupReplica group = open(new GroupSpec(spec.groupId(), spec.peers()));
-    ShardReplica replica = open.shard(spec.shardId());
-    if (replica == null) {
-      throw new IllegalStateException(
-          "group " + group.number() + " does not carry its first shard any more; open a GroupSpec");
-    }
-    return replica;
-  }
-
-  /**
    * Takes the replica of a group off this node, with its log; {@link #sweep} deletes its shards. To
    * be called only when the group does not count on it any more.
    *
@@ -375,12 +345,6 @@ public final class ReplicaServer implements AutoCloseable {
         open.remove(number);
       }
     }
-  }
-
-  /** {@link #removeGroup}, and deletes the data of a shard that it carried. */
-  public synchronized void remove(long shardId, UUID groupId) {
-    removeGroup(groupId);
-    sweep(other -> other != shardId);
   }
 
   /**
@@ -401,11 +365,6 @@ public final class ReplicaServer implements AutoCloseable {
     consensus().expect(spec);
   }
 
-  /** The same for the group that has a shard's number. */
-  public void expect(ShardSpec spec) throws IOException {
-    expect(new GroupSpec(spec.groupId(), spec.peers()));
-  }
-
   /**
    * The groups that have a log or an end marker on this node, open or not.
    *
@@ -423,16 +382,6 @@ public final class ReplicaServer implements AutoCloseable {
    */
   public Set<Long> groupsWithFiles() {
     return stored().groupsWithFiles();
-  }
-
-  /**
-   * Whether this node has data of a shard, open or not: of a new one, since the shard that it was a
-   * part of gave it here.
-   *
-   * @throws UncheckedIOException when the disk does not answer
-   */
-  public boolean hasData(long shardId) {
-    return stored().hasData(shardId);
   }
 
   /**
@@ -472,32 +421,9 @@ public final class ReplicaServer implements AutoCloseable {
     logSyncs = perSecond;
   }
 
-  /**
-   * From now on lifetimes run on while no replica does.
-   *
-   * @param allowed whether the cluster's feature level allows that; must not wait
-   */
-  public void countDowntimeIf(BooleanSupplier allowed) {
-    countsDowntime = allowed;
-  }
-
-  /**
-   * From now on deletes of expired keys say what the leader has read, which spares replicas a
-   * lookup.
-   *
-   * @param allowed whether the cluster's feature level allows that; must not wait
-   */
-  public void hintExpiryIf(BooleanSupplier allowed) {
-    hintsExpiry = allowed;
-  }
-
-  /**
-   * Lets leaders compress their log entries.
-   *
-   * @param allowed whether the cluster's feature level allows that; must not wait
-   */
-  public void compressEntriesIf(BooleanSupplier allowed) {
-    compressesEntries = allowed;
+  /** Whether leaders compress their log entries. */
+  public void compressEntries(boolean wanted) {
+    compressesEntries = wanted;
   }
 
   /**

@@ -38,13 +38,12 @@ record ReplicaTicks(Consensus consensus, OpenReplicas open) {
   }
 
   /** Also without lifetimes: the first may be followed by a power cut at once. */
-  void followWallClocks(WallClocks walls, boolean countsDowntime) {
+  void followWallClocks(WallClocks walls) {
     Set<String> voters = new TreeSet<>();
-    if (countsDowntime) {
-      open.groups().stream()
-          .filter(GroupReplica::leads)
-          .forEach(group -> voters.addAll(group.members().voters()));
-    }
+
+    open.groups().stream()
+        .filter(GroupReplica::leads)
+        .forEach(group -> voters.addAll(group.members().voters()));
     walls.follow(voters);
   }
 

@@ -11,7 +11,6 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.expiry.Timekeeper;
 import io.silkkv.raftsm.group.Roster;
@@ -186,16 +185,6 @@ public final class ShardReplica implements Replica, AutoCloseable {
     } catch (EngineClosedException replaced) {
       return GroupRefusals.notServed(shardId());
     }
-  }
-
-  /**
-   * Splits the shard of a solo group: every replica lays down the data of a new solo group ({@link
-   * ReplicaListener#event}). A founded group answers {@code Moved}; see {@link
-   * GroupReplica#change}. Completes and fails like {@link #propose}; may be repeated.
-   */
-  @Override
-  public CompletableFuture<CommandResult> split(Split split) {
-    return group.splitSolo(split);
   }
 
   /**

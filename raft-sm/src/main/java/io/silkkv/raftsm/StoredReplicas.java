@@ -2,7 +2,6 @@ package io.silkkv.raftsm;
 
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.consensus.Consensus;
-import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.transfer.CheckpointService;
 import java.io.IOException;
@@ -69,14 +68,6 @@ record StoredReplicas(
       return groups;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot list " + options.shardsDirectory(), e);
-    }
-  }
-
-  boolean hasData(long shardId) {
-    try {
-      return ReplicaStore.hasData(files, options.shardDirectory(shardId));
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot look for shard " + shardId, e);
     }
   }
 }

@@ -30,7 +30,7 @@ class ClosingLogTest {
   void whenTheGroupIsRemoved() throws Exception {
     assertEvictionEndsFirst(
         cluster ->
-            cluster.server(NODE).remove(SHARD, cluster.groupSpec(SHARD, List.of(NODE)).groupId()));
+            cluster.server(NODE).removeGroup(cluster.groupSpec(SHARD, List.of(NODE)).groupId()));
   }
 
   private void assertEvictionEndsFirst(Consumer<ReplicaCluster> end) throws Exception {

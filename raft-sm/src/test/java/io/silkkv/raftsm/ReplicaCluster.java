@@ -191,7 +191,7 @@ final class ReplicaCluster implements AutoCloseable {
   void restart(String name) throws IOException {
     startServer(name);
     for (long shard : shards) {
-      server(name).expect(spec(shard, names));
+      server(name).expect(groupSpec(shard, names));
       open(name, shard, names);
     }
   }
@@ -238,12 +238,7 @@ final class ReplicaCluster implements AutoCloseable {
 
   /** Opens a replica of a shard, with these members. */
   void open(String name, long shard, List<String> members) {
-    server(name).open(spec(shard, members));
-  }
-
-  private ShardSpec spec(long shard, List<String> members) {
-    GroupSpec group = groupSpec(shard, members);
-    return new ShardSpec(shard, group.groupId(), group.peers());
+    server(name).open(groupSpec(shard, members));
   }
 
   GroupSpec groupSpec(long number, List<String> members) {

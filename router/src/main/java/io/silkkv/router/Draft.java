@@ -125,7 +125,7 @@ final class Draft {
             merges,
             List.copyOf(replicaChanges.values()),
             pinned,
-            base.allows(Feature.PLACEMENT) ? new Holds(held, keptCuts) : Holds.NONE),
+            new Holds(held, keptCuts)),
         changed.values(),
         removed);
   }

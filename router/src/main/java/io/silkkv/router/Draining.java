@@ -79,9 +79,7 @@ public final class Draining {
     boolean spareNode =
         map.nodes().stream()
             .anyMatch(node -> !node.draining() && shard.replicaOn(node.nodeId()) == null);
-    return map.allows(Feature.PLACEMENT)
-        && shard.replicas().size() > map.policy().replicas()
-        && !(held && spareNode);
+    return shard.replicas().size() > map.policy().replicas() && !(held && spareNode);
   }
 
   private static Optional<String> source(ShardMap map, Replicated of) {

@@ -40,12 +40,7 @@ final class FirstMap {
             ShardEpoch.FIRST,
             placed(nodes, 0),
             metaGroup);
-    return ShardMap.of(
-        1,
-        clusterId,
-        ShardIndex.of(meta, shards),
-        Members.founding(nodes, shared ? Feature.SHARED_GROUPS.level() : 0),
-        Grouping.NONE);
+    return new ShardMap(1, clusterId, ShardIndex.of(meta, shards), Members.founding(nodes));
   }
 
   private static List<ReplicaRef> placed(List<NodeInfo> nodes, int first) {

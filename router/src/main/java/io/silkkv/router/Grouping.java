@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The part of a shard map that is stored only with {@link Feature#SHARED_GROUPS}. Below that level
- * it follows from the shards. Immutable.
+ * The Raft groups of a shard map, and the operations on them. Where a map lists none, they follow
+ * from its shards. Immutable.
  *
  * @param groups by number
  * @param highestId the highest number that a shard or a group was ever given

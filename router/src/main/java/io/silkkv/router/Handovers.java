@@ -25,7 +25,6 @@ public final class Handovers {
    */
   public static ShardMap plan(ShardMap map, long shardId, long to) {
     Shard shard = Require.dataShardAtRest(map, shardId, "handed over");
-    Require.feature(map, Feature.SHARED_GROUPS, "a handover");
     Handover running = map.handover(shardId);
     Draft next = new Draft(map);
     next.pinned.add(shardId);

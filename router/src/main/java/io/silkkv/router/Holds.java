@@ -6,7 +6,6 @@ import java.util.TreeSet;
 
 /**
  * What a person has placed by hand, which automatic placement leaves as it is until it is released.
- * The map stores it from {@link Feature#PLACEMENT} on.
  *
  * @param replicas shards whose replicas a person has changed
  * @param cuts shards that start where a person has split
@@ -37,7 +36,7 @@ public record Holds(Set<Long> replicas, Set<Long> cuts) {
 
   /** Holds the replicas of a shard, as they are or are about to be. */
   static ShardMap keepReplicas(ShardMap map, long shardId) {
-    if (map.held(shardId) || !map.allows(Feature.PLACEMENT)) {
+    if (map.held(shardId)) {
       return map;
     }
     Draft next = new Draft(map);
@@ -47,7 +46,7 @@ public record Holds(Set<Long> replicas, Set<Long> cuts) {
 
   /** Holds the cut at the start of a shard, which a pending split may yet have to make. */
   static ShardMap keepCut(ShardMap map, long shardId) {
-    if (map.keepsCut(shardId) || !map.allows(Feature.PLACEMENT)) {
+    if (map.keepsCut(shardId)) {
       return map;
     }
     Draft next = new Draft(map);

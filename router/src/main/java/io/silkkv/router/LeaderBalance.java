@@ -35,7 +35,7 @@ public final class LeaderBalance {
     for (Shard shard : firsts) {
       String leader = leaders.get(shard.shardId());
       if (leader != null) {
-        loads.merge(leader, weight(map, shard), Integer::sum);
+        loads.merge(leader, weight(shard), Integer::sum);
       }
     }
     Move best = null;
@@ -47,7 +47,7 @@ public final class LeaderBalance {
         continue;
       }
       boolean mustLeave = isDraining(map, from) || leaving.contains(from);
-      if (weight(map, shard) == 0 && !mustLeave) {
+      if (weight(shard) == 0 && !mustLeave) {
         continue;
       }
       // Raft refuses a transfer while a learner catches up; one that is down must not pin the lead.
@@ -64,8 +64,7 @@ public final class LeaderBalance {
             || isDraining(map, to)) {
           continue;
         }
-        int difference =
-            loads.getOrDefault(from, 0) - loads.getOrDefault(to, 0) - weight(map, shard);
+        int difference = loads.getOrDefault(from, 0) - loads.getOrDefault(to, 0) - weight(shard);
         int gain = mustLeave ? 1_000_000 + difference : difference;
         if (gain > bestGain) {
           best = new Move(shard.shardId(), from, to);
@@ -77,8 +76,8 @@ public final class LeaderBalance {
   }
 
   /** The meta group is nearly idle, so no election is held for the sake of its load. */
-  private static int weight(ShardMap map, Shard shard) {
-    return shard.shardId() == ShardMap.META_SHARD_ID && map.allows(Feature.SHARED_GROUPS) ? 0 : 1;
+  private static int weight(Shard shard) {
+    return shard.shardId() == ShardMap.META_SHARD_ID ? 0 : 1;
   }
 
   private static boolean isDraining(ShardMap map, String nodeId) {

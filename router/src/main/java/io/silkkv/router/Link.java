@@ -18,13 +18,6 @@ public enum Link {
   public static final Metadata.Key<String> TELL_RECEIVING =
       Metadata.Key.of("silkkv-tell-receiving", Metadata.ASCII_STRING_MARSHALLER);
 
-  /**
-   * A value of that header, with which a client lets a node of 0.3.0 report less often.
-   *
-   * @deprecated later nodes ignore the header's value
-   */
-  @Deprecated public static final String PATIENT = "patient";
-
   /** What a call belongs to. */
   public static Link of(StreamCall call) {
     return call.hasScan() || call.getSerializedSize() >= Limits.ALONE_BYTES ? BULK : SHORT;

@@ -24,8 +24,8 @@ record Members(
   }
 
   /** Of a new cluster. */
-  static Members founding(List<NodeInfo> nodes, int featureLevel) {
-    return new Members(nodes, featureLevel, List.of(), 0, 0, Policy.DEFAULT, null);
+  static Members founding(List<NodeInfo> nodes) {
+    return new Members(nodes, FeatureLevel.CURRENT, List.of(), 0, 0, Policy.DEFAULT, null);
   }
 
   Members foundedAs(UUID id) {

@@ -26,7 +26,6 @@ public final class Merging {
     }
     Shard left = Require.dataShardAtRest(map, leftId, "merged");
     Shard right = Require.dataShardAtRest(map, rightId, "merged");
-    Require.feature(map, Feature.SHARED_GROUPS, "a merge");
     if (left.start().equals(right.end())) {
       return plan(map, right.shardId(), left.shardId());
     }

@@ -41,7 +41,7 @@ public final class PlannedChanges {
 
   /** Records the zone of a node. */
   public static ShardMap zone(ShardMap map, String nodeId, String zone) {
-    Require.feature(map, Feature.PLACEMENT, "a zone");
+
     NodeInfo node = map.node(nodeId);
     Draft next = new Draft(map);
     next.nodes.set(next.nodes.indexOf(node), node.withZone(zone));
@@ -58,7 +58,6 @@ public final class PlannedChanges {
   /** Whether the replicas of a shard are changing though no operator has asked for it. */
   public static boolean isChanging(ShardMap map, Shard shard) {
     return shard.changing()
-        && map.allows(Feature.PLACEMENT)
         && !map.held(shard.shardId())
         && shard.replicas().stream().noneMatch(replica -> map.node(replica.nodeId()).draining());
   }

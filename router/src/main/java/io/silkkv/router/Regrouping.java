@@ -79,7 +79,7 @@ public final class Regrouping {
    * @param healthy whether all replicas of a group work; no other gives or gets a shard
    */
   public static ShardMap next(ShardMap map, int wanted, Predicate<Group> healthy) {
-    return map.allows(Feature.SHARED_GROUPS) ? new Regrouping(map, healthy).plan(wanted) : map;
+    return new Regrouping(map, healthy).plan(wanted);
   }
 
   private ShardMap plan(int wanted) {

@@ -18,10 +18,7 @@ public final class Regrowing {
     if (map.regrowTo() == 0) {
       return map;
     }
-    int wanted =
-        map.allows(Feature.PLACEMENT)
-            ? Math.min(map.regrowTo(), map.policy().replicas())
-            : map.regrowTo();
+    int wanted = Math.min(map.regrowTo(), map.policy().replicas());
     List<Group> small =
         map.groups().stream()
             .filter(group -> group.replicas().size() - group.learners().size() < wanted)

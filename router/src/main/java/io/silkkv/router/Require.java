@@ -41,7 +41,7 @@ final class Require {
     }
     if (shard.split() != null) {
       throw waitFor(
-          map.allows(Feature.PLACEMENT) && !map.keepsCut(shard.split().newShardId()),
+          !map.keepsCut(shard.split().newShardId()),
           "shard " + shardId + " is being split at " + KeyText.show(shard.split().at()));
     }
     Merge merge = map.merge(shardId);
@@ -59,18 +59,6 @@ final class Require {
           "shard " + shardId + " holds the cluster's own data and cannot be " + toBe);
     }
     return shardAtRest(map, shardId);
-  }
-
-  static void feature(ShardMap map, Feature feature, String what) {
-    if (!map.allows(feature)) {
-      throw new IllegalArgumentException(
-          what
-              + " needs feature level "
-              + feature.level()
-              + " but the cluster uses level "
-              + map.featureLevel()
-              + "; upgrade and start all nodes first");
-    }
   }
 
   static void sameNodes(Shard shard, String otherName, Replicated other) {

@@ -103,8 +103,7 @@ public final class Routing {
     }
     Shard shard = map.byId(shardId);
     if (shard == null) {
-      if (map.allows(Feature.SHARED_GROUPS)
-          && (shardId > map.highestId() || map.parentOf(shardId) != null)) {
+      if (shardId > map.highestId() || map.parentOf(shardId) != null) {
         // The caller's map is newer. It could not tell that a shard of this one was merged since,
         // and would route to it until the map changes again.
         return KvErrors.refused(Reason.SHARD_NOT_FOUND, "there is no shard " + shardId + " yet");

@@ -54,12 +54,17 @@ public final class ShardMap {
    */
   public ShardMap(
       long version, UUID clusterId, Shard meta, List<Shard> shards, List<NodeInfo> nodes) {
+    this(version, clusterId, ShardIndex.of(meta, shards), Members.founding(nodes));
+  }
+
+  /** Whoever has listed these shards has placed them by hand. */
+  ShardMap(long version, UUID clusterId, ShardIndex shards, Members members) {
     this(
         version,
         clusterId,
-        ShardIndex.of(meta, shards),
-        Members.founding(nodes, 0),
-        Grouping.NONE,
+        shards,
+        members,
+        Grouping.NONE.withHolds(Holds.inherited(shards)),
         null);
   }
 
@@ -85,10 +90,7 @@ public final class ShardMap {
     for (Shard shard : unchecked) {
       checkReplicas("shard", shard.shardId(), shard);
     }
-    this.grouping =
-        allows(Feature.SHARED_GROUPS)
-            ? stored.covering(unchecked)
-            : Grouping.NONE.covering(shards.all());
+    this.grouping = stored.covering(unchecked);
     this.groupsByNumber =
         grouping.groups().stream().collect(Collectors.toMap(Group::number, group -> group));
     for (Group group : grouping.groups()) {
@@ -116,8 +118,7 @@ public final class ShardMap {
 
   /**
    * The first map of a new cluster whose shards share groups. Each group carries a run of adjacent
-   * shards, and has the number of the first. The map starts with {@link Feature#SHARED_GROUPS} only
-   * if a group is shared.
+   * shards, and has the number of the first.
    *
    * @param groups from 1 to {@link #MAX_GROUPS}; there are no more groups than shards
    */
@@ -174,28 +175,14 @@ public final class ShardMap {
     return members.nodes();
   }
 
-  /** What all nodes understand; only grows. */
+  /** See {@link FeatureLevel}; only grows. */
   public int featureLevel() {
     return members.featureLevel();
   }
 
-  /** Whether all nodes understand a feature. */
-  public boolean allows(Feature feature) {
-    return featureLevel() >= feature.level();
-  }
-
-  /** The next version, with a higher feature level; this map when the level is not higher. */
-  public ShardMap withFeatureLevel(int level) {
-    if (level <= featureLevel()) {
-      return this;
-    }
-    boolean plannedFromNow = !allows(Feature.PLACEMENT) && level >= Feature.PLACEMENT.level();
-    return edited(
-        version + 1,
-        members.withFeatureLevel(level),
-        plannedFromNow ? grouping.withHolds(Holds.inherited(shards)) : grouping,
-        List.of(),
-        List.of());
+  /** The next version, at another feature level. */
+  ShardMap withFeatureLevel(int level) {
+    return with(version + 1, members.withFeatureLevel(level));
   }
 
   /** The rules of automatic placement. */
@@ -203,16 +190,12 @@ public final class ShardMap {
     return members.policy();
   }
 
-  /**
-   * The next version, with another policy; this map when it is the same.
-   *
-   * @throws IllegalArgumentException below {@link Feature#PLACEMENT}
-   */
+  /** The next version, with another policy; this map when it is the same. */
   public ShardMap withPolicy(Policy policy) {
     if (policy.equals(policy())) {
       return this;
     }
-    Require.feature(this, Feature.PLACEMENT, "automatic placement");
+
     return with(version + 1, members.withPolicy(policy));
   }
 
@@ -504,13 +487,7 @@ public final class ShardMap {
             .setClusterId(UuidBytes.of(clusterId))
             .setMeta(meta().toProto());
     shards().forEach(shard -> message.addShards(shard.toProto()));
-    if (allows(Feature.SHARED_GROUPS)) {
-      message.setGrouping(grouping.toProto());
-    }
-    if (allows(Feature.PLACEMENT)) {
-      message.setHolds(grouping.holds().toProto());
-    }
-    return message.build();
+    return message.setGrouping(grouping.toProto()).setHolds(grouping.holds().toProto()).build();
   }
 
   /**
@@ -524,11 +501,9 @@ public final class ShardMap {
         ShardIndex.of(
             Shard.fromProto(message.getMeta()),
             message.getShardsList().stream().map(Shard::fromProto).toList());
-    // A map that was put together at this level, as by a recovery, does not say who placed what.
+    // A map from before automatic placement, or from a recovery, does not say who placed what.
     Holds holds =
-        message.getFeatureLevel() >= Feature.PLACEMENT.level() && !message.hasHolds()
-            ? Holds.inherited(shards)
-            : Holds.fromProto(message.getHolds());
+        message.hasHolds() ? Holds.fromProto(message.getHolds()) : Holds.inherited(shards);
     return of(
         message.getVersion(),
         clusterId,

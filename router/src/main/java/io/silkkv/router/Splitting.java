@@ -1,11 +1,7 @@
 package io.silkkv.router;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.router.ReplicaRef.Role;
 import io.silkkv.router.Shard.Split;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
 
 /**
  * Makes two shards of one, as functions from a shard map to the next. First the map says what is
@@ -17,7 +13,7 @@ import java.util.Set;
  * done    2 [a, m)                              7 [m, z)
  * </pre>
  *
- * <p>The new shard stays in the group. Below {@link Feature#SHARED_GROUPS} it gets one of its own.
+ * <p>The new shard stays in the group.
  */
 public final class Splitting {
   private Splitting() {}
@@ -57,11 +53,9 @@ public final class Splitting {
   /**
    * The new shard has a leader: from now on it holds its keys.
    *
-   * @param voters peer ids of the new shard's Raft group, if it gets its own. Replicas of the old
-   *     shard that are not among them, because their disk was lost meanwhile, are to be added
    * @return the same map when the shard is not being split
    */
-  public static ShardMap done(ShardMap map, long shardId, Set<String> voters) {
+  public static ShardMap done(ShardMap map, long shardId) {
     Shard shard = map.byId(shardId);
     if (shard == null || shard.split() == null) {
       return map;
@@ -73,31 +67,11 @@ public final class Splitting {
         new Shard(
             split.newShardId(), split.at(), shard.end(), epoch, shard.replicas(), shard.groupId());
     Draft next = new Draft(map);
-    if (!map.allows(Feature.SHARED_GROUPS)) {
-      child =
-          child
-              .inGroup(ShardMap.groupId(map.clusterId(), child.shardId()))
-              .withReplicas(replicas(shard, voters));
-      next.put(Group.of(child));
-    }
+
     next.put(
         new Shard(shardId, shard.start(), split.at(), epoch, shard.replicas(), shard.groupId()));
     next.put(child);
     next.inherit(shardId, child.shardId());
     return next.finish();
-  }
-
-  private static List<ReplicaRef> replicas(Shard parent, Set<String> voters) {
-    List<ReplicaRef> replicas = new ArrayList<>();
-    for (ReplicaRef replica : parent.replicas()) {
-      boolean votes = voters.contains(replica.peerId());
-      if (replica.role() != Role.LEAVING) {
-        Role role = votes ? Role.VOTER : Role.LEARNER;
-        replicas.add(new ReplicaRef(replica.nodeId(), replica.peerId(), role));
-      } else if (votes) {
-        replicas.add(replica);
-      }
-    }
-    return replicas;
   }
 }

@@ -57,7 +57,7 @@ class KeepTogetherTest {
 
   @Test
   void aWriteAcrossShardsIsToldTheRule() {
-    ShardMap map = TestMaps.map("a/1/m").withFeatureLevel(Feature.PLACEMENT.level());
+    ShardMap map = TestMaps.map("a/1/m");
     assertThat(refusal(map, "a/0/a", "b")).contains("cluster.keep-together is not set");
 
     map = map.withPolicy(map.policy().withKeepTogether(KeepTogether.parse("2:/")));

@@ -30,13 +30,13 @@ class MapHistoryTest {
   private void split(String at) {
     long id = map.find(key(at)).shardId();
     change(now -> Splitting.plan(now, id, key(at)));
-    change(now -> Splitting.done(now, id, now.find(key(at)).wanted()));
+    change(now -> Splitting.done(now, id));
   }
 
   @Test
   void theChangesLeadFromEveryEarlierVersionToTheLatest() {
     split("t");
-    change(now -> now.withFeatureLevel(Feature.PLACEMENT.level()));
+
     change(now -> now.withPolicy(now.policy().withPaused(true)));
     split("c");
     change(now -> Merging.plan(now, 2, now.find(key("c")).shardId()));
@@ -90,16 +90,5 @@ class MapHistoryTest {
     ShardMap ahead = Membership.drain(map, "n1", true);
 
     assertThat(MapChanges.read(ahead, answer(MapChanges.request(ahead)))).isNull();
-  }
-
-  @Test
-  void belowItsFeatureLevelNothingOfPlacementIsStored() {
-    ShardMap old = TestMaps.grouped(4, 2, 1);
-    ShardMap changed = Membership.add(Splitting.plan(old, 2, key("0")), 3, "n4");
-
-    assertThat(changed.toProto().hasHolds()).isFalse();
-    assertThat(ShardMap.fromProto(changed.toProto())).isEqualTo(changed);
-    assertThatThrownBy(() -> old.withPolicy(Policy.DEFAULT.withPaused(true)))
-        .hasMessageContaining("needs feature level 4");
   }
 }

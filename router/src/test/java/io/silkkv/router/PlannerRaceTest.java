@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +19,7 @@ class PlannerRaceTest {
   private final ShardMap splitting = PlannedChanges.split(calm, 2, key("5"));
 
   private static ShardMap calm() {
-    ShardMap map = TestMaps.grouped(3, 2, 1).withFeatureLevel(Feature.SUPPORTED_LEVEL);
+    ShardMap map = TestMaps.grouped(3, 2, 1);
     for (NodeInfo node : TestMaps.nodes(5)) {
       map = Membership.join(map, node);
     }
@@ -75,7 +74,7 @@ class PlannerRaceTest {
   @Test
   void aCutThatIsMadeOrUnderWayIsOnlyKept() {
     long child = splitting.byId(2).split().newShardId();
-    for (ShardMap map : List.of(splitting, Splitting.done(splitting, 2, Set.of()))) {
+    for (ShardMap map : List.of(splitting, Splitting.done(splitting, 2))) {
       ShardMap next = Splitting.plan(map, 2, key("5"));
       assertThat(next.all()).isEqualTo(map.all());
       assertThat(map.keepsCut(child)).isFalse();

@@ -5,7 +5,6 @@ import static io.silkkv.router.TestMaps.handedOver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +52,7 @@ class RegroupingTest {
     ShardMap map = grouped(3, 2, 2);
     for (String at : List.of("5", "4", "3")) {
       assertThat(rest(map, 2)).isEqualTo(map);
-      map = Splitting.done(Splitting.plan(map, 2, TestMaps.key(at)), 2, Set.of());
+      map = Splitting.done(Splitting.plan(map, 2, TestMaps.key(at)), 2);
     }
     assertThat(sizes(rest(map, 2))).containsExactly(3, 2);
   }
@@ -68,9 +67,7 @@ class RegroupingTest {
   }
 
   @Test
-  void nothingMovesBelowTheFeatureLevelOrBetweenUnhealthyGroups() {
-    ShardMap old = TestMaps.map("g", "p");
-    assertThat(rest(old, 1)).isEqualTo(old);
+  void nothingMovesBetweenUnhealthyGroups() {
     assertThat(Regrouping.next(grouped(3, 3, 3), 1, group -> group.number() != 3).handovers())
         .extracting(Handover::shardId)
         .containsExactly(4L);

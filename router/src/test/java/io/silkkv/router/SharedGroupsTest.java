@@ -20,13 +20,7 @@ class SharedGroupsTest {
   private final ShardMap map = grouped(5, 4, 1);
 
   @Test
-  void groupsAreStoredOnlyFromTheirFeatureLevelOn() {
-    ShardMap old = ShardMap.initial(TestMaps.CLUSTER, TestMaps.nodes(3), TestMaps.keys("m"), 9);
-    assertThat(old).isEqualTo(TestMaps.map("m"));
-    ShardMap changed = Membership.remove(Splitting.plan(old, 2, key("c")), 3, "n1");
-    assertThat(changed.toProto().hasGrouping()).isFalse();
-    assertThat(changed.group(3).changing()).isTrue();
-    assertThatThrownBy(() -> Merging.plan(old, 2, 3)).hasMessageContaining("feature level 2");
+  void groupsAndTheirOperationsAreStored() {
 
     ShardMap busy =
         Membership.add(Merging.plan(Handovers.plan(map, 2, Handovers.NEW_GROUP), 3, 4), 5, "n4");
@@ -38,7 +32,7 @@ class SharedGroupsTest {
     ShardMap queued = Splitting.plan(Handovers.plan(map, 2, Handovers.NEW_GROUP), 2, key("5"));
     assertThat(queued.dueSplits(2)).isEmpty();
     assertThat(handedOver(queued).dueSplits(6)).hasSize(1);
-    assertThat(Splitting.done(handedOver(queued), 2, Set.of()).shardsOf(6))
+    assertThat(Splitting.done(handedOver(queued), 2).shardsOf(6))
         .extracting(Shard::shardId)
         .containsExactly(2L, 7L);
   }

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.router.ReplicaRef.Role;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class SplittingTest {
-  private static final Set<String> ALL = Set.of("n1", "n2", "n3");
 
   @Test
   void aShardBecomesTwoAndEachKeyKeepsOneHome() {
@@ -19,16 +17,16 @@ class SplittingTest {
     assertThat(ShardMap.fromProto(planned.toProto())).isEqualTo(planned);
     assertThat(Splitting.plan(planned, 3, key("p"))).as("asked again").isSameAs(planned);
 
-    ShardMap split = Splitting.done(planned, 3, ALL);
+    ShardMap split = Splitting.done(planned, 3);
     assertThat(split.version()).isEqualTo(planned.version() + 1);
     assertThat(split.find(key("o")).shardId()).isEqualTo(3);
     assertThat(split.find(key("p")).shardId()).isEqualTo(4);
     assertThat(split.byId(4).replicas()).isEqualTo(split.byId(3).replicas());
-    assertThat(split.byId(4).groupId()).isEqualTo(ShardMap.groupId(TestMaps.CLUSTER, 4));
+    assertThat(split.byId(4).groupId()).isEqualTo(ShardMap.groupId(TestMaps.CLUSTER, 3));
     assertThat(split.byId(3).epoch()).isEqualTo(new ShardEpoch(2, 1));
     assertThat(split.byId(4).epoch()).isEqualTo(new ShardEpoch(2, 1));
     assertThat(split.byId(3).split()).isNull();
-    assertThat(Splitting.done(split, 3, ALL)).isSameAs(split);
+    assertThat(Splitting.done(split, 3)).isSameAs(split);
     assertThat(Splitting.plan(split, 2, key("b")).byId(2).split().newShardId()).isEqualTo(5);
   }
 
@@ -48,9 +46,9 @@ class SplittingTest {
             new NodeInfo(
                 "n3", before.address(), before.raftAddress(), before.httpAddress(), "n3-b", false));
     assertThat(reborn.byId(2).split()).isNotNull();
-    Shard child = Splitting.done(reborn, 2, ALL).byId(3);
+    Shard child = Splitting.done(reborn, 2).byId(3);
     assertThat(child.replicaOf("n3-b").role()).isEqualTo(Role.LEARNER);
-    assertThat(child.replicaOf("n3")).isNull();
+
     assertThat(Membership.wanted(child)).containsOnly("n1", "n2", "n3-b");
   }
 

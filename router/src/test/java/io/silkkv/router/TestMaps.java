@@ -44,8 +44,7 @@ final class TestMaps {
   }
 
   static ShardMap grouped(int nodes, int shards, int groups) {
-    return ShardMap.initial(CLUSTER, nodes(nodes), SplitPoints.evenly(shards), groups)
-        .withFeatureLevel(Feature.SHARED_GROUPS.level());
+    return ShardMap.initial(CLUSTER, nodes(nodes), SplitPoints.evenly(shards), groups);
   }
 
   /** With its pending handovers done. */

@@ -1,9 +1,7 @@
 package io.silkkv.resp;
 
 import io.silkkv.client.AsyncKvClient;
-import io.silkkv.client.CommitResult;
 import io.silkkv.client.ErrorReason;
-import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvEntry;
 import io.silkkv.router.Limits;
 import java.util.ArrayList;
@@ -167,7 +165,9 @@ final class Attempt {
           : CompletableFuture.completedFuture(Optional.of(replies));
     }
     conditional = draft.hasRead();
-    return send(draft.batch(TimeUnit.NANOSECONDS.toMillis(context.around().nanos() - draftedNanos)))
+    return context
+        .client()
+        .commit(draft.batch(TimeUnit.NANOSECONDS.toMillis(context.around().nanos() - draftedNanos)))
         .thenApply(
             result -> {
               if (!result.applied()) {
@@ -186,21 +186,5 @@ final class Attempt {
                         || Refusal.has(failure, ErrorReason.COUNTER_OVERFLOW)
                     ? read(keys)
                     : CompletableFuture.failedFuture(failure));
-  }
-
-  /** A plain write works at any feature level. */
-  private CompletableFuture<CommitResult> send(KvBatch batch) {
-    return keys.size() > 1
-        ? context.client().commit(batch)
-        : context
-            .client()
-            .write(batch)
-            .thenApply(
-                write ->
-                    new CommitResult(
-                        write.applied(),
-                        write.failedCondition(),
-                        write.foundVersion(),
-                        write.counters()));
   }
 }

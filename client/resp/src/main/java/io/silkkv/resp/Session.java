@@ -115,15 +115,7 @@ final class Session {
   }
 
   private @Nullable Database select(Args args) {
-    Database selected = selectedBy(args);
-    if (selected != null) {
-      around.emptyDatabases().selected(selected, keyspace().client());
-    }
-    return selected;
-  }
-
-  private @Nullable Database selectedBy(Args select) {
-    return select.size() == 2 ? around.settings().databases().named(select.get(1)) : null;
+    return args.size() == 2 ? around.settings().databases().named(args.get(1)) : null;
   }
 
   /** The reply to a command that is neither run nor queued. */
@@ -132,9 +124,7 @@ final class Session {
       discard();
       return Reply.error(
           "EXECABORT Transaction discarded because of: " + error.replaceFirst("^ERR ", ""));
-    } else if (transaction == null
-        && args.name().equals("select")
-        && selectedBy(args) != database) {
+    } else if (transaction == null && args.name().equals("select") && select(args) != database) {
       database = null;
     }
     return reject(error);

@@ -19,17 +19,9 @@ record Surroundings(
     Clock clock,
     RespMetrics metrics,
     Scripts scripts,
-    EmptyDatabases emptyDatabases,
     long startNanos) {
   Surroundings(Settings settings, EventLoop loop, Clock clock, RespMetrics metrics) {
-    this(
-        settings,
-        loop,
-        clock,
-        metrics,
-        new Scripts(loop),
-        new EmptyDatabases(settings.databases()),
-        loop.ticker().nanoTime());
+    this(settings, loop, clock, metrics, new Scripts(loop), loop.ticker().nanoTime());
   }
 
   /** Monotonic. */

@@ -67,11 +67,6 @@ final class ClusterNode {
     return guest != null && !fault.isDone();
   }
 
-  boolean hasFeatures() throws Exception {
-    NodeClasses.Guest running = guest;
-    return running != null && running.offersAllFeatures();
-  }
-
   /** Why it has stopped itself, to follow a sentence; empty if it has not. */
   String lastWords() {
     return fault.isDone() ? ": " + fault.join() : "";

@@ -116,15 +116,6 @@ final class EmbeddedDeployment implements Deployment {
   }
 
   @Override
-  public boolean hasFeatures(String node) {
-    try {
-      return node(node).hasFeatures();
-    } catch (Exception e) {
-      throw EmbeddedSilkKv.unchecked("ask", e);
-    }
-  }
-
-  @Override
   public void addUsers() {
     if (tls != null && !plan.users().isEmpty()) {
       List<String> endpoints = plan.nodes().stream().map(this::endpoint).toList();

@@ -95,10 +95,6 @@ final class NodeClasses {
       this.node = node;
     }
 
-    boolean offersAllFeatures() throws Exception {
-      return Objects.equals(call(GUEST, node, "offersAllFeatures"), true);
-    }
-
     void close() throws Exception {
       var unused = call(GUEST, node, "close");
     }

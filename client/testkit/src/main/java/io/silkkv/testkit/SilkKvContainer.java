@@ -28,10 +28,6 @@ public final class SilkKvContainer extends GenericContainer<SilkKvContainer> {
   private static final int RAFT_PORT = 7401;
   private static final String CONFIG_FILE = "/etc/silkkv/node.yaml";
 
-  /** A new cluster turns its features on a moment after it is ready, or before. */
-  private static final String STARTED_LINES =
-      "(?s)ready node=.*|.* all nodes support feature level .*";
-
   private static final String NODE =
       """
       node:
@@ -62,7 +58,8 @@ public final class SilkKvContainer extends GenericContainer<SilkKvContainer> {
         Member.founding(
             List.of(new Member("n1", local(CLIENT_PORT), local(RAFT_PORT), local(HTTP_PORT))));
     withCopyToContainer(Transferable.of(NODE + cluster), CONFIG_FILE);
-    waitingFor(Wait.forLogMessage(STARTED_LINES, 2).withStartupTimeout(Duration.ofMinutes(2)));
+    waitingFor(
+        Wait.forLogMessage("(?s)ready node=.*", 1).withStartupTimeout(Duration.ofMinutes(2)));
   }
 
   /** Gives the node one more setting, such as {@code cluster.shards}. */

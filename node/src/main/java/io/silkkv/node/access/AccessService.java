@@ -8,12 +8,10 @@ import io.grpc.stub.StreamObserver;
 import io.silkkv.node.shard.MetaStore;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.runtime.Platform;
-import io.silkkv.router.Feature;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.TlsMode;
 import io.silkkv.v1.AccessGrpc;
-import io.silkkv.v1.AccessRole;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessToken;
 import io.silkkv.v1.Applied;
@@ -194,7 +192,7 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
     if (!store.meta().ledHere()) {
       throw KvErrors.toStatus(KvErrors.notLeader(ShardMap.META_SHARD_ID, store.leaderNode()));
     }
-    require(Feature.ACCESS_CONTROL, "users and roles");
+
     AccessRules rules = store.await(cache.refresh()).rules();
     // An earlier change in the queue may have removed the caller.
     ErrorDetail refusal = caller.refusal(Right.ADMIN);
@@ -202,21 +200,9 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
       throw KvErrors.toStatus(refusal);
     }
     AccessRules next = change.apply(rules);
-    if (next.getRolesMap().values().stream().anyMatch(AccessRole::hasLimits)) {
-      require(Feature.ROLE_LIMITS, "limits of roles");
-    }
+
     if (!store.compareAndSet(rules.getVersion(), next)) {
       throw notNow("another change of users and roles came first; retry");
-    }
-  }
-
-  private void require(Feature feature, String what) {
-    if (!store.maps().map().allows(feature)) {
-      throw notNow(
-          what
-              + " need feature level "
-              + feature.level()
-              + "; the cluster reaches it once all its nodes are upgraded and up");
     }
   }
 

@@ -19,10 +19,7 @@ public final class Foreground {
   /** How long after a background call the node expects another. */
   private static final long INTEREST_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /**
-   * What metrics and statuses call the pressure while background calls give way. A neighbour of
-   * release 0.3.0 throttles by this figure, and then does so about as much as this node.
-   */
+  /** What metrics and statuses call the pressure while background calls give way. */
   private static final double PRESSURE = 0.25;
 
   private final LongAdder calls = new LongAdder();

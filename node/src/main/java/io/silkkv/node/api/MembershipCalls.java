@@ -12,7 +12,7 @@ import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.BusyException;
-import io.silkkv.router.FeatureLevels;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
@@ -100,10 +100,7 @@ final class MembershipCalls {
   }
 
   private static void check(Shard before, Shard after, StatusSnapshot snapshot) {
-    if (after.withdrawing() && !snapshot.allowsWithdrawal()) {
-      throw new IllegalArgumentException(
-          "a node of an older release cannot withdraw a change; upgrade all nodes first");
-    }
+
     boolean onlyWithdraws =
         before.changing()
             && after.replicas().stream().allMatch(r -> before.replicaOf(r.peerId()) != null);
@@ -124,7 +121,7 @@ final class MembershipCalls {
             map -> map.findNode(nodeId) == null ? List.of() : List.of(map.node(nodeId)),
             (map, snapshot) -> {
               NodeInfo node = NodeInfo.fromProto(request.getNode());
-              FeatureLevels.checkJoin(map, nodeId, request.getSupportedFeatureLevel());
+              FeatureLevel.checkJoin(map, nodeId, request.getSupportedFeatureLevel());
               ShardMap next = Membership.join(map, node);
               NodeStatus there = snapshot.statuses().get(nodeId);
               // The old address may lead to the joining node itself, which is not ready until it

@@ -23,7 +23,7 @@ import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.router.Feature;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.DiskStatus;
@@ -93,7 +93,7 @@ public final class StatusReport {
             .setNodeId(facts.nodeId())
             .setPeerId(facts.peerId())
             .setVersion(Version.RUNNING.toString())
-            .setSupportedFeatureLevel(Feature.SUPPORTED_LEVEL)
+            .setSupportedFeatureLevel(FeatureLevel.CURRENT)
             .setProcessors(facts.processors())
             .setReady(health.ready())
             .setUptimeMillis((nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI)

@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; nothing blocks.
  *
  * <p>They have a key of their own in the meta shard: they change every minute, and a change of the
- * shard map would reach every client. Older nodes replicate the key like any other, so it needs no
- * feature level.
+ * shard map would reach every client.
  *
  * <pre>
  * "backup/dates" = silkkv.v1.BackupDates

@@ -66,7 +66,8 @@ public final class Fence {
    * Puts the stored moves into effect, and watches until the loop ends.
    *
    * @return what it finds out about the founding ids of the other nodes
-   * @throws StartException when the node is elsewhere, or a majority belongs to another founding
+   * @throws StartException when the node is elsewhere, a majority belongs to another founding, or
+   *     its cluster runs too old a release
    * @throws DataDirectoryException when its cluster was recovered without it
    */
   public static PeerFoundings start(
@@ -116,6 +117,7 @@ public final class Fence {
     maps.move(moves);
     List<Answer> theirs = ask(null).join();
     checkFounding(theirs);
+    foundings.awaitsOldNodes().ifPresent(Fence::refuse);
     ShardMap newer = newest(theirs).orElse(null);
     if (newer == null) {
       return;
@@ -128,10 +130,11 @@ public final class Fence {
 
   private void checkFounding(List<Answer> theirs) {
     List<String> foreign = theirs.stream().filter(Answer::foreign).map(Answer::nodeId).toList();
-    Optional<String> refusal = foundings.outnumbered(foreign, directory.root());
-    if (refusal.isPresent()) {
-      throw new StartException(StartException.BAD_INPUT, refusal.get());
-    }
+    foundings.outnumbered(foreign, directory.root()).ifPresent(Fence::refuse);
+  }
+
+  private static void refuse(String why) {
+    throw new StartException(StartException.BAD_INPUT, why);
   }
 
   /** Two processes with one peer id would vote twice. */
@@ -220,13 +223,13 @@ public final class Fence {
   }
 
   private CompletableFuture<Answer> ask(NodeInfo node, @Nullable ShardMap known) {
-    if (foundings.hasOwn(node.peerId())) {
+    if (foundings.accepts(node.peerId())) {
       return askForMap(node, known);
     }
     return askForFounding(node)
         .thenCompose(
             answer ->
-                foundings.hasOwn(node.peerId())
+                foundings.accepts(node.peerId())
                     ? askForMap(node, known)
                     : CompletableFuture.completedFuture(answer));
   }

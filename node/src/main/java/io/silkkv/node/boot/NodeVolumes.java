@@ -26,7 +26,7 @@ import io.silkkv.node.storage.MeasuredDirectory;
 import io.silkkv.node.storage.NodeDisks;
 import io.silkkv.node.storage.WatchedVolume;
 import io.silkkv.raftsm.runtime.Platform;
-import io.silkkv.router.Feature;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Plural;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
@@ -144,14 +144,14 @@ public final class NodeVolumes {
     if (map == null) {
       return new ShardMapHolder(configured, false);
     }
-    if (map.featureLevel() > Feature.SUPPORTED_LEVEL) {
+    if (map.featureLevel() > FeatureLevel.CURRENT) {
       // This release would rewrite the map without the fields that it does not know.
       throw new StartException(
           StartException.BAD_INPUT,
           "the cluster uses feature level "
               + map.featureLevel()
               + ", but this release supports "
-              + Feature.SUPPORTED_LEVEL
+              + FeatureLevel.CURRENT
               + "; use a newer SilkKV");
     }
     if (map.shards().size() != configured.shards().size()) {

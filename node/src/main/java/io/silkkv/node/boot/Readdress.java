@@ -5,7 +5,6 @@ import io.silkkv.node.config.Setting;
 import io.silkkv.node.runtime.LocalMount;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.storage.Identity;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Membership;
 import io.silkkv.router.Moves;
 import io.silkkv.router.NodeInfo;
@@ -63,15 +62,7 @@ public final class Readdress {
   }
 
   private static void check(ShardMap map, Moves moves) {
-    // A node that moves runs this build.
-    if (!map.allows(Feature.RECOVERY)
-        && !moves.all().isEmpty()
-        && moves.all().size() < map.nodes().size()) {
-      throw new IllegalArgumentException(
-          "the cluster is at feature level "
-              + map.featureLevel()
-              + ", so nodes that stay may not follow a move; upgrade all nodes first");
-    }
+
     ShardMap moved = moves.shownIn(map);
     moves.all().forEach(move -> Membership.checkAddresses(moved, move.to()));
   }

@@ -3,13 +3,13 @@ package io.silkkv.node.cluster;
 import io.grpc.Channel;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.StreamObserver;
-import io.silkkv.router.Feature;
+import io.silkkv.node.version.Version;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
 import io.silkkv.router.MapChanges;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.SoloGroups;
 import io.silkkv.router.names.Addressee;
 import io.silkkv.router.names.ClusterIdentity;
 import io.silkkv.v1.AdminGrpc;
@@ -71,24 +71,22 @@ public record PeerClient(NodeChannels channels) implements Peers {
   /** A survey may read index blocks from a busy disk. */
   private static final long FIGURES_SECONDS = 10;
 
+  /** A node that is too old counts as down, so it gets neither replicas nor leaderships. */
   @Override
   public CompletableFuture<Optional<NodeStatus>> status(NodeInfo node) {
-    return status(node.nodeId(), SHORT_SECONDS)
-        .handle(
-            (status, failure) -> {
-              // A node of an older release takes calls that are meant for another.
-              if (status != null && !status.getNodeId().equals(node.nodeId())) {
-                channels.reconnect(node.nodeId(), "node " + status.getNodeId() + " answers there");
-              }
-              return Optional.ofNullable(status);
-            });
+    return anyStatus(node).thenApply(said -> said.filter(it -> !Version.isTooOld(it.getVersion())));
   }
 
-  /** State of a node and its groups, without the shards' details. */
-  public CompletableFuture<NodeStatus> status(String nodeId, long seconds) {
+  /** The version of a node, if that is too old for this one. Always completes. */
+  public CompletableFuture<Optional<String>> oldVersion(NodeInfo node) {
+    return anyStatus(node)
+        .thenApply(said -> said.map(NodeStatus::getVersion).filter(Version::isTooOld));
+  }
+
+  private CompletableFuture<Optional<NodeStatus>> anyStatus(NodeInfo node) {
     return this.<NodeStatus>ask(
-            nodeId, seconds, (admin, out) -> admin.getNodeStatus(GROUPS_ONLY, out))
-        .thenApply(SoloGroups::fillIn);
+            node.nodeId(), SHORT_SECONDS, (admin, out) -> admin.getNodeStatus(GROUPS_ONLY, out))
+        .handle((status, failure) -> Optional.ofNullable(status));
   }
 
   @Override
@@ -119,7 +117,7 @@ public record PeerClient(NodeChannels channels) implements Peers {
     JoinClusterRequest request =
         JoinClusterRequest.newBuilder()
             .setNode(joining.toProto())
-            .setSupportedFeatureLevel(Feature.SUPPORTED_LEVEL)
+            .setSupportedFeatureLevel(FeatureLevel.CURRENT)
             .build();
     return this.<JoinClusterResponse>ask(
             asked.nodeId(), SHORT_SECONDS, (admin, out) -> admin.joinCluster(request, out))

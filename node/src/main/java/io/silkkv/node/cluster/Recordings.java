@@ -1,21 +1,13 @@
 package io.silkkv.node.cluster;
 
 import io.grpc.Channel;
-import io.grpc.Status;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.node.diagnosis.Inquiry.Answer;
-import io.silkkv.node.diagnosis.OlderRelease;
-import io.silkkv.v1.AdminGrpc;
-import io.silkkv.v1.ConsoleGrpc;
 import io.silkkv.v1.DiagnosticsGrpc;
-import io.silkkv.v1.GetEventsRequest;
-import io.silkkv.v1.GetEventsResponse;
 import io.silkkv.v1.GetRecordingRequest;
-import io.silkkv.v1.GetVitalsRequest;
 import io.silkkv.v1.Recording;
-import io.silkkv.v1.Vitals;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -52,12 +44,7 @@ public final class Recordings implements Inquiry.Source {
         .thenCompose(
             offset ->
                 ask(node, later(request, clock.millis() - askedMillis))
-                    .thenApply(found -> new Answer(found, found.getNowMillis() + offset)))
-        .exceptionallyCompose(
-            failure ->
-                Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
-                    ? ofOlderRelease(node).thenApply(old -> new Answer(old, old.getNowMillis()))
-                    : CompletableFuture.failedFuture(failure));
+                    .thenApply(found -> new Answer(found, found.getNowMillis() + offset)));
   }
 
   private static GetRecordingRequest later(GetRecordingRequest request, long millis) {
@@ -81,27 +68,6 @@ public final class Recordings implements Inquiry.Source {
 
   private CompletableFuture<Recording> ask(String node, GetRecordingRequest request) {
     return call(node, DiagnosticsGrpc::newStub, (stub, out) -> stub.getRecording(request, out));
-  }
-
-  /** With TLS, such a node shows its curves only to other nodes. */
-  private CompletableFuture<Recording> ofOlderRelease(String node) {
-    CompletableFuture<Vitals> vitals =
-        call(
-            node,
-            ConsoleGrpc::newStub,
-            (stub, out) -> stub.getVitals(GetVitalsRequest.getDefaultInstance(), out));
-    return vitals
-        .thenApply(found -> OlderRelease.recording(found, clock.millis()))
-        .exceptionallyCompose(refused -> ofEvents(node));
-  }
-
-  private CompletableFuture<Recording> ofEvents(String node) {
-    CompletableFuture<GetEventsResponse> events =
-        call(
-            node,
-            AdminGrpc::newStub,
-            (stub, out) -> stub.getEvents(GetEventsRequest.getDefaultInstance(), out));
-    return events.thenApply(found -> OlderRelease.recording(found.getEventsList(), clock.millis()));
   }
 
   private <S extends AbstractStub<S>, R> CompletableFuture<R> call(

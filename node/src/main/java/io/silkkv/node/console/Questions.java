@@ -1,6 +1,5 @@
 package io.silkkv.node.console;
 
-import io.grpc.Status;
 import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.cluster.Recordings;
 import io.silkkv.node.diagnosis.Inquiry;
@@ -23,20 +22,7 @@ public record Questions(String self, VitalsService own, PeerClient peers, Instan
     if (nodeId.equals(self)) {
       return CompletableFuture.completedFuture(own.vitals());
     }
-    return peers
-        .vitals(nodeId, SECONDS)
-        .exceptionallyCompose(
-            failure ->
-                Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
-                    ? ofOlderRelease(nodeId)
-                    : CompletableFuture.failedFuture(failure));
-  }
-
-  private CompletableFuture<Vitals> ofOlderRelease(String nodeId) {
-    return peers
-        .status(nodeId, SECONDS)
-        .thenApply(
-            status -> Vitals.newBuilder().setStatus(status.toBuilder().clearReplicas()).build());
+    return peers.vitals(nodeId, SECONDS);
   }
 
   @Override

@@ -7,7 +7,6 @@ import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.replica.Group;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Plural;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
@@ -203,9 +202,7 @@ public final class CatchUp {
           + " of "
           + Plural.of(target.index(), "log entry", "log entries");
     }
-    if (!group.founded()
-        && group.number() != ShardMap.META_SHARD_ID
-        && maps.map().allows(Feature.SHARED_GROUPS)) {
+    if (!group.founded() && group.number() != ShardMap.META_SHARD_ID) {
       return "waits for its leader to create the shards";
     }
     if (group.whole()) {

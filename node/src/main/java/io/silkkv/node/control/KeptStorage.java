@@ -36,11 +36,6 @@ public record KeptStorage(ReplicaServer server, Consumer<ShardMap> storeMap)
   }
 
   @Override
-  public boolean hasData(long shardId) {
-    return server.hasData(shardId);
-  }
-
-  @Override
   public Set<UUID> running() {
     return server.runningGroups();
   }

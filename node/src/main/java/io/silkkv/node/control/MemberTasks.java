@@ -5,9 +5,9 @@ import io.silkkv.node.member.GroupChanger;
 import io.silkkv.node.member.Joiner;
 import io.silkkv.node.member.ReplicaKeeper;
 import io.silkkv.node.member.RosterChanger;
-import io.silkkv.node.member.SoloSplitter;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.runtime.Reconciler;
+import io.silkkv.node.shard.Migration;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class MemberTasks implements AutoCloseable {
       Joiner joiner,
       GroupChanger changer,
       Function<Runnable, RosterChanger> rosters,
-      SoloSplitter splitter,
+      Migration migration,
       Coordinator coordinator,
       Runnable stagger,
       DiskRoom room) {}
@@ -66,7 +66,7 @@ public final class MemberTasks implements AutoCloseable {
             loop.every("staggered flushes", PERIOD, parts.stagger()),
             loop.every("join", PERIOD, () -> join(parts)),
             loop.every("voters", PERIOD, parts.changer()::tick),
-            loop.blocking("solo splits", PERIOD, parts.splitter()::tick),
+            loop.every("migration", PERIOD, parts.migration()::tick),
             loop.every("coordinator", PERIOD, () -> asMember(parts, parts.coordinator()::tick)),
             operations.start("operations", () -> finishOperations(parts, operations::soon)));
     this.room = loop.every("disk room", ROOM_PERIOD, parts.room()::tick);

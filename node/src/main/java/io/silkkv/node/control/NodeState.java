@@ -69,11 +69,12 @@ public final class NodeState implements NodeHealth {
     List<Health.Check> checks = new ArrayList<>();
     checks.add(new Health.Check("process", !stopping, stopping ? "stops" : "runs"));
     required.forEach(check -> checks.add(check.get()));
+    String unusable = maps.confirmed() ? "of an older release, and not raised yet" : "not read yet";
     checks.add(
         new Health.Check(
             "shard map",
-            maps.confirmed(),
-            maps.confirmed() ? "version " + maps.map().version() : "not read yet"));
+            maps.usable(),
+            maps.usable() ? "version " + maps.map().version() : unusable));
     checks.addAll(catchUp.checks());
     if (!replicas.groups().stream().allMatch(Group::whole)) {
       checks.addAll(damage());

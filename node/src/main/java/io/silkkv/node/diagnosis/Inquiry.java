@@ -169,7 +169,6 @@ public final class Inquiry {
     return holes;
   }
 
-  /** An older release sends all that it has. */
   private static List<Interval> own(
       String node, Map<String, Recording> recordings, long fromMillis, long toMillis) {
     return recordings.getOrDefault(node, Recording.getDefaultInstance()).getIntervalsList().stream()
@@ -322,7 +321,6 @@ public final class Inquiry {
     Recording.Builder shifted = given.toBuilder().setNowMillis(answer.askedMillis());
     shifted.getIntervalsBuilderList().forEach(i -> i.setEndMillis(i.getEndMillis() + offset));
     shifted.getEventsBuilderList().forEach(e -> e.setUnixMillis(e.getUnixMillis() + offset));
-    // An older release sends all that it has.
     List<SlowCallLine> calls =
         given.getSlowCallsList().stream()
             .map(call -> call.toBuilder().setUnixMillis(call.getUnixMillis() + offset).build())

@@ -58,8 +58,7 @@ record Outage(Range<Long> span, Finding cause) {
         outages.add(of(span, during(dropouts, span), members, total));
       }
     }
-    outages.addAll(ofLeaderless(members, past, lost));
-    outages.sort(Comparator.comparingLong(each -> each.span.lowerEndpoint()));
+
     return outages;
   }
 
@@ -146,27 +145,6 @@ record Outage(Range<Long> span, Finding cause) {
   /** The first of those that apply. */
   private static String state(List<Dropout> dropouts) {
     return dropouts.stream().map(Dropout::state).min(Comparator.naturalOrder()).orElseThrow().words;
-  }
-
-  /** A node before 0.4.0 does not record whom it misses, but that it finds no leader. */
-  private static List<Outage> ofLeaderless(Members members, Past past, RangeSet<Long> known) {
-    List<String> unasked =
-        members.nodes().stream().filter(node -> !past.nodes().contains(node)).sorted().toList();
-    if (members.lostWithout(unasked).isEmpty()) {
-      return List.of();
-    }
-    Finding cause =
-        finding(
-            Cause.NO_QUORUM,
-            unasked,
-            "calls found no leader for longer than an election takes, and these nodes do not answer now");
-    return Stretch.find(
-            past, each -> !each.interval().hasWork() && each.interval().getLeaderless() > 0)
-        .stream()
-        .map(Stretch::span)
-        .filter(span -> Intervals.length(span) >= ELECTION_MILLIS && !known.intersects(span))
-        .map(span -> new Outage(span, cause))
-        .toList();
   }
 
   private static Finding finding(Cause cause, List<String> nodes, String evidence) {

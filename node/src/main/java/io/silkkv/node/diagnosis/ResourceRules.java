@@ -116,7 +116,7 @@ final class ResourceRules {
         new Suspect(Cause.LACK_OF_CPU, node, cpu * symptoms.reach(Stage.CPU), processors(figures)),
         ownWork ? figures : Interval.getDefaultInstance());
 
-    // A node of an older release has measured its disk only in the stages.
+    // A recording of 0.3.0 has the disk only in the stages.
     double disk = figures.hasCpuWait() ? explains(diskDelay(figures)) : seen(Stage.LOG_SYNC);
     double reach = symptoms.reach(Stage.LOG_SYNC, Stage.FILE_READ, Stage.APPLY);
     addUnlessBackground(

@@ -1,7 +1,10 @@
 package io.silkkv.node.founding;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.version.Version;
 import io.silkkv.raftsm.FoundingCheck;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
@@ -13,13 +16,15 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The founding ids with which the other nodes have last been seen. A node is asked until it has
- * shown this node's id, and again once it refuses a call for that. Thread-safe.
+ * Which other nodes Raft may talk to: those that have this node's founding id, and a release that
+ * names it. A node is asked until it has shown both, and again once it refuses a call for its id.
+ * Thread-safe.
  */
 public final class PeerFoundings implements FoundingCheck {
   static final String RUNBOOK = "See docs/runbooks.md#a-cluster-was-founded-twice";
@@ -32,6 +37,9 @@ public final class PeerFoundings implements FoundingCheck {
   /** By peer id; at most one for each node of the shard map. */
   private final Map<String, UUID> seen = new ConcurrentHashMap<>();
 
+  /** The versions of those that are too old, by peer id. */
+  private final Map<String, String> tooOld = new ConcurrentHashMap<>();
+
   public PeerFoundings(ShardMapHolder maps, PeerClient peers) {
     this.maps = maps;
     this.peers = peers;
@@ -42,27 +50,78 @@ public final class PeerFoundings implements FoundingCheck {
     return maps.foundingId();
   }
 
-  @Override
-  public boolean hasOwn(String peerId) {
-    UUID theirs = seen.get(peerId);
-    return theirs != null && theirs.equals(own());
+  /** Whether a peer has last been seen with this node's founding id, and is not too old. */
+  public boolean accepts(String peerId) {
+    return seen.containsKey(peerId) && !shuns(peerId);
   }
 
   @Override
-  public boolean hasAnother(String peerId) {
+  public boolean shuns(String peerId) {
     UUID theirs = seen.get(peerId);
-    return theirs != null && !theirs.equals(own());
+    return (theirs != null && !theirs.equals(own())) || tooOld.containsKey(peerId);
   }
 
   /** Asks a node, and completes with whether it has answered with another founding id. */
   public CompletableFuture<Boolean> ask(NodeInfo node) {
     return peers
         .foundingId(node.nodeId())
-        .thenApply(answer -> answer.map(theirs -> note(node, theirs)).orElse(false));
+        .thenCompose(
+            answer -> answer.map(theirs -> note(node, theirs)).orElse(completedFuture(false)));
   }
 
-  private boolean note(NodeInfo node, UUID theirs) {
-    seen.keySet().retainAll(maps.map().nodes().stream().map(NodeInfo::peerId).toList());
+  private CompletableFuture<Boolean> note(NodeInfo node, UUID theirs) {
+    List<String> members = maps.map().nodes().stream().map(NodeInfo::peerId).toList();
+    seen.keySet().retainAll(members);
+    tooOld.keySet().retainAll(members);
+    return peers
+        .oldVersion(node)
+        .thenApply(
+            version -> {
+              noteVersion(node, version.orElse(null));
+              return noteFounding(node, theirs);
+            });
+  }
+
+  private void noteVersion(NodeInfo node, @Nullable String old) {
+    if (old == null) {
+      tooOld.remove(node.peerId());
+    } else if (!old.equals(tooOld.put(node.peerId(), old))) {
+      LOG.warn("{}. They exchange nothing until it is upgraded.", tooOld(node, old));
+    }
+  }
+
+  private static String tooOld(NodeInfo node, String version) {
+    return "Node "
+        + node.nodeId()
+        + " at "
+        + node.address()
+        + " runs release "
+        + version
+        + ", but this node needs "
+        + Version.OLDEST_PEER
+        + " or later beside it";
+  }
+
+  /**
+   * Why this node does not start: its cluster still runs as that of an older release. A single old
+   * node in an upgraded cluster must keep no other from starting.
+   */
+  public Optional<String> awaitsOldNodes() {
+    List<NodeInfo> nodes = maps.map().nodes();
+    if (maps.usable() && nodes.stream().map(NodeInfo::peerId).anyMatch(this::accepts)) {
+      return Optional.empty();
+    }
+    return nodes.stream()
+        .flatMap(node -> Stream.ofNullable(tooOld.get(node.peerId())).map(old -> tooOld(node, old)))
+        .findFirst()
+        .map(
+            why ->
+                why
+                    + ". Stop all older nodes first, or start this one with its old release again;"
+                    + " see docs/upgrade.md");
+  }
+
+  private boolean noteFounding(NodeInfo node, UUID theirs) {
     boolean news = !theirs.equals(seen.put(node.peerId(), theirs));
     if (theirs.equals(own())) {
       return false;

@@ -260,7 +260,7 @@ final class Judge {
         return new Finding(Signal.DISK_PROBE, Pattern.STEADY, millis, theirs);
       }
     }
-    // Nodes of an older release never report.
+    // With no neighbour to compare, the limit alone decides.
     boolean alone =
         !neighbours.isEmpty() && neighbours.values().stream().allMatch(Neighbour::isSilent);
     return alone ? new Finding(Signal.DISK_PROBE, Pattern.STEADY, millis, Sample.NONE) : null;

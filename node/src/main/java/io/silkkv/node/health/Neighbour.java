@@ -95,9 +95,7 @@ final class Neighbour {
       case TIMER -> pattern.of(report.getTimer());
       case LOG_SYNC -> pattern.of(report.getLogSync());
       case DISK_PROBE -> pattern.of(report.getDiskProbe());
-      // The disk probe of a release before 0.5.0 includes a read.
-      case TABLE_READ ->
-          pattern.of(report.hasTableRead() ? report.getTableRead() : report.getDiskProbe());
+      case TABLE_READ -> pattern.of(report.getTableRead());
       case ROUND_TRIP -> medianRoundTrip(pattern, self);
     };
   }

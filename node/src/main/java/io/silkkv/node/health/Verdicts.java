@@ -41,13 +41,10 @@ public final class Verdicts {
 
   /**
    * Whether its disk or CPU is slow, so that it should get no more work. A slow network does not
-   * count: a node in a distant zone still needs replicas. A node of an older release only judges
-   * its disk.
+   * count: a node in a distant zone still needs replicas.
    */
   public static boolean isSlowMachine(NodeStatus node) {
     String reason = node.getHealth().getSlow();
-    return node.hasHealth()
-        ? !reason.isEmpty() && !reason.equals(NETWORK)
-        : node.getDisk().getSlow();
+    return !reason.isEmpty() && !reason.equals(NETWORK);
   }
 }

@@ -13,7 +13,6 @@ import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.shard.StagedTables;
-import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
@@ -45,9 +44,6 @@ import org.slf4j.LoggerFactory;
 public final class IngestService extends IngestGrpc.IngestImplBase implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IngestService.class);
   private static final int RETRY_MILLIS = 500;
-
-  /** Commands up to 0.4.0 fail on a larger limit. It has room for every record of an SST file. */
-  private static final int MOST_TOLD_BATCH_BYTES = (2 << 20) + (17 << 10);
 
   private final String peerId;
   private final ShardMapHolder maps;
@@ -82,7 +78,7 @@ public final class IngestService extends IngestGrpc.IngestImplBase implements Au
         GetIngestLimitsResponse.newBuilder()
             .setKeyBytes(limits.keyBytes())
             .setValueBytes(limits.valueBytes())
-            .setBatchBytes(Math.min(limits.batchBytes(), MOST_TOLD_BATCH_BYTES))
+            .setBatchBytes(limits.batchBytes())
             .build());
     out.onCompleted();
   }
@@ -155,12 +151,10 @@ public final class IngestService extends IngestGrpc.IngestImplBase implements Au
 
   private <R> void answer(StreamObserver<R> out, Supplier<CompletableFuture<R>> work) {
     try {
-      if (!maps.confirmed() || !maps.map().allows(Feature.INGEST)) {
+      if (!maps.usable()) {
         throw KvErrors.toStatus(
             KvErrors.retryLater(
-                Reason.STALE_EPOCH,
-                RETRY_MILLIS,
-                "this node does not know yet that all nodes can ingest"));
+                Reason.STALE_EPOCH, RETRY_MILLIS, "this node has not read the shard map yet"));
       }
       var unused =
           work.get()

@@ -4,7 +4,6 @@ import io.silkkv.node.cluster.Peers;
 import io.silkkv.node.placement.Placer;
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.router.FeatureLevels;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
@@ -13,9 +12,7 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.router.placement.Plan;
 import io.silkkv.router.placement.Step;
 import io.silkkv.v1.GroupStatus;
-import io.silkkv.v1.NodeStatus;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -166,8 +163,7 @@ public final class Coordinator {
                 placer.accepted(plan);
               }
               return inForce ? moveLeaders(plan, snapshot) : done();
-            })
-        .thenCompose(none -> raise(map, snapshot.statuses()));
+            });
   }
 
   /**
@@ -209,14 +205,6 @@ public final class Coordinator {
 
   private static CompletableFuture<Void> done() {
     return CompletableFuture.completedFuture(null);
-  }
-
-  private CompletableFuture<Void> raise(ShardMap map, Map<String, NodeStatus> statuses) {
-    ShardMap raised = FeatureLevels.raised(map, statuses);
-    if (raised.equals(map)) {
-      return done();
-    }
-    return writer.change(now -> FeatureLevels.raised(now, statuses)).thenAccept(this::hint);
   }
 
   private CompletableFuture<Void> moveLeaders(Plan plan, StatusSnapshot snapshot) {

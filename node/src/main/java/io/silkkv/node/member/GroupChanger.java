@@ -76,7 +76,7 @@ public final class GroupChanger {
 
   /** Begins what is to be changed and gives up what is not wanted. Call it every second or so. */
   public void tick() {
-    if (!maps.confirmed()) {
+    if (!maps.usable()) {
       return;
     }
     for (Group group : replicas.groups()) {

@@ -83,7 +83,7 @@ public final class Joiner {
 
   private CompletableFuture<Boolean> join() {
     try {
-      // A forgotten node does not even ask: a meta leader of an older release would let it in.
+      // A forgotten node does not even ask, so it learns why also without a meta leader.
       ShardMap unused = Membership.join(maps.map(), self);
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);

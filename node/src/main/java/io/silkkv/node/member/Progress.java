@@ -1,6 +1,5 @@
 package io.silkkv.node.member;
 
-import io.silkkv.router.Feature;
 import io.silkkv.router.Group;
 import io.silkkv.router.Handover;
 import io.silkkv.router.Handovers;
@@ -88,10 +87,9 @@ final class Progress {
 
   private static ShardMap split(ShardMap map, Shard shard, StatusSnapshot snapshot) {
     long child = Objects.requireNonNull(shard.split()).newShardId();
-    GroupStatus leader =
-        snapshot.leader(map.allows(Feature.SHARED_GROUPS) ? shard.groupNumber() : child);
+    GroupStatus leader = snapshot.leader(shard.groupNumber());
     return leader != null && leader.getLeaderReady() && leader.getHeldList().contains(child)
-        ? Splitting.done(map, shard.shardId(), Set.copyOf(leader.getVotersList()))
+        ? Splitting.done(map, shard.shardId())
         : map;
   }
 }

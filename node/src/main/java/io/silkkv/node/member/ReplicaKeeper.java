@@ -1,14 +1,11 @@
 package io.silkkv.node.member;
 
-import io.silkkv.engine.api.Slice;
 import io.silkkv.node.cluster.Peers;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReplicaState;
-import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Group;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
@@ -64,9 +61,6 @@ public final class ReplicaKeeper {
 
     /** Tells Raft where peers are, whatever the logs say. */
     void introduce(List<PeerSpec> peers);
-
-    /** Whether this node has data of a shard, open or not. */
-    boolean hasData(long shardId);
 
     /** The groups on the disk, open or not. */
     Set<UUID> running();
@@ -143,11 +137,9 @@ public final class ReplicaKeeper {
     List<Group> groups = map.groups();
     if (maps.confirmed()) {
       storedVersion = map.version();
-      // A node may have missed a split into a new group, but then it has some other data.
-      boolean blank = map.all().stream().noneMatch(shard -> storage.hasData(shard.shardId()));
+
       groups.stream()
           .filter(group -> group.replicaOf(peerId) != null)
-          .filter(group -> blank || splitOff(map, group) == null)
           .forEach(group -> mayHaveRun.add(group.number()));
     } else {
       groups = groups.subList(0, CERTAIN_GROUPS);
@@ -266,70 +258,18 @@ public final class ReplicaKeeper {
     List<GroupSpec> missing = new ArrayList<>();
     for (Group group : groups) {
       ReplicaRef own = group.replicaOf(peerId);
-      if (own == null) {
+      if (own == null || open.group(group.number()) != null) {
         continue;
       }
       // Whoever is being added starts without members: the leader tells it who they are.
       boolean learner = own.role() == ReplicaRef.Role.LEARNER;
-      if (open.group(group.number()) == null) {
-        if (learner) {
-          missing.add(spec(map, group.number(), List.of()));
-        } else {
-          prepareVoter(map, group, missing);
-        }
+      GroupSpec spec = spec(map, group.number(), learner ? List.of() : voters(map, group));
+      if (!learner && mayHaveRun.contains(group.number())) {
+        storage.expect(spec);
       }
-      // Before the map has it: the map routes to it when it has a leader.
-      Long child = comingGroup(map, group);
-      if (child != null && open.group(child) == null && storage.hasData(child)) {
-        missing.add(spec(map, child, learner ? List.of() : voters(map, group)));
-      }
+      missing.add(spec);
     }
     return missing;
-  }
-
-  private void prepareVoter(ShardMap map, Group group, List<GroupSpec> missing) {
-    GroupSpec spec = spec(map, group.number(), voters(map, group));
-    boolean expected = mayHaveRun.contains(group.number());
-    if (expected) {
-      storage.expect(spec);
-    }
-    Shard shard = splitOff(map, group);
-    if (shard == null || storage.hasData(shard.shardId())) {
-      missing.add(spec);
-    } else if (expected || !comesFromNeighbour(map, shard, missing)) {
-      // What the others have must not be outvoted by replicas without it: the leader adds it.
-      missing.add(spec(map, group.number(), List.of()));
-    }
-  }
-
-  /** The one shard of a group, as long as splits make groups. */
-  private static @Nullable Shard solo(ShardMap map, Group group) {
-    return map.allows(Feature.SHARED_GROUPS) ? null : map.byId(group.number());
-  }
-
-  /** That shard, if it may have begun with data of another group. */
-  private static @Nullable Shard splitOff(ShardMap map, Group group) {
-    Shard shard = solo(map, group);
-    return shard != null && SoloSplitter.wasSplitOff(shard) ? shard : null;
-  }
-
-  /** The group that a pending split of that shard makes. */
-  private static @Nullable Long comingGroup(ShardMap map, Group group) {
-    Shard shard = solo(map, group);
-    Shard.Split split = shard == null ? null : shard.split();
-    return split == null ? null : split.newShardId();
-  }
-
-  /** Whether the replica here that is to give a shard its data has not come so far in its log. */
-  private boolean comesFromNeighbour(ShardMap map, Shard shard, List<GroupSpec> opening) {
-    Shard before = map.findBefore(shard.start());
-    Replica neighbour = open.replica(before.shardId());
-    if (neighbour == null) {
-      // The next round knows, if this one opens it.
-      return opening.stream().anyMatch(spec -> spec.number() == before.shardId());
-    }
-    Slice end = neighbour.end();
-    return end == null || end.compareTo(Slice.wrap(shard.start().toByteArray())) > 0;
   }
 
   private boolean hasLeft(ShardMap map, UUID groupId) {
@@ -339,11 +279,7 @@ public final class ReplicaKeeper {
 
   private boolean hasLeft(ShardMap map, long number) {
     Group group = map.group(number);
-    if (group != null) {
-      return group.replicaOf(peerId) == null;
-    }
-    // Without the feature no group ends, so this one is being made by a split.
-    return map.allows(Feature.SHARED_GROUPS) && number <= map.highestId();
+    return group == null ? number <= map.highestId() : group.replicaOf(peerId) == null;
   }
 
   private static GroupSpec spec(ShardMap map, long number, List<PeerSpec> peers) {

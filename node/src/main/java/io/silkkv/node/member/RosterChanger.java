@@ -1,23 +1,29 @@
 package io.silkkv.node.member;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.ReleasedShard;
+import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.replica.Group;
-import io.silkkv.router.Feature;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Handover;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Merge;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardEpoch;
 import io.silkkv.router.ShardMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -72,13 +78,11 @@ public final class RosterChanger {
    * or a leader changes: a released shard serves nothing until it is adopted.
    */
   public void tick() {
-    if (!maps.confirmed()) {
+    if (!maps.usable()) {
       return;
     }
     ShardMap map = maps.map();
-    if (!map.allows(Feature.SHARED_GROUPS)) {
-      return;
-    }
+
     if (map.version() != seenVersion) {
       seenVersion = map.version();
       failures.clear();
@@ -105,7 +109,7 @@ public final class RosterChanger {
    * release can call it: calls to the shard wait until it is adopted.
    */
   public void adoptReleased() {
-    if (!maps.confirmed()) {
+    if (!maps.usable()) {
       return;
     }
     ShardMap map = maps.map();
@@ -209,8 +213,8 @@ public final class RosterChanger {
     Proposal proposal = new Proposal(group.number(), change);
     if (underWay.add(proposal)) {
       var unused =
-          group
-              .change(map.version(), change)
+          (change instanceof RosterChange.Found ? trim(map, group) : completedFuture(null))
+              .thenCompose(none -> group.change(map.version(), change))
               .whenComplete(
                   (accepted, failure) -> {
                     underWay.remove(proposal);
@@ -223,6 +227,23 @@ public final class RosterChanger {
     }
   }
 
+  /**
+   * A shard that release 0.1.0 has split off began as a whole copy of its parent, in a group of its
+   * own. The parent's keys go before that group is founded, and so about once.
+   */
+  private CompletableFuture<?> trim(ShardMap map, Group group) {
+    Shard shard = map.byId(group.number());
+    Replica replica = replicas.replica(group.number());
+    if (shard == null
+        || replica == null
+        || shard.start().isEmpty()
+        || shard.epoch().rangeVersion() == ShardEpoch.FIRST.rangeVersion()) {
+      return completedFuture(null);
+    }
+    return replica.propose(
+        Command.of(new WriteBatch().deleteRange(Slice.EMPTY, slice(shard.start()))));
+  }
+
   /** A failure that repeats may last, so it is logged once and waits for a regular tick. */
   private void failed(Proposal proposal, String why) {
     if (!why.equals(failures.put(proposal, why))) {
@@ -232,7 +253,7 @@ public final class RosterChanger {
   }
 
   /** The split that the map plans for a shard. */
-  static Split split(Shard shard) {
+  private static Split split(Shard shard) {
     Shard.Split planned = Objects.requireNonNull(shard.split());
     return new Split(planned.newShardId(), slice(planned.at()), end(shard));
   }

@@ -111,11 +111,6 @@ public final class StatusSnapshot {
     return groups.getOrDefault(number, Map.of()).get(nodeId);
   }
 
-  /** Whether every node that answered understands a withdrawal; older ones would go on changing. */
-  public boolean allowsWithdrawal() {
-    return nodes(status -> status.getSupportedFeatureLevel() == 0).isEmpty();
-  }
-
   /** Why a shard's pending operation cannot be made safely now; empty when it can. */
   public String obstacle(Shard shard) {
     if (leader(shard.groupNumber()) == null) {

@@ -1,7 +1,6 @@
 package io.silkkv.node.placement;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.router.Feature;
 import io.silkkv.router.KeepTogether;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
@@ -57,7 +56,7 @@ final class Explanation {
   /** What the planner would do if it were let. Otherwise it begins each step at once. */
   private List<PlacementStep> withheld() {
     PlacementSettings now = round.settings();
-    if (!map.allows(Feature.PLACEMENT) || (now.automatic() && !map.policy().paused())) {
+    if (now.automatic() && !map.policy().paused()) {
       return List.of();
     }
     PlacementSettings automatic =

@@ -3,7 +3,6 @@ package io.silkkv.node.placement;
 import io.silkkv.node.config.ClusterSettings;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.health.Verdicts;
-import io.silkkv.router.Feature;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Policy;
 import io.silkkv.router.ShardMap;
@@ -163,7 +162,7 @@ public final class Placer {
   }
 
   private static ShardMap with(ShardMap map, ClusterSettings settings) {
-    if (!map.allows(Feature.PLACEMENT) || settings.texts().equals(map.policy().settings())) {
+    if (settings.texts().equals(map.policy().settings())) {
       return map;
     }
     Policy policy =
@@ -197,7 +196,6 @@ public final class Placer {
                 nodeId,
                 new NodeFigures(
                     soundings.zone(map.node(nodeId)),
-                    status.getSupportedFeatureLevel(),
                     status.getProcessors(),
                     status.getReady(),
                     status.getDisk().getFull(),

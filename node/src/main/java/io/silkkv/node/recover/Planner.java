@@ -1,7 +1,7 @@
 package io.silkkv.node.recover;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.router.Feature;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Group;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
@@ -124,7 +124,7 @@ final class Planner {
   }
 
   static void checkLevel(ShardMap map) {
-    if (map.featureLevel() > Feature.SUPPORTED_LEVEL) {
+    if (map.featureLevel() > FeatureLevel.CURRENT) {
       throw new IllegalArgumentException(
           "the cluster uses feature level "
               + map.featureLevel()
@@ -150,7 +150,7 @@ final class Planner {
     map.setVersion(version)
         .setClusterId(UuidBytes.of(before.clusterId()))
         // Every survivor is rewritten by this build.
-        .setFeatureLevel(Feature.SUPPORTED_LEVEL)
+        .setFeatureLevel(FeatureLevel.CURRENT)
         .setPolicy(before.policy().toProto())
         .setFoundingId(before.toProto().getFoundingId())
         .setRecoveries(before.recoveries() + 1)

@@ -225,8 +225,7 @@ public final class DataPlane implements AutoCloseable {
 
   private void tellHealth() {
     maps.onUpdate(map -> healthService.setStatus("", ServingStatus.SERVING));
-    healthService.setStatus(
-        "", maps.confirmed() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+    healthService.setStatus("", maps.usable() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
   }
 
   private MapBootstrap bootstrap(
@@ -331,7 +330,7 @@ public final class DataPlane implements AutoCloseable {
 
   /** Whether the shard map came from the meta shard; calls are refused before that. */
   public boolean mapLoaded() {
-    return maps.confirmed();
+    return maps.usable();
   }
 
   /** Whether this node gets more calls than it can serve, and what it has shed. */

@@ -79,7 +79,7 @@ final class RequestPath {
           call.call().getScan().getView().getNodeId().equals(nodeId)
               ? Failures.viewLost(nodeId)
               : Failures.shuttingDown(nodeId));
-    } else if (!maps.confirmed()) {
+    } else if (!maps.usable()) {
       call.fail(Failures.mapNotLoaded(nodeId));
     } else {
       switch (call.admission(overload.load(call.hadBacklog(), load), now, null)) {

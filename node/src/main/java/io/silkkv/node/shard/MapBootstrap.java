@@ -6,6 +6,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.raftsm.command.Condition;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Plural;
 import io.silkkv.router.ShardMap;
 import java.time.Duration;
@@ -57,7 +58,7 @@ public final class MapBootstrap {
 
     this.loop = loop;
     this.nanoTime = loop.nanoTime();
-    this.follower = new MetaFollower(policy.refresh(), maps::confirmed, this::read, loop);
+    this.follower = new MetaFollower(policy.refresh(), maps::usable, this::read, loop);
     this.lastWordNanos = nanoTime.getAsLong();
   }
 
@@ -101,6 +102,10 @@ public final class MapBootstrap {
     }
     try {
       ShardMap read = ShardMap.fromProto(io.silkkv.v1.ShardMap.parseFrom(bytes));
+      if (read.featureLevel() < FeatureLevel.CURRENT) {
+        complain("it is of an older release, and waits for a meta leader of this one");
+        return;
+      }
       if (maps.update(read)) {
         LOG.info(
             "Uses shard map version {} with {}",

@@ -1,7 +1,6 @@
 package io.silkkv.node.shard;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.router.Feature;
 import io.silkkv.router.MapChanges;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
@@ -46,10 +45,8 @@ public final class MapPolling implements MetaReader {
   @Override
   public CompletableFuture<Optional<ByteString>> read(ByteString mapKey) {
     ShardMap known = maps.recorded();
-    // Older nodes would answer with addresses that the map does not record yet.
-    if (!maps.readSinceStart()
-        || !known.allows(Feature.PLACEMENT)
-        || known.meta().replicaOn(nodeId) != null) {
+    if (!maps.readSinceStart() || known.meta().replicaOn(nodeId) != null) {
+
       return whole.read(mapKey);
     }
     List<ReplicaRef> replicas = known.meta().replicas();

@@ -5,6 +5,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.Condition;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.ShardMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -12,8 +13,9 @@ import java.util.function.UnaryOperator;
 
 /**
  * Changes the shard map in the meta shard by compare-and-set: read it linearizably, change it,
- * write it under the condition that nobody else did meanwhile. Works only at the node that leads
- * the meta shard. Thread-safe.
+ * write it under the condition that nobody else did meanwhile. A map of an older release is
+ * {@linkplain FeatureLevel#raised raised} first. Works only at the node that leads the meta shard.
+ * Thread-safe.
  */
 public final class MapWriter {
   private static final int ATTEMPTS = 5;
@@ -61,7 +63,7 @@ public final class MapWriter {
   private CompletableFuture<ShardMap> write(
       VersionedValue stored, UnaryOperator<ShardMap> change, int attempts) {
     ShardMap now = parse(stored);
-    ShardMap next = change.apply(now);
+    ShardMap next = change.apply(FeatureLevel.raised(now));
     if (next.equals(now)) {
       maps.update(now);
       return CompletableFuture.completedFuture(now);

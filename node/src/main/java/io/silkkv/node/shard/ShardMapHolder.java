@@ -1,5 +1,6 @@
 package io.silkkv.node.shard;
 
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.MapHistory;
 import io.silkkv.router.Moves;
 import io.silkkv.router.ShardMap;
@@ -105,6 +106,11 @@ public final class ShardMapHolder {
     return confirmed;
   }
 
+  /** Whether calls may be served by the map: it is confirmed, and not of an older release. */
+  public boolean usable() {
+    return confirmed && map.featureLevel() >= FeatureLevel.CURRENT;
+  }
+
   /**
    * Whether a map was read from the meta shard since this process started: until then the map may
    * be any number of changes behind.
@@ -158,7 +164,7 @@ public final class ShardMapHolder {
         readSinceStart = true;
         return false;
       }
-      int levelBefore = map.featureLevel();
+
       history = history.with(read);
       recorded = read;
       move(Moves.NONE);
@@ -167,10 +173,7 @@ public final class ShardMapHolder {
       for (Consumer<ShardMap> listener : listeners) {
         listener.accept(map);
       }
-      if (read.featureLevel() > levelBefore) {
-        // The test kit and 'up' wait for this line.
-        LOG.info("all nodes support feature level {}", read.featureLevel());
-      }
+
       return true;
     }
   }

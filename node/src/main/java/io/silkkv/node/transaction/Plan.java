@@ -6,7 +6,6 @@ import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
-import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
@@ -38,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * @param spans of the parts
  * @param session null when it has none, or writes nothing
  * @param homeKey whose shard keeps the session
- * @param mode of the prepares that take locks
  * @param decider the part that should vote last, so that its counters need no lock: the only one
  *     with increments. -1 when there is none
  */
@@ -48,7 +46,6 @@ record Plan(
     boolean writes,
     @Nullable Session session,
     Slice homeKey,
-    Prepare.Mode mode,
     int decider) {
   /** Every part logs and keeps the spans of all parts, so their keys are cut to this length. */
   private static final int SPAN_KEY_BYTES = 128;
@@ -118,9 +115,7 @@ record Plan(
   /** The keys at which a further part of the same shard begins. */
   static NavigableSet<ByteString> cuts(ShardMap map, WriteRequest request) {
     long items = (long) request.getMutationsCount() + request.getConditionsCount();
-    // Without the budget, a shard would refuse the last part for the size of the earlier ones.
-    if (request.getSerializedSize() + items * Limits.ITEM_BYTES <= PART_BYTES
-        || !map.allows(Feature.INTENT_BUDGET)) {
+    if (request.getSerializedSize() + items * Limits.ITEM_BYTES <= PART_BYTES) {
       return Collections.emptyNavigableSet();
     }
     Map<ByteString, Integer> sizes = new TreeMap<>(KeyOrder::compare);
@@ -165,7 +160,7 @@ record Plan(
         index,
         part.counters(),
         part.reads(),
-        decides ? Prepare.Mode.DECIDING : mode);
+        decides ? Prepare.Mode.DECIDING : Prepare.Mode.BUDGETED);
   }
 
   /** Why no part may be prepared; null when all is well. */
@@ -243,8 +238,7 @@ record Plan(
           writes,
           session,
           slice(homeKey),
-          map.allows(Feature.INTENT_BUDGET) ? Prepare.Mode.BUDGETED : Prepare.Mode.CAPPED,
-          map.allows(Feature.DECIDING_VOTES) && counting.length == 1 ? counting[0] : -1);
+          counting.length == 1 ? counting[0] : -1);
     }
   }
 

@@ -16,6 +16,18 @@ public record Version(String release, String build) {
               Version.class.getPackage().getImplementationVersion(), "unpackaged"),
           System.getProperty("silkkv.build", ""));
 
+  /** The oldest release beside which this one runs. */
+  public static final String OLDEST_PEER = "0.5.0";
+
+  /**
+   * Whether a node is of a release before {@link #OLDEST_PEER}.
+   *
+   * @param version as its status tells it
+   */
+  public static boolean isTooOld(String version) {
+    return version.matches("0\\.[0-4]\\..*");
+  }
+
   /** In the notation of Semantic Versioning: {@code release ["+" build]}. */
   @Override
   public String toString() {

@@ -2,7 +2,6 @@ package io.silkkv.node.warmup;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
-import io.silkkv.router.Feature;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.MergeShardsRequest;
@@ -72,8 +71,7 @@ final class TrialEvents {
     if (request == null && accepted < rounds * ROUND.size()) {
       Event next = event(accepted);
       boolean isSplit = map.find(splitKey).start().equals(splitKey);
-      boolean allowed = next == Event.TRANSFER || map.allows(Feature.SHARED_GROUPS);
-      if (allowed && isSplit == (next == Event.MERGE)) {
+      if (isSplit == (next == Event.MERGE)) {
         request = ask(next, map);
       }
     }

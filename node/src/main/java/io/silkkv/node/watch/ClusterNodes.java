@@ -13,7 +13,6 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Locks.Held;
-import io.silkkv.router.Feature;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
@@ -77,7 +76,7 @@ final class ClusterNodes implements Cluster {
 
   @Override
   public boolean hasMap() {
-    return node.maps().confirmed();
+    return node.maps().usable();
   }
 
   @Override
@@ -136,7 +135,7 @@ final class ClusterNodes implements Cluster {
   CompletableFuture<KeepHistoryResponse> keepHere(KeepHistoryRequest request) {
     long shardId = request.getShardId();
     ShardReplica replica = node.server().replica(shardId);
-    if (replica == null || shardId == ShardMap.META_SHARD_ID || !map().allows(Feature.WATCH)) {
+    if (replica == null || shardId == ShardMap.META_SHARD_ID) {
       return CompletableFuture.failedFuture(notHere(shardId));
     }
     var kept =

@@ -2,7 +2,6 @@ package io.silkkv.node.watch;
 
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.WatchCursor;
 import io.silkkv.v1.WatchRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -21,21 +20,10 @@ final class Credit {
 
   private int starvedSeconds;
 
-  /**
-   * An older SDK opens without credit before a scan, and resumes so while its queue is full. Only
-   * the cursor tells it from a client that knows nothing of credit.
-   */
   Credit(WatchRequest opening) {
-    WatchCursor cursor = opening.getOpen();
-    boolean plain =
-        cursor.getUnmetered() || (cursor.getPositionsCount() == 0 && !cursor.hasScanFrom());
     this.bytes = Integer.toUnsignedLong(opening.getCreditBytes());
     this.adds = opening.getAddsCredit();
-    this.metered = bytes > 0 || adds || !plain;
-  }
-
-  boolean isMetered() {
-    return metered;
+    this.metered = bytes > 0 || adds;
   }
 
   boolean isUsedUp() {
@@ -67,7 +55,6 @@ final class Credit {
         : KvErrors.overloaded(
             "the watch has waited "
                 + PATIENCE_SECONDS
-                + " s for credit: resume it and keep sending credit_bytes, or send none and set"
-                + " unmetered in its cursor");
+                + " s for credit: resume it and keep sending credit_bytes, or send none");
   }
 }

@@ -1,6 +1,5 @@
 package io.silkkv.node.watch;
 
-import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Shard;
@@ -72,18 +71,7 @@ final class Marking {
     if (complete || asking > 0 || nanoTime.getAsLong() - retryNanos < 0) {
       return;
     }
-    ShardMap map = cluster.map();
-    if (!map.allows(Feature.WATCH)) {
-      retryLater(
-          Reason.UNSUPPORTED,
-          "watches need feature level "
-              + Feature.WATCH.level()
-              + ", and the cluster has "
-              + map.featureLevel()
-              + "; start and upgrade all nodes; 'silkkv status' names those that it waits for");
-      return;
-    }
-    shards = wanted.apply(map);
+    shards = wanted.apply(cluster.map());
     shards.stream().filter(shard -> !isMarked(shard)).forEach(unasked::add);
     askMore();
   }

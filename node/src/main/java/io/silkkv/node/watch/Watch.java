@@ -106,7 +106,6 @@ final class Watch {
         asked.toBuilder()
             .setClusterId(UuidBytes.of(map.foundingId()))
             .setRecoveries(map.recoveries())
-            .setUnmetered(!credit.isMetered())
             .clearPositions();
     parts.values().forEach(part -> opened.addPositions(part.tell(part.sequence())));
     client.send(update().setOpened(opened).build());

@@ -112,12 +112,9 @@ class MembershipCallsTest {
   }
 
   @Test
-  void aWithdrawalNeedsNodesThatUnderstandIt() {
+  void aChangeIsWithdrawnWhileItsTargetIsDown() {
     change("n4", "");
     peers.down.add("n4");
-    peers.old.addAll(List.of("n2", "n4"));
-    assertThatThrownBy(() -> change("", "n4")).hasMessageContaining("older release");
-    peers.old.remove("n2");
     assertThat(change("", "n4").withdrawing()).isTrue();
   }
 

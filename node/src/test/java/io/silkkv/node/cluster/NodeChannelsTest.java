@@ -75,12 +75,6 @@ class NodeChannelsTest {
     assertThat(served).hasValue(0);
   }
 
-  @Test
-  void aNodeOfAnOlderReleaseIsFoundOutByItsStatus() throws IOException {
-    serve(new Addressee(CLUSTER, "n3"), false);
-    assertReconnects();
-  }
-
   private void assertReconnects() {
     askLater();
     await()

@@ -6,7 +6,6 @@ import io.silkkv.node.admin.Health;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Handovers;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
@@ -103,8 +102,7 @@ class CatchUpTest {
 
   @Test
   void aGroupCountsBeforeItIsOpenUnlessItHasNoShards() {
-    maps.update(
-        Handovers.plan(map.withFeatureLevel(Feature.SUPPORTED_LEVEL), 2, Handovers.NEW_GROUP));
+    maps.update(Handovers.plan(map, 2, Handovers.NEW_GROUP));
     assertThat(catchUp.checks())
         .extracting(Health.Check::detail)
         .containsExactly("not open yet", "no leader known yet");
@@ -112,7 +110,7 @@ class CatchUpTest {
 
   @Test
   void aGroupMayVoteWithItsLogButIsReadyOnlyWithItsShards() {
-    maps.update(map.withFeatureLevel(Feature.SUPPORTED_LEVEL));
+    maps.update(map);
     shard.leader = "n2";
     committedAtLeader = OptionalLong.of(29);
     assertThat(checkAfterALook().passed()).as("not founded").isFalse();

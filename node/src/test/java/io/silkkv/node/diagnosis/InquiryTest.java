@@ -4,14 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.TextFormat;
 import io.silkkv.v1.Cause;
-import io.silkkv.v1.Curve;
-import io.silkkv.v1.Event;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.Recording;
-import io.silkkv.v1.Vitals;
 import io.silkkv.v1.WhyReport;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -289,50 +284,6 @@ class InquiryTest extends MadeUpCluster {
         .allMatch(each -> each.getCauses(0).getCause() == Cause.SLOW_DISK);
     assertThat(day.getPeriods(0).getFromMillis()).isEqualTo(NOW - Inquiry.MOST_PERIODS * HOUR);
     assertThat(day.getOmittedPeriods()).isEqualTo(2);
-  }
-
-  @Test
-  void anOlderReleaseAnswersFromItsCurvesAndSlowLines() {
-    Vitals.Builder vitals = Vitals.newBuilder();
-    vitals.getStatusBuilder().setUptimeMillis(HOUR);
-    vitals
-        .putCurves("reads", Curve.newBuilder().addAllValues(List.of(0f, 0f, 0f)).build())
-        .putCurves("writes", Curve.newBuilder().addAllValues(List.of(90f, 90f, 90f)).build())
-        .putCurves(
-            "write_p99", Curve.newBuilder().addAllValues(List.of(0.01f, 0.3f, 0.01f)).build())
-        .addSlowCalls(
-            "time="
-                + Instant.ofEpochMilli(NOW - 4_000)
-                + " call=write total_ms=320 gc_ms=300 other_ms=20");
-
-    var periods =
-        Diagnosis.slowPeriods(
-            new Past(Map.of("a", OlderRelease.recording(vitals.build(), NOW))), List.of());
-
-    assertThat(periods)
-        .singleElement()
-        .extracting(each -> each.getCauses(0).getCause())
-        .isEqualTo(Cause.GARBAGE_COLLECTION);
-  }
-
-  @Test
-  void eventsAloneTellOfLeaderChanges() {
-    List<Event> events = new ArrayList<>();
-    for (String leader : List.of("a", "b")) {
-      Event.Builder event =
-          Event.newBuilder().setKind("leader_changed").setShardId(2).setUnixMillis(INCIDENT);
-      event.addDetailsBuilder().setName("leader").setValue(leader);
-      events.add(event.build());
-    }
-
-    var periods =
-        Diagnosis.slowPeriods(
-            new Past(Map.of("c", OlderRelease.recording(events, NOW))), List.of());
-
-    assertThat(periods)
-        .singleElement()
-        .extracting(each -> each.getCauses(0).getNodeId())
-        .isEqualTo("a");
   }
 
   @Test

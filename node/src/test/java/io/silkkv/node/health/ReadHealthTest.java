@@ -50,7 +50,7 @@ class ReadHealthTest {
     final Judge judge;
     final ReadTimes times = new ReadTimes();
     DelayReport report = DelayReport.getDefaultInstance();
-    boolean olderRelease;
+
     boolean loaded;
 
     // The fault: a share of the reads takes longer, and none waits for another.
@@ -117,20 +117,9 @@ class ReadHealthTest {
       nodes.forEach(other -> judge.heard(other.id, other.report, 1));
       ReadTimes.Figures reads = times.take(Judge.PERIOD.toNanos());
       var load = new Sample.Load(loaded, false, false, false, 0, 1);
-      var sample =
-          new Sample(
-              0,
-              0,
-              0,
-              2,
-              Sensors.millis(diskProbeNanos),
-              false,
-              olderRelease ? ReadTimes.Figures.NONE : reads,
-              load);
+      var sample = new Sample(0, 0, 0, 2, Sensors.millis(diskProbeNanos), false, reads, load);
       report = judge.judge(now, sample, true);
-      if (olderRelease) {
-        report = report.toBuilder().clearTableRead().build();
-      }
+
       if (isMarked()) {
         everMarked.add(id);
         if (equals(leader)) {
@@ -291,21 +280,5 @@ class ReadHealthTest {
     run(15);
 
     assertThat(everMarked).containsExactly("b");
-  }
-
-  @Test
-  void nodesOfAnOlderReleaseAreComparedByTheirDiskProbes() {
-    b.olderRelease = true;
-    c.olderRelease = true;
-    nodes.forEach(node -> node.slowsDiskProbe = true);
-    nodes.forEach(node -> node.slowMillis = 300);
-    run(30);
-    assertThat(everMarked).isEmpty();
-
-    b.slowMillis = 0;
-    c.slowMillis = 0;
-    a.slowsDiskProbe = false;
-    run(10);
-    assertThat(everMarked).containsExactly("a");
   }
 }

@@ -55,10 +55,9 @@ class CoordinatorTest {
   private void start(int shards) {
     ShardMap map =
         Membership.join(
-                ShardMap.initial(
-                    new UUID(1, 0), List.of(node(1), node(2), node(3)), SplitPoints.evenly(shards)),
-                node(4))
-            .withFeatureLevel(1);
+            ShardMap.initial(
+                new UUID(1, 0), List.of(node(1), node(2), node(3)), SplitPoints.evenly(shards)),
+            node(4));
     meta.leader = "n1";
     meta.engine.apply(
         new WriteBatch()

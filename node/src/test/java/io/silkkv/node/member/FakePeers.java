@@ -6,6 +6,7 @@ import io.silkkv.node.health.Successors;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
@@ -34,7 +35,6 @@ public final class FakePeers implements Peers {
   final Set<String> slow = new TreeSet<>();
   final Set<String> overloaded = new TreeSet<>();
   public final Set<String> full = new TreeSet<>();
-  public final Set<String> old = new TreeSet<>();
 
   /** Nodes that have just started. */
   public final Set<String> cold = new TreeSet<>();
@@ -67,7 +67,7 @@ public final class FakePeers implements Peers {
             .setUptimeMillis(cold.contains(node.nodeId()) ? 5_000 : 3_600_000)
             .setShardMapVersion(mapVersion)
             .setPeerId(node.peerId())
-            .setSupportedFeatureLevel(old.contains(node.nodeId()) ? 0 : 1)
+            .setSupportedFeatureLevel(FeatureLevel.CURRENT)
             .setDisk(
                 DiskStatus.newBuilder()
                     .setSlow(slow.contains(node.nodeId()))

@@ -2,20 +2,13 @@ package io.silkkv.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.GroupMembers;
-import io.silkkv.raftsm.command.Command;
-import io.silkkv.raftsm.command.Split;
-import io.silkkv.router.Limits;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.Splitting;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -41,39 +34,6 @@ class MembersTest {
         ShardMap.initial(
             new UUID(1, 0), List.of(node("n1", 10), node("n2", 20), node("n3", 30)), List.of());
     return Membership.join(three, node("n4", 40));
-  }
-
-  @Test
-  void theLeaderSplitsItsShardOnceAndTheNewOneDeletesWhatIsNotItsOwn() {
-    ShardMapHolder maps =
-        new ShardMapHolder(Splitting.plan(map(), SHARD, ByteString.copyFromUtf8("m")), true);
-    FakeShard child = new FakeShard(3);
-    for (FakeShard each : List.of(shard, child)) {
-      each.apply(Command.of(new WriteBatch().put(Slice.utf8("a"), Slice.utf8("1"))));
-      each.apply(Command.of(new WriteBatch().put(Slice.utf8("x"), Slice.utf8("2"))));
-    }
-    FakeReplicas open = new FakeReplicas().add(shard.on("n1")).add(child.on("n1"));
-    boolean[] room = {false};
-    SoloSplitter splitter = new SoloSplitter(maps, open, any -> room[0]);
-    splitter.tick();
-    shard.leader = "n1";
-    splitter.tick();
-    assertThat(shard.splits).as("nobody leads, then a disk is full").isEmpty();
-    room[0] = true;
-    splitter.tick();
-    splitter.tick();
-    assertThat(shard.splits)
-        .containsExactly(
-            new Split(3, Slice.utf8("m"), Slice.wrap(Limits.BEHIND_ALL_KEYS.toByteArray())));
-    assertThat(shard.flushes).as("so that the log does not wait for it").hasValue(1);
-
-    maps.update(Splitting.done(maps.map(), SHARD, Set.of("n1", "n2", "n3")));
-    child.leader = "n1";
-    splitter.tick();
-    splitter.tick();
-    assertThat(child.engine.get(Slice.utf8("a"))).isNull();
-    assertThat(child.engine.get(Slice.utf8("x"))).isNotNull();
-    assertThat(shard.engine.get(Slice.utf8("a"))).isNotNull();
   }
 
   private GroupChanger changer(ShardMap known, ShardMap inMeta) {

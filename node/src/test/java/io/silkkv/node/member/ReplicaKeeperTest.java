@@ -2,8 +2,6 @@ package io.silkkv.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.silkkv.engine.api.Slice;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.ShardMapHolder;
@@ -15,7 +13,6 @@ import io.silkkv.router.Moves;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.SplitPoints;
-import io.silkkv.router.Splitting;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -76,11 +73,6 @@ class ReplicaKeeperTest {
           @Override
           public void introduce(List<PeerSpec> peers) {
             introduced = peers.stream().map(PeerSpec::raftAddress).toList();
-          }
-
-          @Override
-          public boolean hasData(long shardId) {
-            return withData.contains(shardId);
           }
 
           @Override
@@ -302,32 +294,6 @@ class ReplicaKeeperTest {
     assertThat(done).containsExactly("refresh");
     maps.update(Membership.remove(map(), SHARD, "n3"));
     assertThat(keeper.mayEnd(SHARD)).isTrue();
-  }
-
-  @Test
-  void aNewShardIsOpenedWithItsMembersOnceItsDataIsHereAndBeforeTheMapRoutesToIt() {
-    FakeReplicas open = new FakeReplicas().add(new FakeShard(1).on("n1")).add(shard.on("n1"));
-    ShardMap planned = Splitting.plan(map(), SHARD, ByteString.copyFromUtf8("m"));
-    ReplicaKeeper keeper = keeper("n1", new ShardMapHolder(planned, true), open);
-    keeper.follow();
-    assertThat(done).isEmpty();
-    withData.add(3L);
-    keeper.follow();
-    assertThat(done).containsExactly("open 3 [n1, n2, n3]");
-  }
-
-  @Test
-  void whoMissedASplitWaitsForItsOwnLogAndElseBeginsWithoutMembers() {
-    FakeReplicas open = new FakeReplicas().add(new FakeShard(1).on("n1")).add(shard.on("n1"));
-    ShardMap planned = Splitting.plan(map(), SHARD, ByteString.copyFromUtf8("m"));
-    ShardMap split = Splitting.done(planned, SHARD, Set.of("n1", "n2", "n3"));
-    ReplicaKeeper keeper = keeper("n1", new ShardMapHolder(split, true), open);
-    keeper.follow();
-    assertThat(done).as("its log will bring the data").isEmpty();
-    // It got a checkpoint from behind the split instead.
-    shard.end = Slice.utf8("m");
-    keeper.follow();
-    assertThat(done).as("it must not elect a leader without data").containsExactly("open 3 []");
   }
 
   @Test

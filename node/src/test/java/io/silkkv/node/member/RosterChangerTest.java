@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.ReleasedShard;
+import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.router.Handovers;
@@ -69,6 +71,21 @@ class RosterChangerTest {
     assertThat(retries).isOne();
     assertThat(proposedTo(target)).hasSize(1);
     assertThat(retries).as("the same failure again").isOne();
+  }
+
+  @Test
+  void aShardThatWasSplitIntoItsOwnGroupLosesItsParentsKeysBeforeThatIsFounded() {
+    var split = MAP.toProto().toBuilder().setVersion(2);
+    split.getShardsBuilder(2).getEpochBuilder().setRangeVersion(2);
+    maps.update(ShardMap.fromProto(split.build()));
+    WriteBatch inherited = new WriteBatch();
+    List.of("a", "m", "n").forEach(key -> inherited.put(Slice.utf8(key), Slice.utf8("1")));
+    target.apply(Command.of(inherited));
+    target.leader = "n1";
+
+    assertThat(proposedTo(target)).containsExactly(new RosterChange.Found(List.of(4L, 5L)));
+    assertThat(Stream.of("a", "m", "n").filter(key -> target.engine.get(Slice.utf8(key)) != null))
+        .containsExactly("n");
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.silkkv.node.config.ClusterSettings;
 import io.silkkv.node.config.Configs;
-import io.silkkv.router.Feature;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
@@ -49,9 +49,7 @@ class PlacerTest {
 
   private ShardMap map =
       Membership.join(
-              ShardMap.initial(new UUID(1, 0), List.of(node(1), node(2), node(3)), List.of()),
-              node(4))
-          .withFeatureLevel(Feature.SUPPORTED_LEVEL);
+          ShardMap.initial(new UUID(1, 0), List.of(node(1), node(2), node(3)), List.of()), node(4));
 
   private final Placer placer =
       new Placer(
@@ -86,7 +84,7 @@ class PlacerTest {
           NodeStatus.newBuilder()
               .setReady(true)
               .setDisk(disk(nodeId))
-              .setSupportedFeatureLevel(Feature.SUPPORTED_LEVEL)
+              .setSupportedFeatureLevel(FeatureLevel.CURRENT)
               .build());
     }
     GroupFigures led = new GroupFigures("n1", up.size() == 4, Set.copyOf(up));

@@ -8,7 +8,6 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.StreamObserver;
-import io.silkkv.router.Feature;
 import io.silkkv.router.MapChanges;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
@@ -231,7 +230,7 @@ class AdminServiceTest {
 
   @Test
   void aTransferThatFailsBesideAStepOfThePlannerIsToBeTriedAgain() {
-    ShardMap map = cluster.map.withFeatureLevel(Feature.SUPPORTED_LEVEL);
+    ShardMap map = cluster.map;
     cluster.node(1).maps.update(PlannedChanges.moveGroup(map, map.group(2), "n1", ""));
 
     ErrorDetail error =

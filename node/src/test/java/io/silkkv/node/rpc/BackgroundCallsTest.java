@@ -138,7 +138,7 @@ class BackgroundCallsTest {
     world.run(Duration.ofMillis(300));
     // A round of 64 calls takes 5 ms, and the rest 6.
     assertThat(bulk.rate()).isCloseTo(64_000 / 11, withinPercentage(1));
-    assertThat(foreground.pressureHere()).as("for neighbours of 0.3.0").isEqualTo(0.25);
+    assertThat(foreground.pressureHere()).isEqualTo(0.25);
     assertThat(live.slowestNanos).isEqualTo(WORK.toNanos());
 
     live.stopped = true;

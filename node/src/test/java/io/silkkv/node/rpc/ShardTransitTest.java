@@ -14,7 +14,6 @@ import io.silkkv.node.shard.FakeShard;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.Refusals;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Handovers;
 import io.silkkv.router.Merging;
 import io.silkkv.router.Shard;
@@ -29,7 +28,6 @@ import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -49,7 +47,7 @@ class ShardTransitTest {
     cluster = TestCluster.of(2);
     node = cluster.node(1);
     parent = cluster.shard(2);
-    store(cluster.map.withFeatureLevel(Feature.SHARED_GROUPS.level()));
+    store(cluster.map);
   }
 
   @AfterEach
@@ -101,14 +99,14 @@ class ShardTransitTest {
     divide(planSplit());
     for (String key : List.of("a", "g")) {
       assertThat(healed(key, Reason.STALE_EPOCH).shards())
-          .isEqualTo(Splitting.done(map, 2, Set.of()).shards());
+          .isEqualTo(Splitting.done(map, 2).shards());
     }
   }
 
   @Test
   void aMergedShardServesBeforeTheMapIsDoneAndAViewOutlivesItsShard() throws Exception {
     divide(planSplit());
-    store(Merging.plan(Splitting.done(map, 2, Set.of()), 2, 4));
+    store(Merging.plan(Splitting.done(map, 2), 2, 4));
     parent.engine.put("a", "1");
     parent.engine.put("b", "old");
     TestStream stream = node.stream();

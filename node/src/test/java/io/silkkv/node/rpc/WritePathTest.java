@@ -13,7 +13,6 @@ import io.silkkv.node.shard.MemoryEngine;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.SessionClose;
-import io.silkkv.router.Feature;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.CloseSession;
@@ -64,11 +63,7 @@ class WritePathTest {
   }
 
   @Test
-  void aCloseReachesTheLogOnlyFromItsFeatureLevelOnAndAlsoWithAFullDisk() {
-    assertThat(node.kv().write(CLOSE).getApplied()).isFalse();
-    assertThat(proposed).isEmpty();
-
-    raiseLevel();
+  void aCloseReachesTheLogAlsoWithAFullDisk() {
     cluster.node(2).noRoom = "full";
     assertThat(node.kv().write(CLOSE).getApplied()).isTrue();
     assertThat(proposed)
@@ -78,7 +73,7 @@ class WritePathTest {
 
   @Test
   void aCloseIsToldToComeBackWhileTheMapLacksTheOtherHalfOfASplit() {
-    raiseLevel();
+
     cluster.shard(3).end = Slice.utf8("t");
     assertThat(errorOf(() -> node.kv().write(CLOSE)).getReason()).isEqualTo(Reason.NO_LEADER);
 
@@ -138,11 +133,6 @@ class WritePathTest {
     assertThat(error.getApplied()).isEqualTo(Applied.NEVER);
     assertThat(cluster.node(2).corrupt).containsExactly(3L);
     assertThat(proposed).hasSize(2);
-  }
-
-  private void raiseLevel() {
-    cluster.nodes.forEach(
-        each -> each.maps.update(cluster.map.withFeatureLevel(Feature.CLOSE_SESSION.level())));
   }
 
   private static WriteRequest.Builder put() {

@@ -16,7 +16,6 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.RosterChange;
-import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
@@ -99,7 +98,6 @@ public final class FakeShard {
   /** The first key that it gave to another shard. */
   public volatile @Nullable Slice end;
 
-  public final List<Split> splits = new ArrayList<>();
   public final AtomicInteger flushes = new AtomicInteger();
 
   public volatile boolean founded;
@@ -331,13 +329,6 @@ public final class FakeShard {
     @Override
     public @Nullable Slice end() {
       return end;
-    }
-
-    @Override
-    public CompletableFuture<CommandResult> split(Split split) {
-      splits.add(split);
-      end = split.at();
-      return CompletableFuture.completedFuture(new CommandResult.Applied(1));
     }
 
     @Override

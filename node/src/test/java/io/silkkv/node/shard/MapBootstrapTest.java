@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.Splitting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +63,47 @@ class MapBootstrapTest {
 
     assertThat(maps.map()).isEqualTo(mapOf(9, 3));
     assertThat(stored()).isEqualTo(mapOf(9, 3));
+  }
+
+  @Test
+  void theMapOfAnOlderReleaseIsUsedOnlyOnceTheMetaLeaderHasRaisedIt() {
+    store(atLevel(7, mapOf(9, 3)));
+    ShardMapHolder follower = new ShardMapHolder(atLevel(7, mapOf(8, 2)), true);
+    bootstrap("n2", follower, true, Duration.ofHours(1));
+    await().until(() -> reads.get() >= 2);
+    assertThat(follower.usable()).isFalse();
+    assertThat(follower.readSinceStart()).isFalse();
+
+    meta.leader = "n1";
+    migrate();
+
+    await().until(follower::usable);
+    assertThat(follower.map()).isEqualTo(mapOf(10, 3)).isEqualTo(stored());
+  }
+
+  @Test
+  void aMapThatCannotBeRaisedStaysAndEndsItsLeader() {
+    ShardMap old = atLevel(0, Splitting.plan(mapOf(1, 1), 2, ByteString.copyFromUtf8("m")));
+    store(old);
+    meta.leader = "n1";
+
+    assertThat(migrate().fault()).contains("silkkv recover");
+    assertThat(stored()).isEqualTo(old);
+  }
+
+  /** At n1, which has lost its copy of the map. */
+  @CanIgnoreReturnValue
+  private FaultHandler migrate() {
+    ShardMapHolder maps = new ShardMapHolder(mapOf(1, 2), false);
+    var store =
+        new MetaStore(new FakeReplicas().add(meta.on("n1")), key -> new CompletableFuture<>());
+    FaultHandler faults = new FaultHandler(code -> {});
+    new Migration(maps, new MapWriter(store, maps, Runnable::run), faults).tick();
+    return faults;
+  }
+
+  private static ShardMap atLevel(int level, ShardMap map) {
+    return ShardMap.fromProto(map.toProto().toBuilder().setFeatureLevel(level).build());
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.silkkv.node.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
@@ -21,12 +20,11 @@ import org.junit.jupiter.api.Test;
 class MapPollingTest {
   private final ShardMap first =
       ShardMap.initial(
-              new UUID(1, 1),
-              Stream.of("n1", "n2", "n3", "n4")
-                  .map(id -> new NodeInfo(id, id + ":1", id + ":2", id + ":3"))
-                  .toList(),
-              List.of())
-          .withFeatureLevel(Feature.PLACEMENT.level());
+          new UUID(1, 1),
+          Stream.of("n1", "n2", "n3", "n4")
+              .map(id -> new NodeInfo(id, id + ":1", id + ":2", id + ":3"))
+              .toList(),
+          List.of());
   private final ShardMapHolder meta = new ShardMapHolder(first, true);
   private final ShardMapHolder own = new ShardMapHolder(first, true);
   private final List<String> calls = new ArrayList<>();

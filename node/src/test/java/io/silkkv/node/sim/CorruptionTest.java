@@ -21,7 +21,6 @@ import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.sim.World;
-import io.silkkv.router.Feature;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.GetResponse;
@@ -83,7 +82,7 @@ class CorruptionTest {
             .scrubPeriodSeconds(0)
             .build();
     cluster = new SimulatedCluster(world, Layout.manual(nodes, List.of("m"), 1, engine));
-    await(() -> isReady() && cluster.map().featureLevel() == Feature.SUPPORTED_LEVEL);
+    await(() -> isReady());
     world.run(Duration.ofSeconds(15));
     for (int i = 0; i < KEYS; i++) {
       values.put(key(i), bytes("value of " + key(i) + ".".repeat(8_000)));

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.sim.World;
-import io.silkkv.router.Feature;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.GetResponse;
@@ -49,9 +48,7 @@ class DowntimeTest {
     Invariants invariants = new Invariants(cluster, List.of());
     do {
       world.run(Duration.ofSeconds(5));
-    } while (world.findings().isEmpty()
-        && (cluster.map().featureLevel() < Feature.SUPPORTED_LEVEL
-            || invariants.unrest().isPresent()));
+    } while (world.findings().isEmpty() && invariants.unrest().isPresent());
     // A new leader needs a second to learn the others' wall clocks.
     SimulatedNode settled;
     do {

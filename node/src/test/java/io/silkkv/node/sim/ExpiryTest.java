@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.sim.World;
-import io.silkkv.router.Feature;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.KvGrpc;
@@ -43,9 +42,7 @@ class ExpiryTest {
     Invariants invariants = new Invariants(cluster, List.of());
     do {
       world.run(Duration.ofSeconds(5));
-    } while (world.findings().isEmpty()
-        && (cluster.map().featureLevel() < Feature.SUPPORTED_LEVEL
-            || invariants.unrest().isPresent()));
+    } while (world.findings().isEmpty() && invariants.unrest().isPresent());
   }
 
   @AfterEach

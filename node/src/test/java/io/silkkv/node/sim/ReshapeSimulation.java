@@ -10,7 +10,6 @@ import io.silkkv.node.config.Setting;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.sim.World;
-import io.silkkv.router.Feature;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.KvGrpc;
@@ -81,7 +80,7 @@ public final class ReshapeSimulation {
     Watcher watcher = new Watcher(cluster, keys);
     Invariants invariants = new Invariants(cluster, keys);
     keys.forEach(Key::start);
-    await("the start", () -> isWhole() && cluster.map().featureLevel() == Feature.SUPPORTED_LEVEL);
+    await("the start", () -> isWhole());
     world.every(() -> world.between(1, 40), this::pressParent);
     for (int round = 0; round < RACES; round += stride) {
       cutsAfterParentFlush = true;

@@ -4,7 +4,6 @@ import io.silkkv.engine.EngineOptions;
 import io.silkkv.node.config.Setting;
 import io.silkkv.raftsm.sim.Processor;
 import io.silkkv.raftsm.sim.World;
-import io.silkkv.router.Feature;
 import io.silkkv.v1.Reason;
 import java.time.Duration;
 import java.util.List;
@@ -53,9 +52,9 @@ public final class ScriptedSimulation implements AutoCloseable {
     this.invariants = new Invariants(cluster, keys);
   }
 
-  /** Returns when the cluster offers all features. */
+  /** Returns when the cluster is at rest. */
   public void start() {
-    await("a start", () -> cluster.allowsEverywhere(Feature.TRANSACTIONS) && isAtRest());
+    await("a start", this::isAtRest);
     keys.forEach(Key::start);
   }
 

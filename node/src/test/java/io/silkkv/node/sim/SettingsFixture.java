@@ -12,7 +12,6 @@ import io.silkkv.node.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.sim.World;
-import io.silkkv.router.Feature;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.Reason;
@@ -92,9 +91,7 @@ abstract class SettingsFixture extends TransactionFixture {
   void awaitService() {
     timeUntil(
         () ->
-            cluster.map().featureLevel() == Feature.SUPPORTED_LEVEL
-                && cluster.allowsEverywhere(Feature.COMPRESSED_ENTRIES)
-                && cluster.running().stream().allMatch(up -> up.core().state().health().ready())
+            cluster.running().stream().allMatch(up -> up.core().state().health().ready())
                 && cluster.leaderOf(DATA).isPresent());
     leader = cluster.leaderOf(DATA).orElseThrow();
     contacts = List.of(leader);

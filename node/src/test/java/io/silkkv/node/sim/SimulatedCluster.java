@@ -17,7 +17,6 @@ import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.Ports;
 import io.silkkv.raftsm.sim.Processor;
 import io.silkkv.raftsm.sim.World;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Group;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.ReplicaRef;
@@ -296,11 +295,5 @@ public final class SimulatedCluster {
         .flatMap(
             node -> node.corruptFile().map(file -> node.name + " has the corrupt " + file).stream())
         .findFirst();
-  }
-
-  /** Whether all nodes of the map run, and know that the cluster has turned a feature on. */
-  public boolean allowsEverywhere(Feature feature) {
-    return running().stream().filter(up -> up.core().maps().map().allows(feature)).count()
-        >= map().nodes().size();
   }
 }

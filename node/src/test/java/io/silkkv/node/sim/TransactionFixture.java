@@ -19,7 +19,6 @@ import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.StepCodec;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.sim.World;
-import io.silkkv.router.Feature;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.GetRequest;
@@ -78,8 +77,7 @@ abstract class TransactionFixture {
     Invariants invariants = new Invariants(cluster, List.of());
     do {
       world.run(Duration.ofSeconds(5));
-    } while (world.findings().isEmpty()
-        && (!cluster.map().allows(Feature.TRANSACTIONS) || invariants.unrest().isPresent()));
+    } while (world.findings().isEmpty() && invariants.unrest().isPresent());
     world.run(Duration.ofSeconds(5));
   }
 
@@ -113,7 +111,10 @@ abstract class TransactionFixture {
 
   /** Plays a coordinator that asks one part to put its key, and dies. */
   CompletableFuture<CommandResult> prepare(Attempt attempt, List<Span> spans, int part) {
-    byte[] step = StepCodec.encode(new TransactionStep.Prepare(attempt, spans, part, 0, List.of()));
+    byte[] step =
+        StepCodec.encode(
+            new TransactionStep.Prepare(
+                attempt, spans, part, 0, List.of(), TransactionStep.Prepare.Mode.BUDGETED));
     PartRequest.Builder request =
         PartRequest.newBuilder()
             .setStep(ByteString.copyFrom(step))

@@ -94,7 +94,9 @@ class IntentBudgetTest {
     List<Span> spans = Stream.of(keys).map(Slice::utf8).map(key -> new Span(key, key)).toList();
     Command command =
         Command.of(new WriteBatch().put(Slice.utf8(keys[0]), VALUE))
-            .as(new Prepare(new Attempt(1, ++attempts, 1), spans, 0, 0, List.of()));
+            .as(
+                new Prepare(
+                    new Attempt(1, ++attempts, 1), spans, 0, 0, List.of(), Prepare.Mode.CAPPED));
     budget.survey();
     return budget.propose(shard(keys[0]).on("n1"), command, caller());
   }

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.Span;
-import io.silkkv.raftsm.command.TransactionStep.Prepare.Mode;
-import io.silkkv.router.Feature;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Reason;
@@ -21,22 +19,16 @@ class PlanTest {
   private static final String LONG = "x".repeat(16_000);
 
   @Test
-  void theOnlyPartWithIncrementsDecidesOnceAllNodesKnowHow() {
+  void theOnlyPartWithIncrementsDecides() {
     List<ByteString> keys = keys(Integer::toString);
-    ShardMap old = map(keys).withFeatureLevel(Feature.TRANSACTIONS.level());
-    ShardMap upgraded = old.withFeatureLevel(Feature.SUPPORTED_LEVEL);
+    ShardMap map = map(keys);
     WriteRequest.Builder commit = WriteRequest.newBuilder();
     commit.addMutationsBuilder().getIncrementBuilder().setKey(keys.get(5));
     commit.addMutationsBuilder().getPutBuilder().setKey(keys.get(0));
 
-    assertThat(Plan.ofCommit(old, commit.build()))
-        .extracting(Plan::mode, Plan::decider)
-        .containsExactly(Mode.CAPPED, -1);
-    assertThat(Plan.ofCommit(upgraded, commit.build()))
-        .extracting(Plan::mode, Plan::decider)
-        .containsExactly(Mode.BUDGETED, 1);
+    assertThat(Plan.ofCommit(map, commit.build()).decider()).isEqualTo(1);
     commit.addMutationsBuilder().getIncrementBuilder().setKey(keys.get(9));
-    assertThat(Plan.ofCommit(upgraded, commit.build()).decider()).isEqualTo(-1);
+    assertThat(Plan.ofCommit(map, commit.build()).decider()).isEqualTo(-1);
   }
 
   @Test

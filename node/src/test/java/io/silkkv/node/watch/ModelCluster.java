@@ -9,7 +9,6 @@ import io.silkkv.raftsm.history.ChangeRecorder;
 import io.silkkv.raftsm.history.HistoryOptions;
 import io.silkkv.raftsm.history.HistoryRecords;
 import io.silkkv.raftsm.history.NodeHistory;
-import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
@@ -197,14 +196,13 @@ final class ModelCluster {
 
   private ShardMap currentMap() {
     return new ShardMap(
-            1,
-            ID,
-            shard(ShardMap.META_SHARD_ID, ByteString.EMPTY, ByteString.EMPTY, NODES.subList(0, 3)),
-            shards.values().stream()
-                .map(each -> shard(each.id, each.start, each.end, each.replicas.keySet()))
-                .toList(),
-            NODES.stream().map(id -> new NodeInfo(id, id + ":1", id + ":2", id + ":3")).toList())
-        .withFeatureLevel(Feature.WATCH.level());
+        1,
+        ID,
+        shard(ShardMap.META_SHARD_ID, ByteString.EMPTY, ByteString.EMPTY, NODES.subList(0, 3)),
+        shards.values().stream()
+            .map(each -> shard(each.id, each.start, each.end, each.replicas.keySet()))
+            .toList(),
+        NODES.stream().map(id -> new NodeInfo(id, id + ":1", id + ":2", id + ":3")).toList());
   }
 
   private static Shard shard(long id, ByteString start, ByteString end, Collection<String> on) {

@@ -206,7 +206,7 @@ class WatchesTest {
     assertThat(forgets.error.getMessage()).contains("credit_bytes");
     assertThat(pauses.error).isNull();
     assertThat(pauses.updates).hasSize(1);
-    forgets.cursor = forgets.cursor.toBuilder().setUnmetered(true).build();
+
     forgets.connect("n1", WatchRequest.newBuilder());
     pass(2);
     assertSawAll(forgets);

@@ -16,7 +16,6 @@ import io.silkkv.router.Handovers;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.SoloGroups;
 import io.silkkv.router.names.Addressee;
 import io.silkkv.router.names.ClusterPin;
 import io.silkkv.v1.AdminGrpc;
@@ -141,7 +140,7 @@ public final class AdminClient implements AutoCloseable {
     List<StatusRuntimeException> causes = new ArrayList<>();
     for (NodeInfo node : map.nodes()) {
       try {
-        statuses.put(node, statusOf(node));
+        statuses.put(node, new StatusOrFailure(status(channel(node)), ""));
       } catch (StatusRuntimeException e) {
         String why =
             Addressee.isWrongCluster(e.getTrailers())
@@ -157,16 +156,6 @@ public final class AdminClient implements AutoCloseable {
     return statuses;
   }
 
-  /** An older node answers in the place of another, which would show this one as up. */
-  private StatusOrFailure statusOf(NodeInfo node) {
-    NodeStatus status = status(channel(node));
-    if (status.getNodeId().equals(node.nodeId())) {
-      return new StatusOrFailure(status, "");
-    }
-    routes.reconnect(routes.address(node));
-    return new StatusOrFailure(null, "node " + status.getNodeId() + " answers at its address");
-  }
-
   /**
    * State of one node.
    *
@@ -177,10 +166,9 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private NodeStatus status(Channel node) {
-    return SoloGroups.fillIn(
-        AdminGrpc.newBlockingStub(node)
-            .withDeadlineAfter(briefly(QUICK_MILLIS).toMillis(), TimeUnit.MILLISECONDS)
-            .getNodeStatus(GetNodeStatusRequest.getDefaultInstance()));
+    return AdminGrpc.newBlockingStub(node)
+        .withDeadlineAfter(briefly(QUICK_MILLIS).toMillis(), TimeUnit.MILLISECONDS)
+        .getNodeStatus(GetNodeStatusRequest.getDefaultInstance());
   }
 
   /**
@@ -189,7 +177,7 @@ public final class AdminClient implements AutoCloseable {
    * @throws StatusRuntimeException when it does not answer
    */
   public List<GroupStatus> groups(String address) {
-    return SoloGroups.fillIn(stub(address).getNodeStatus(GROUPS_ONLY)).getGroupsList();
+    return stub(address).getNodeStatus(GROUPS_ONLY).getGroupsList();
   }
 
   /**
@@ -352,7 +340,7 @@ public final class AdminClient implements AutoCloseable {
     return atLeader(ShardMap.META_SHARD_ID, AdminClient::explainPlacement);
   }
 
-  /** The same from one try at a node; empty when that fails, as at an older release. */
+  /** The same from one try at a node; empty when that fails. */
   public Optional<PlacementReport> placementAt(NodeInfo node) {
     try {
       return Optional.of(explainPlacement(withDeadline(channel(node))));

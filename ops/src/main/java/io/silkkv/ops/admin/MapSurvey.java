@@ -40,9 +40,7 @@ final class MapSurvey {
       if (leader.getNodeId().isEmpty()) {
         continue;
       }
-      // An older release names no group: it has the number of its only shard.
-      long group = leader.getGroup() == 0 ? leader.getShardId() : leader.getGroup();
-      leaders.merge(group, leader, (a, b) -> a.getTerm() >= b.getTerm() ? a : b);
+      leaders.merge(leader.getGroup(), leader, (a, b) -> a.getTerm() >= b.getTerm() ? a : b);
       if (leader.getNodeId().equals(answer.getNodeId())) {
         confirmed.add(leader);
       }

@@ -8,11 +8,8 @@ import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.admin.FailedCalls;
-import io.silkkv.ops.admin.LevelObstacle;
 import io.silkkv.ops.admin.Refusals;
-import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
@@ -31,7 +28,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,9 +36,6 @@ final class IngestClient implements IngestCalls {
   private static final Logger LOG = LoggerFactory.getLogger(IngestClient.class);
   private static final long CALL_SECONDS = 10;
   private static final long MAP_MILLIS = 250;
-
-  /** A new or upgraded cluster raises its feature level within this time. */
-  private static final long LEVEL_SECONDS = 10;
 
   private final AdminClient admin;
   private final ExecutorService threads;
@@ -69,17 +62,7 @@ final class IngestClient implements IngestCalls {
    * @throws OpsException when not
    */
   Limits prepare() {
-    Deadline limit = Deadline.after(LEVEL_SECONDS, TimeUnit.SECONDS);
-    while (!shards().allows(Feature.INGEST)) {
-      if (limit.isExpired()) {
-        throw new OpsException(
-            ExitCode.BAD_INPUT,
-            LevelObstacle.describe(
-                "a restore or ingest", Feature.INGEST, shards(), admin.statuses(shards())));
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(MAP_MILLIS));
-      var unused = map();
-    }
+
     StatusRuntimeException failure = Status.UNAVAILABLE.asRuntimeException();
     for (NodeInfo node : shards().nodes()) {
       try {

@@ -266,7 +266,6 @@ public final class ClusterDirectory implements AutoCloseable {
                 bootstrap,
                 spec.shards(),
                 quoteAll(spec.splitAt()),
-                // Left out when not asked for: nodes of an older release refuse the setting.
                 spec.groups() == 0 ? "" : "  groups: " + spec.groups() + "\n",
                 members,
                 nodeId,

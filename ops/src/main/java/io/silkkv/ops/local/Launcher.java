@@ -34,14 +34,12 @@ public record Launcher(Path script, Path javaHome) {
   }
 
   /**
-   * Makes the class archive for nodes unless there is one, which takes about a minute. A release
-   * before 0.5.0 keeps what it has.
+   * Makes the class archive for nodes unless there is one, which takes about a minute.
    *
    * @return false when that failed; the process has said why on standard error
    */
   public boolean ensureArchive() throws IOException, InterruptedException {
-    return !Files.exists(script.resolveSibling("archives.bash"))
-        || command(List.of("archive", "--if-missing")).inheritIO().start().waitFor() == 0;
+    return command(List.of("archive", "--if-missing")).inheritIO().start().waitFor() == 0;
   }
 
   /**

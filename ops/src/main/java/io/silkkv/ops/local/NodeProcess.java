@@ -144,21 +144,6 @@ public final class NodeProcess {
     }
   }
 
-  /**
-   * Waits until a node of a new cluster takes TTLs and transactions, which may be a moment after it
-   * is ready. Gives up silently, because the node's log level may hide that news.
-   */
-  public void awaitFeatures(Duration timeout) throws IOException, InterruptedException {
-    long deadline = nanoClock.getAsLong() + timeout.toNanos();
-    while (!Files.readString(logFile(), StandardCharsets.ISO_8859_1)
-        .contains("all nodes support feature level")) {
-      if (nanoClock.getAsLong() > deadline
-          || current().waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-        return;
-      }
-    }
-  }
-
   /** Whether it was taken out of its cluster, and so will never be ready. */
   public boolean isForgotten() throws IOException {
     return hasPrinted("forgotten ");

@@ -28,7 +28,6 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 public final class UpCommand implements Callable<Integer> {
   private static final Duration START_LIMIT = Duration.ofMinutes(2);
-  private static final Duration FEATURES_LIMIT = Duration.ofSeconds(3);
 
   private final Console console;
 
@@ -165,16 +164,10 @@ public final class UpCommand implements Callable<Integer> {
   }
 
   private void start(LocalCluster cluster) throws IOException, InterruptedException {
-    boolean founding = !cluster.founded();
     List<String> all =
         new ArrayList<>(warmUp ? List.of("node.warm-up-after-outage=true") : List.of());
     all.addAll(settings);
     cluster.start(all, START_LIMIT, node -> printWait(cluster, node));
-    if (founding) {
-      for (NodeProcess node : cluster.nodes()) {
-        node.awaitFeatures(FEATURES_LIMIT);
-      }
-    }
   }
 
   private static void checkRespPort(int port) {

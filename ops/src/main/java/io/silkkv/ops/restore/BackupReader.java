@@ -13,7 +13,7 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.ingest.KeyRange;
 import io.silkkv.ops.ingest.Scratch;
-import io.silkkv.router.Feature;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.v1.ImageVotes;
 import io.silkkv.v1.RestorePoint;
 import java.io.IOException;
@@ -70,7 +70,7 @@ public final class BackupReader implements AutoCloseable {
    *     changes
    */
   public BackupReader(Catalog catalog, Source source, KeyRange scope, Path scratch) {
-    if (source.featureLevel() > Feature.SUPPORTED_LEVEL) {
+    if (source.featureLevel() > FeatureLevel.CURRENT) {
       throw new OpsException(
           ExitCode.BAD_INPUT, source + " is of a newer release; restore it with that");
     }

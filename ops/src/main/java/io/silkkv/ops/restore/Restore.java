@@ -50,7 +50,7 @@ public final class Restore {
   public record Difference(long common, long missing, long newer) {}
 
   /**
-   * Refuses an older cluster or a missing right, before anything is asked or changed.
+   * Refuses a missing right, before anything is asked or changed.
    *
    * @param options carry the floor for versions
    * @param age how much of each TTL has passed since the backup; asked for each key, since a

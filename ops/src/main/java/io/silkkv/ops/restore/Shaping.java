@@ -5,7 +5,6 @@ import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KeyText;
 import io.silkkv.router.NodeInfo;
@@ -58,7 +57,6 @@ public final class Shaping {
   public void spread(List<Backup.Shard> shards) throws InterruptedException {
     ShardMap map = admin.map().shards();
     if (shards.stream().mapToLong(Spreading::bytes).sum() < LEAST_SPREAD_BYTES
-        || !map.allows(Feature.PLACEMENT)
         || map.policy().paused()
         || map.shards().stream().anyMatch(shard -> map.held(shard.shardId()))) {
       return;

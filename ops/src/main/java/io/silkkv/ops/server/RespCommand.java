@@ -7,7 +7,6 @@ import io.silkkv.ops.access.AccessClient;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.admin.Credentials;
-import io.silkkv.ops.admin.LevelObstacle;
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -15,8 +14,6 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.resp.Login;
 import io.silkkv.resp.RespServer;
 import io.silkkv.resp.RespServerBuilder;
-import io.silkkv.router.Feature;
-import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -221,10 +218,7 @@ public final class RespCommand implements Callable<Integer> {
         failure);
   }
 
-  /**
-   * A cluster that has just started needs a moment to raise its feature level. One that stays away
-   * is no reason to end: the gateway may have been started first.
-   */
+  /** A cluster that stays away is no reason to end: the gateway may have been started first. */
   private void awaitCluster(Login login) {
     long end = console.nanoClock().getAsLong() + Duration.ofSeconds(DEADLINE_SECONDS).toNanos();
     try (AdminClient admin = cluster.admin(PROBE_DEADLINE)) {
@@ -243,17 +237,14 @@ public final class RespCommand implements Callable<Integer> {
   /** Null when there is none, or when only the tokens of clients could tell. */
   private @Nullable String obstacle(AdminClient admin, Login login) {
     try {
-      ShardMap map = admin.map().shards();
+      var unused = admin.map();
       if (login != Login.OFF && !new AccessClient(admin).whoAmI(cluster.endpoints()).getEnabled()) {
         throw bad(
             "--auth "
                 + auth
                 + " would take any password, because the cluster's access control is off; run 'silkkv auth enable'");
       }
-      return map.allows(Feature.PUT_KEEPING_TTL)
-          ? null
-          : LevelObstacle.describe(
-              "the gateway", Feature.PUT_KEEPING_TTL, map, admin.statuses(map));
+      return null;
     } catch (OpsException e) {
       if (e.exitCode() == ExitCode.UNAVAILABLE) {
         return String.valueOf(e.getMessage());

@@ -1,7 +1,7 @@
 package io.silkkv.ops.status;
 
+import io.silkkv.node.version.Version;
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
-import io.silkkv.ops.admin.LevelObstacle;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Table;
 import io.silkkv.router.Group;
@@ -286,34 +286,19 @@ public final class StatusText {
         .toList();
   }
 
-  /** One line per node whose release supports less than the cluster or another node. */
   private List<String> outdated() {
-    List<NodeStatus> nodes =
-        status.nodes().values().stream()
-            .map(StatusOrFailure::status)
-            .filter(Objects::nonNull)
-            .toList();
-    int highest =
-        nodes.stream()
-            .mapToInt(NodeStatus::getSupportedFeatureLevel)
-            .reduce(map.featureLevel(), Math::max);
-    List<String> lines = new ArrayList<>();
-    nodes.stream()
-        .filter(node -> node.getSupportedFeatureLevel() < highest)
-        .map(NodeStatus::getNodeId)
-        .forEach(
+    return status.nodes().values().stream()
+        .map(StatusOrFailure::status)
+        .filter(Objects::nonNull)
+        .filter(node -> Version.isTooOld(node.getVersion()))
+        .map(
             node ->
-                lines.add(
-                    "node "
-                        + node
-                        + " does not support feature level "
-                        + highest
-                        + "; upgrade it"));
-    if (lines.isEmpty() && map.featureLevel() < highest) {
-      LevelObstacle.silent(status.nodes())
-          .forEach(node -> lines.add("feature level " + highest + " waits for " + node));
-    }
-    return lines;
+                "node "
+                    + node.getNodeId()
+                    + " runs a release before "
+                    + Version.OLDEST_PEER
+                    + "; upgrade it (docs/upgrade.md)")
+        .toList();
   }
 
   private List<String> lacking() {

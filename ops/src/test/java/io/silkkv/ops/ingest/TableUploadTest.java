@@ -36,7 +36,7 @@ class TableUploadTest {
   }
 
   @Test
-  void aNodeOfAnOlderReleaseGetsOneChunkAtATime() throws Exception {
+  void aNodeWithoutAWindowGetsOneChunkAtATime() throws Exception {
     upload(0, -1);
     assertThat(mostUnanswered).isOne();
   }

@@ -16,7 +16,6 @@ import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.BackupWriter;
 import io.silkkv.ops.backup.catalog.Catalog;
-import io.silkkv.router.Feature;
 import io.silkkv.v1.LevelStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,8 +39,6 @@ class ExpiryIT {
 
   private TestCluster cluster(int nodes, int shards) throws Exception {
     TestCluster cluster = RestoreIT.cluster(dir.resolve("cluster"), nodes, shards);
-    TestCluster.within(TestCluster.START_LIMIT)
-        .until(() -> cluster.admin().map().shards().allows(Feature.EXPIRY));
     return cluster;
   }
 

@@ -1,25 +1,36 @@
 package io.silkkv.ops.it;
 
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.protobuf.ByteString;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
 import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvLock;
 import io.silkkv.client.LockOptions;
+import io.silkkv.ops.admin.Credentials;
+import io.silkkv.v1.BatchGetRequest;
+import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.WriteRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * A program that floods a cluster with puts, then gets, then touches. It uses only what the client
- * of 0.2.0 has. The arguments are an endpoint and, for TLS, the files of the CA, a certificate and
- * its key.
+ * A program that floods a cluster with puts, then gets, then touches. The arguments are an endpoint
+ * and, for TLS, the files of the CA, a certificate and its key. With TLS it floods through plain
+ * gRPC, which holds no call back.
  *
  * <p>For each kind of call it prints a line: the name, the capacity, the goodput at four times that
  * load, the share of successes from one deadline after the flood, and whether a lock has survived.
@@ -36,32 +47,49 @@ final class Flood {
   private static final int ROWS = 16_383;
 
   private static final int SATURATING_CALLS = 128;
+  private static final String VALUE = "v".repeat(100);
+  private static final Duration TTL = Duration.ofHours(1);
 
   private final List<KvClient> clients;
+
+  /** Empty if the calls go through the clients. */
+  private final List<KvGrpc.KvFutureStub> stubs;
+
   private final LongAdder successes = new LongAdder();
   private int turn;
 
-  private Flood(List<KvClient> clients) {
+  private Flood(List<KvClient> clients, List<KvGrpc.KvFutureStub> stubs) {
     this.clients = clients;
+    this.stubs = stubs;
   }
 
   public static void main(String[] arguments) throws InterruptedException {
+    Credentials credentials =
+        arguments.length == 1
+            ? Credentials.PLAINTEXT
+            : new Credentials(
+                Path.of(arguments[1]), Path.of(arguments[2]), Path.of(arguments[3]), null);
     KvClientBuilder settings =
-        KvClient.builder().endpoint(arguments[0]).deadline(Duration.ofMinutes(1));
-    if (arguments.length > 1) {
-      settings.tls(Path.of(arguments[1])).certificate(Path.of(arguments[2]), Path.of(arguments[3]));
-    }
+        credentials.clientBuilder().endpoint(arguments[0]).deadline(Duration.ofMinutes(1));
+    List<ManagedChannel> channels =
+        IntStream.range(0, arguments.length == 1 ? 0 : CLIENTS)
+            .mapToObj(
+                i ->
+                    Grpc.newChannelBuilder(arguments[0], credentials.forChannels())
+                        .directExecutor()
+                        .build())
+            .toList();
     List<KvClient> clients = IntStream.range(0, CLIENTS).mapToObj(i -> settings.build()).toList();
     try {
       clients.forEach(client -> client.get("connected"));
-      new Flood(clients).run();
+      new Flood(clients, channels.stream().map(KvGrpc::newFutureStub).toList()).run();
     } finally {
+      channels.forEach(ManagedChannel::shutdownNow);
       clients.forEach(KvClient::close);
     }
   }
 
   private void run() throws InterruptedException {
-    // A new cluster refuses TTLs at first, so the lock comes after some load.
     saturate("put");
     saturate("get");
     KvLock lock = clients.get(0).lock(LockOptions.key("lock").ttl(Duration.ofSeconds(15)));
@@ -113,18 +141,46 @@ final class Flood {
     String[] keys =
         IntStream.range(0, KEYS_PER_ROW).mapToObj(i -> row + "/" + i).toArray(String[]::new);
     CompletableFuture<?> reply =
-        kind.equals("get") ? client.batchGet(keys) : client.write(batch(kind, keys));
+        !stubs.isEmpty()
+            ? plainCall(kind, keys)
+            : kind.equals("get") ? client.batchGet(keys) : client.write(batch(kind, keys));
     return reply.thenRun(successes::increment).handle((done, failure) -> failure == null);
+  }
+
+  private CompletableFuture<?> plainCall(String kind, String[] texts) {
+    var stub =
+        stubs.get(turn % CLIENTS).withDeadlineAfter(DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
+    List<ByteString> keys = Stream.of(texts).map(ByteString::copyFromUtf8).toList();
+    WriteRequest.Builder write = WriteRequest.newBuilder();
+    for (ByteString key : keys) {
+      if (kind.equals("put")) {
+        write
+            .addMutationsBuilder()
+            .getPutBuilder()
+            .setKey(key)
+            .setValue(ByteString.copyFromUtf8(VALUE));
+      } else {
+        write.addConditionsBuilder().setKey(key).setPresent(true);
+        write.addMutationsBuilder().getTouchBuilder().setKey(key).setTtlMillis(TTL.toMillis());
+      }
+    }
+    ListenableFuture<?> reply =
+        kind.equals("get")
+            ? stub.batchGet(BatchGetRequest.newBuilder().addAllKeys(keys).build())
+            : stub.write(write.build());
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    reply.addListener(() -> ended.complete(null), Runnable::run);
+    return ended.thenApply(none -> Futures.getUnchecked(reply));
   }
 
   private static KvBatch batch(String kind, String[] keys) {
     KvBatch batch = KvBatch.create();
     for (String key : keys) {
       if (kind.equals("put")) {
-        batch.put(key, "v".repeat(100));
+        batch.put(key, VALUE);
       } else {
         // What the gateway sends for EXPIRE.
-        batch.ifPresent(key).touch(key, Duration.ofHours(1));
+        batch.ifPresent(key).touch(key, TTL);
       }
     }
     return batch;

@@ -16,7 +16,6 @@ import io.silkkv.ops.backup.store.ObjectStore;
 import io.silkkv.ops.ingest.KeyRange;
 import io.silkkv.ops.restore.BackupReader;
 import io.silkkv.ops.restore.Source;
-import io.silkkv.router.Feature;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -74,8 +73,6 @@ class FollowFaultsIT {
     try (S3Server s3 = new S3Server(Files.createDirectory(dir.resolve("s3")));
         ObjectStore store = s3.store("points");
         TestCluster cluster = TestCluster.start(dir.resolve("cluster"), 3, List.of())) {
-      TestCluster.within(TestCluster.START_LIMIT)
-          .until(() -> cluster.admin().map().shards().allows(Feature.TRANSACTIONS));
       command =
           TestCluster.launcher()
               .command(

@@ -14,7 +14,6 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.ingest.KeyRange;
 import io.silkkv.ops.local.ClusterWish;
-import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -55,7 +54,6 @@ class IngestIT {
     cluster =
         TestCluster.inThisJvm(
             home, wish, "io.policy=none", "node.shutdown-millis=1", "limits.value-bytes=1KiB");
-    TestCluster.within(TestCluster.START_LIMIT).until(() -> map().allows(Feature.INGEST));
   }
 
   @AfterAll

@@ -8,7 +8,6 @@ import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.ops.engine.ReplicaDigest;
 import io.silkkv.ops.ingest.Ingester;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Shard;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +50,6 @@ class IngestKillIT {
   void eachTableIsAllOrNothingAndReplicasEndEqual() throws Exception {
     try (TestCluster cluster =
         TestCluster.start(dir.resolve("cluster"), 1, List.of("io.probe-millis=0"))) {
-      TestCluster.within(LIMIT).until(() -> cluster.admin().map().shards().allows(Feature.INGEST));
       var writer = repeat(() -> ingestRound(cluster));
       var reader = repeat(() -> checkBlocks(cluster));
       firstToEnd = CompletableFuture.anyOf(writer, reader);

@@ -9,10 +9,7 @@ import io.silkkv.client.KvChange;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvWatch;
 import io.silkkv.client.WatchOptions;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Limits;
-import io.silkkv.v1.GetIngestLimitsRequest;
-import io.silkkv.v1.IngestGrpc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,8 +38,6 @@ class LargestValueIT {
   @BeforeAll
   static void start(@TempDir Path home) throws Exception {
     cluster = RestoreIT.cluster(home, 3, 2);
-    TestCluster.within(TestCluster.START_LIMIT)
-        .until(() -> cluster.admin().map().shards().featureLevel() == Feature.SUPPORTED_LEVEL);
     client = cluster.client().withDeadline(TestCluster.START_LIMIT);
   }
 
@@ -123,19 +118,6 @@ class LargestValueIT {
       assertStored(key('a'), value);
       assertStored(key('b'), expiring);
     }
-  }
-
-  @Test
-  void theCommandsOfOlderReleasesAreToldALimitThatTheyAccept() {
-    String node = cluster.local().spec().endpoints().get(0);
-    var limits =
-        IngestGrpc.newBlockingStub(cluster.admin().channel(node))
-            .getLimits(GetIngestLimitsRequest.getDefaultInstance());
-
-    assertThat(limits.getBatchBytes())
-        .isBetween(
-            limits.getKeyBytes() + limits.getValueBytes() + Limits.ITEM_BYTES,
-            (2 << 20) + (17 << 10));
   }
 
   private static Invocation run(Object... command) {

@@ -8,7 +8,6 @@ import io.silkkv.client.KvClient;
 import io.silkkv.client.KvElection;
 import io.silkkv.client.KvLock;
 import io.silkkv.client.LockOptions;
-import io.silkkv.router.Feature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,8 +37,6 @@ class LocksIT {
   static void start() throws Exception {
     cluster = RestoreIT.cluster(dir.resolve("cluster"), 1, 3);
     client = cluster.client();
-    TestCluster.within(TestCluster.START_LIMIT)
-        .until(() -> cluster.admin().map().shards().allows(Feature.TRANSACTIONS));
   }
 
   @AfterAll

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.Tool;
-import io.silkkv.router.Feature;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -24,8 +23,6 @@ class NodeJsIT {
         .content()
         .contains(Manual.example("grpc.md", "Its calls"));
     try (TestCluster cluster = RestoreIT.cluster(dir.resolve("cluster"), 3, 1)) {
-      TestCluster.within(TestCluster.START_LIMIT)
-          .until(() -> cluster.admin().map().shards().allows(Feature.TRANSACTIONS));
       String endpoints = String.join(",", cluster.local().spec().endpoints());
       String shown = Manual.example("grpc.md", "Node.js");
       String script =

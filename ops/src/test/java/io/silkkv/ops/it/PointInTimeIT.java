@@ -13,7 +13,6 @@ import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.take.PointCutter;
 import io.silkkv.ops.base.Console;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Limits;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -62,8 +61,6 @@ class PointInTimeIT {
 
   static TestCluster started(Path in, int nodes, int shards) throws Exception {
     TestCluster cluster = RestoreIT.cluster(in, nodes, shards);
-    TestCluster.within(TestCluster.START_LIMIT)
-        .until(() -> cluster.admin().map().shards().allows(Feature.TRANSACTIONS));
     return cluster;
   }
 

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The commits that the promises of API and data hold for, built from git's history. */
+/** The commits whose stored data must open. Tests build the last two from git's history. */
 enum Release {
   FIRST("e2a20c6", "0.1.0"),
   SECOND("a75fbf78", "0.1.0"),
@@ -18,7 +18,8 @@ enum Release {
   SIXTH("2a379498", "0.4.0"),
   SEVENTH("e2c842bb", "0.5.0");
 
-  private static final String WITH_SDK = "-Dno-release -Psdk --projects=ops,client/sdk --also-make";
+  private static final String BUILD =
+      "mvn -B -ntp -q -Dquick -DskipTests package -Dno-release -Psdk --projects=ops,client/sdk --also-make";
   private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
 
   private final String commit;
@@ -31,11 +32,6 @@ enum Release {
 
   static Release latest() {
     return values()[values().length - 1];
-  }
-
-  /** The directory of its lists for {@code ApiPromiseTest} and the tests of metrics. */
-  Path api() throws IOException, InterruptedException {
-    return tree().resolve("ops/api");
   }
 
   /** Unpacks what a killed cluster of this release has left; see {@link SampleData#main}. */
@@ -53,7 +49,7 @@ enum Release {
       throws IOException, InterruptedException {
     Path lib = tree().resolve("ops/target/dist/lib");
     Path sdk = tree().resolve("client/sdk/target/silkkv-sdk-" + version + ".jar");
-    String client = this == FIRST ? lib + "/*" : sdk + File.pathSeparator + logging(lib);
+    String client = sdk + File.pathSeparator + logging(lib);
     ProcessBuilder program =
         new ProcessBuilder(
             JAVA_HOME.resolve("bin/java").toString(),
@@ -81,9 +77,8 @@ enum Release {
       String sources = Files.createDirectories(tree).resolve("sources.tar").toString();
       Programs.output(Checkout.file(""), "git", "archive", "--output=" + sources, commit);
       Programs.output(tree, "tar", "-xf", sources, "--exclude=*/src/test");
-      String maven =
-          "mvn -B -ntp -q -Dquick -DskipTests package " + (this == FIRST ? "" : WITH_SDK);
-      ProcessBuilder build = new ProcessBuilder(maven.strip().split(" ", -1));
+
+      ProcessBuilder build = new ProcessBuilder(BUILD.split(" ", -1));
       build.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
       Programs.output(build.directory(tree.toFile()));
       Files.createFile(built);

@@ -5,28 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** Load from the client of a {@link Release}, in a process of its own. */
+/** A {@link TransactionLoad} on the SDK of a {@link Release}, in a process of its own. */
 final class ReleaseLoad implements AutoCloseable {
   private final Process process;
   private final BufferedReader answers;
   private final Path log;
 
-  /** The program is {@link Program}, or answers as that does. */
-  ReleaseLoad(Release release, Class<?> program, List<String> endpoints, Path log)
+  ReleaseLoad(Release release, List<String> endpoints, Path log)
       throws IOException, InterruptedException {
     this.log = log;
     this.process =
         release
-            .application(program, String.join(",", endpoints))
+            .application(TransactionLoad.class, String.join(",", endpoints))
             .redirectError(log.toFile())
             .start();
     this.answers = process.inputReader(UTF_8);
@@ -61,29 +57,5 @@ final class ReleaseLoad implements AutoCloseable {
   @Override
   public void close() {
     process.destroyForcibly();
-  }
-
-  /** Answers each byte of its input with the failures, and the end also with the keys. */
-  static final class Program {
-    private static final int CALLS_PER_ROUND = 150;
-
-    private Program() {}
-
-    public static void main(String[] args) throws Exception {
-      PrintStream out = System.out;
-      try (SteadyLoad load =
-          new SteadyLoad(List.of(args[0].split(",", -1)), Duration.ofMinutes(1))) {
-        while (System.in.read() >= 0) {
-          long goal = load.calls() + CALLS_PER_ROUND;
-          while (load.calls() < goal && load.failures().isEmpty()) {
-            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-          }
-          out.println(load.failures());
-        }
-        Map<String, String> acknowledged = load.stop();
-        out.println(load.failures());
-        acknowledged.forEach((key, value) -> out.println(key + "\t" + value));
-      }
-    }
   }
 }

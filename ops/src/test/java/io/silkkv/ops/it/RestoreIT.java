@@ -10,7 +10,6 @@ import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.local.ClusterWish;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Shard;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +33,6 @@ class RestoreIT {
 
   private static TestCluster cluster(Path dir, ClusterWish wish) throws Exception {
     TestCluster cluster = TestCluster.inThisJvm(dir, wish);
-    TestCluster.within(TestCluster.START_LIMIT)
-        .until(() -> cluster.admin().map().shards().allows(Feature.INGEST));
     return cluster;
   }
 

@@ -21,7 +21,7 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.local.ClusterDirectory;
 import io.silkkv.ops.local.LocalCluster;
-import io.silkkv.router.Feature;
+import io.silkkv.router.FeatureLevel;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -285,7 +285,7 @@ class RunbooksIT {
                   io.silkkv.v1.ShardMap.parseFrom(
                               Files.readAllBytes(data(node).resolve("SHARD_MAP")))
                           .getFeatureLevel()
-                      == Feature.SUPPORTED_LEVEL);
+                      == FeatureLevel.CURRENT);
     }
   }
 

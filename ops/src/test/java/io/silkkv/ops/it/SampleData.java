@@ -31,45 +31,19 @@ final class SampleData {
 
   private SampleData() {}
 
-  /** {@code RELEASE DIR}: leaves in DIR what a killed cluster of that {@link Release} leaves. */
+  /** {@code DIR}: leaves there what killed clusters of the latest {@link Release} leave. */
   public static void main(String[] args) throws Exception {
-    Release release = Release.valueOf(args[0]);
-    Launcher build = release.launcher();
-    Path dir = Path.of(args[1]);
-    if (release == Release.FIRST) {
-      try (TestCluster cluster = TestCluster.start(dir, STORED_CLUSTER, build, List.of())) {
-        write(cluster);
-      }
-      for (SampleSplit split : SampleSplit.values()) {
-        split.write(dir, build);
-      }
-    } else {
-      try (TestCluster cluster = SampleFeatures.start(dir, STORED_CLUSTER, build)) {
-        if (release == Release.SECOND) {
-          new SampleFeatures(cluster).write(build);
-        } else if (release == Release.THIRD) {
-          new SampleLevelSix(cluster).write(build);
-        } else {
-          if (release != Release.FOURTH) {
-            new SampleRecording(cluster).write();
-          }
-          SampleLevelSeven sample = new SampleLevelSeven(cluster);
-          sample.write(build);
-          sample.killWhileASplitIsPrepared();
-        }
-      }
+    Launcher build = Release.latest().launcher();
+    Path dir = Path.of(args[0]);
+    try (TestCluster cluster = SampleFeatures.start(dir, STORED_CLUSTER, build)) {
+      new SampleRecording(cluster).write();
+      SampleLevelSeven sample = new SampleLevelSeven(cluster);
+      sample.write(build);
+      sample.killWhileASplitIsPrepared();
     }
-    if (release == Release.THIRD) {
-      SampleIntents.LEVEL_SIX.write(dir, build);
-    } else if (release.compareTo(Release.FOURTH) >= 0) {
-      SampleIntents.LEVEL_SEVEN.write(dir, build);
-    }
-    if (release.compareTo(Release.SIXTH) >= 0) {
-      SampleLevelEight.write(dir, build);
-    }
-    if (release.compareTo(Release.SEVENTH) >= 0) {
-      SampleFounding.write(dir, build);
-    }
+    SampleIntents.LEVEL_SEVEN.write(dir, build);
+    SampleLevelEight.write(dir, build);
+    SampleFounding.write(dir, build);
   }
 
   static void write(TestCluster cluster) {

@@ -9,7 +9,6 @@ import io.silkkv.client.KvEntry;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
-import io.silkkv.router.Feature;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.WriteRequest;
@@ -73,7 +72,6 @@ final class SampleFeatures {
   /** Writes {@link SampleData} too, after the backup. */
   void write(Launcher build) throws Exception {
     KvClient client = cluster.client();
-    TestCluster.within(TestCluster.START_LIMIT).until(() -> map().allows(Feature.PLACEMENT));
     run(build, "role", "add", "counting");
     run(build, "role", "grant", "counting", "read", "count/");
     run(build, "user", "add", "shop", "--role=counting");

@@ -14,7 +14,6 @@ import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.StepCodec;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
-import io.silkkv.router.Feature;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.PartRequest;
 import io.silkkv.v1.StreamCall;
@@ -33,9 +32,9 @@ import java.util.stream.Stream;
  * directories were written with it, so what it writes must not change.
  */
 enum SampleIntents {
-  LEVEL_SIX(Feature.TRANSACTIONS, Prepare.Mode.CAPPED),
+  LEVEL_SIX,
   /** Its intents name the values that they touch, and some transactions have a deciding vote. */
-  LEVEL_SEVEN(Feature.DECIDING_VOTES, Prepare.Mode.BUDGETED);
+  LEVEL_SEVEN;
 
   private static final String DIRECTORY = "intents";
   private static final ClusterWish CLUSTER = ClusterWish.exactly(3, 23_400, 2);
@@ -82,14 +81,6 @@ enum SampleIntents {
     }
   }
 
-  private final Feature feature;
-  private final Prepare.Mode mode;
-
-  SampleIntents(Feature feature, Prepare.Mode mode) {
-    this.feature = feature;
-    this.mode = mode;
-  }
-
   private List<Transaction> transactions() {
     return Stream.of(Transaction.values())
         .filter(each -> this == LEVEL_SEVEN || !each.isDecided())
@@ -99,8 +90,6 @@ enum SampleIntents {
   void write(Path root, Launcher build) throws Exception {
     try (TestCluster cluster =
         TestCluster.start(root.resolve(DIRECTORY), CLUSTER, build, List.of(SETTINGS))) {
-      TestCluster.within(TestCluster.START_LIMIT)
-          .until(() -> cluster.admin().map().shards().allows(feature));
       for (Transaction transaction : transactions()) {
         SHARDS.forEach(shard -> cluster.client().put(shard + transaction + "/touch", LARGE));
       }
@@ -155,7 +144,12 @@ enum SampleIntents {
     long counters = counts ? 1L << (decides ? 0 : part) : 0;
     Prepare step =
         new Prepare(
-            attempt, spans, part, counters, List.of(), decides ? Prepare.Mode.DECIDING : mode);
+            attempt,
+            spans,
+            part,
+            counters,
+            List.of(),
+            decides ? Prepare.Mode.DECIDING : Prepare.Mode.BUDGETED);
     String changes = counts ? INCREMENT + CHANGES : CHANGES;
     return PartRequest.newBuilder()
         .setStep(ByteString.copyFrom(StepCodec.encode(step)))

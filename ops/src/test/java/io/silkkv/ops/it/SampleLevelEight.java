@@ -14,7 +14,6 @@ import io.silkkv.node.runtime.Mount;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
-import io.silkkv.router.Feature;
 import io.silkkv.v1.BackupDates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,8 +58,6 @@ final class SampleLevelEight {
   static void write(Path root, Launcher build) throws Exception {
     try (TestCluster cluster =
         TestCluster.start(root.resolve(DIRECTORY), CLUSTER, build, List.of(SETTINGS))) {
-      TestCluster.within(TestCluster.START_LIMIT)
-          .until(() -> cluster.admin().map().shards().allows(Feature.COMPRESSED_ENTRIES));
       new SampleArchive(cluster, build).write(root.resolve("archive"));
       for (int step = 0; step <= BASE_FLUSHES + RUNS; step++) {
         cluster.local().spec().endpoints().forEach(cluster.admin()::flush);

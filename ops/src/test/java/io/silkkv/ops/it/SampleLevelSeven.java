@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.local.Launcher;
-import io.silkkv.router.Feature;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +32,6 @@ final class SampleLevelSeven {
   }
 
   void write(Launcher build) throws Exception {
-    TestCluster.within(TestCluster.START_LIMIT).until(() -> map().allows(Feature.EXPIRY_HINTS));
     // Database 0 gets keys of the same names.
     assertThat(
             levelSix.askGatewayOf(

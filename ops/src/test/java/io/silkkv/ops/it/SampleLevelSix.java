@@ -10,7 +10,6 @@ import io.silkkv.client.KvEntry;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.resp.RespServer;
-import io.silkkv.router.Feature;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,8 +40,6 @@ final class SampleLevelSix {
 
   void write(Launcher build) throws Exception {
     KvClient client = cluster.client();
-    TestCluster.within(TestCluster.START_LIMIT)
-        .until(() -> cluster.admin().map().shards().allows(Feature.TRANSACTIONS));
     features.run(build, "role", "add", "reports");
     features.run(build, "role", "limit", "reports", "--calls=517", "--bytes=10MB", "--background");
     assertThat(askGatewayOf(build, "HSET user name Ada born 1815", "SET page home"))

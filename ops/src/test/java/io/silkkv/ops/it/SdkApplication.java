@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Uses each kind of call of {@link Release#SECOND}'s SDK, and runs with nothing but that. */
+/** Uses each kind of call of a release's SDK, and runs with nothing but that. */
 final class SdkApplication {
   static final String PRINTS =
       """

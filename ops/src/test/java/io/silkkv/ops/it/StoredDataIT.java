@@ -2,12 +2,22 @@ package io.silkkv.ops.it;
 
 import static io.silkkv.ops.it.Invocation.silkkv;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.client.KvEntry;
+import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.NodeProcess;
+import io.silkkv.router.FeatureLevel;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +130,90 @@ class StoredDataIT {
       Invocation.run(trust, "kv", "get", "bulk/1", token, "--deadline=60", cluster)
           .ends(ExitCode.DENIED, "shop");
     }
+  }
+
+  @Test
+  void aKillWhileTheFirstReleaseIsMigratedLosesNothing() throws Exception {
+    Release.FIRST.unpackCluster(dir);
+    killDuringTheMigration();
+    try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER)) {
+      SampleData.assertWhole(cluster);
+      assertVersionsGoOn(cluster);
+    }
+  }
+
+  @ParameterizedTest
+  @Tag("soak")
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
+  void aKillWhileALaterReleaseIsMigratedLosesNothing(Release release) throws Exception {
+    release.unpackCluster(dir);
+    killDuringTheMigration();
+    try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER)) {
+      switch (release) {
+        case SECOND -> new SampleFeatures(cluster).assertWhole();
+        case THIRD -> new SampleLevelSix(cluster).assertWhole();
+        default -> new SampleLevelSeven(cluster).assertSplitEndsAndAllIsWhole();
+      }
+      assertVersionsGoOn(cluster);
+    }
+  }
+
+  /** Kills all nodes as one writes the raised map, and again as another takes it. */
+  private void killDuringTheMigration() throws Exception {
+    try (TestCluster cluster = TestCluster.notStarted(dir, SampleData.STORED_CLUSTER, List.of())) {
+      for (String step : List.of("Raises the shard map", "Uses shard map version")) {
+        for (NodeProcess node : cluster.local().nodes()) {
+          Files.deleteIfExists(node.logFile());
+          cluster.local().directory().writeNodeConfig(cluster.local().spec(), node.id(), false);
+          node.setEnvironment(SecondVolume.environment(cluster.local(), node.id()));
+          node.start(List.of());
+        }
+        TestCluster.within(TestCluster.START_LIMIT)
+            .pollInterval(Duration.ofMillis(2))
+            .until(() -> anyLogged(cluster, step) || anyLogged(cluster, "KvNode - ready"));
+        cluster.killAll();
+      }
+    }
+  }
+
+  private static boolean anyLogged(TestCluster cluster, String text) throws IOException {
+    return cluster.logged("n1", text) || cluster.logged("n2", text) || cluster.logged("n3", text);
+  }
+
+  @Test
+  void theMigrationWaitsForNoNodeAndOneThatMissedASplitGetsItsShard() throws Exception {
+    Path root = SampleSplit.MISSED.unpack(dir);
+    try (TestCluster cluster = TestCluster.notStarted(root, SampleData.STORED_CLUSTER, List.of())) {
+      cluster.embedded().start(List.of("n3", "n1"));
+      assertThat(cluster.admin().map().shards().featureLevel()).isEqualTo(FeatureLevel.CURRENT);
+      assertHolds(cluster, "n3", SampleSplit.MISSED.content());
+
+      cluster.embedded().start(List.of("n2"));
+      assertHolds(cluster, "n2", SampleSplit.MISSED.content());
+    }
+  }
+
+  @Test
+  void aPendingSplitOfTheFirstReleaseIsRefusedAndRecoveredWhole() throws Exception {
+    Path root = SampleSplit.PENDING.unpack(dir);
+    try (TestCluster cluster = TestCluster.notStarted(root, SampleData.STORED_CLUSTER, List.of())) {
+      assertThatThrownBy(cluster::restartAll).hasMessageContaining("silkkv recover");
+      cluster.killAll();
+    }
+    silkkv("recover", root, "--yes").ends(0, "");
+    try (TestCluster cluster = TestCluster.inThisJvm(root, SampleData.STORED_CLUSTER)) {
+      assertThat(contentOf(cluster)).isEqualTo(SampleSplit.PENDING.content());
+    }
+  }
+
+  private static void assertHolds(TestCluster cluster, String node, Map<String, String> content) {
+    cluster.admin().map().shards().shards().forEach(shard -> cluster.lead(node, shard.shardId()));
+    assertThat(contentOf(cluster)).as("at %s", node).isEqualTo(content);
+  }
+
+  private static Map<String, String> contentOf(TestCluster cluster) {
+    return cluster.client().stream(ScanOptions.all())
+        .collect(Collectors.toMap(KvEntry::keyText, KvEntry::valueText));
   }
 
   private static void assertReplayed(TestCluster cluster) {

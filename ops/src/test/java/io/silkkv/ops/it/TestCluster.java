@@ -195,6 +195,11 @@ final class TestCluster implements AutoCloseable {
     return admin.status(cluster.spec().address(id));
   }
 
+  /** Whether the log of a node's process has a text. */
+  boolean logged(String id, String text) throws IOException {
+    return Files.readString(node(id).logFile(), StandardCharsets.ISO_8859_1).contains(text);
+  }
+
   /** The page that Prometheus scrapes. */
   String metrics(String id) throws IOException {
     URI page = URI.create("http://" + local().spec().httpAddress(id) + "/metrics");

@@ -12,8 +12,7 @@ import java.util.concurrent.Semaphore;
 
 /**
  * A program for {@link ReleaseLoad} that runs transactions across shards under one lock, with
- * nothing but the SDK of {@link Release#THIRD} or a later one. A failed call or a wrong sum ends
- * it.
+ * nothing but the SDK. A failed call or a wrong sum ends it.
  */
 final class TransactionLoad {
   private static final Duration TTL = Duration.ofHours(1);

@@ -9,7 +9,6 @@ import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvTransaction;
-import io.silkkv.router.Feature;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +42,6 @@ class TransfersIT {
   void transfersApplyOnceAndReadersSeeWholeOnes(@TempDir Path dir) throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
     try (TestCluster cluster = RestoreIT.cluster(dir, 3, 3)) {
-      TestCluster.within(TestCluster.START_LIMIT)
-          .until(() -> cluster.admin().map().shards().allows(Feature.TRANSACTIONS));
       KvClient client = cluster.client();
       List<Consumer<Random>> loads =
           List.of(

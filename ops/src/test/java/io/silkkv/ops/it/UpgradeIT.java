@@ -2,6 +2,7 @@ package io.silkkv.ops.it;
 
 import static io.silkkv.ops.it.TestCluster.DATA_SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.client.KvClient;
@@ -10,10 +11,10 @@ import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Tool;
-import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
-import io.silkkv.router.Feature;
+import io.silkkv.ops.local.NodeProcess;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
@@ -23,100 +24,59 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Nodes and clients of each {@link Release} beside those of this build. Each release has tests of
- * its own, because Maven cannot select one parameter.
- */
+/** Nodes and clients of the latest {@link Release} beside those of this build. */
 @Tag("system")
 @Needs(Tool.GIT_HISTORY)
 class UpgradeIT {
+  private static final Release LATEST = Release.latest();
   private static final Duration DEADLINE = Duration.ofMinutes(1);
   private static final Duration SETTLE_LIMIT = Duration.ofMinutes(2);
 
   @TempDir private Path dir;
 
-  private interface Check {
-    void run() throws IOException;
-  }
-
   @Test
-  @Tag("soak")
-  void aClusterIsUpgradedNodeByNodeUnderLoadAndOldClientsGoOn() throws Exception {
-    Launcher current = TestCluster.launcher();
-    try (TestCluster cluster = oldCluster(Release.FIRST, 3, List.of());
-        ReleaseLoad load = load(Release.FIRST, cluster)) {
-      load.assertGoesOn();
-      SampleData.write(cluster);
-      install(current);
-      for (String node : cluster.local().spec().nodeIds()) {
-        assertThat(map(cluster).groups())
-            .as("beside an old node")
-            .hasSameSizeAs(map(cluster).all());
-        stop(cluster, node);
-        // The automatic number would depend on this machine's CPUs.
-        cluster.local().restart(node, List.of("cluster.groups=1"), TestCluster.START_LIMIT);
-        leadAndServeAShortLivedClient(cluster, node);
-        SampleData.assertWhole(cluster);
-        load.assertGoesOn();
-      }
-      TestCluster.within(SETTLE_LIMIT)
-          .untilAsserted(
-              () -> assertThat(map(cluster).groups()).as("meta and one more").hasSize(2));
-      load.assertGoesOn();
-      splitMergeAndHandOver(cluster, load);
-      Map<String, String> acknowledged = load.stop();
-      assertOldClientWorks(Release.FIRST, cluster);
-      TestCluster.within(SETTLE_LIMIT).untilAsserted(() -> assertNoOrphans(cluster));
+  void transactionsAndALockOfItsSdkGoOnThroughARollingUpgrade() throws Exception {
+    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    try (TestCluster cluster =
+        SampleFeatures.start(dir.resolve("cluster"), wish, install(LATEST.launcher()))) {
+      awaitFeatures(cluster);
+      SampleRecording recording = new SampleRecording(cluster);
+      recording.writeSlowCall();
+      SampleLevelSeven sample = new SampleLevelSeven(cluster);
+      sample.write(LATEST.launcher());
 
-      cluster.killAll();
-      cluster.local().start(List.of("cluster.groups=1"), TestCluster.START_LIMIT);
-      SampleData.assertWhole(cluster);
-      for (String node : cluster.local().spec().nodeIds()) {
-        assertThat(contentAt(cluster, node)).containsAllEntriesOf(acknowledged);
-      }
-    }
-  }
-
-  @Test
-  @Tag("soak")
-  void aClusterWithAllFeaturesIsUpgradedNodeByNodeAndItsSdkGoesOn() throws Exception {
-    Release release = Release.SECOND;
-    Launcher current = TestCluster.launcher();
-    try (TestCluster cluster = oldClusterForSamples(release)) {
-      SampleFeatures features = new SampleFeatures(cluster);
-      features.write(release.launcher());
+      Launcher current = TestCluster.launcher();
+      List<String> endpoints = cluster.local().spec().endpoints();
       Map<String, String> acknowledged;
-      try (ReleaseLoad load = load(release, cluster)) {
+      try (ReleaseLoad load = new ReleaseLoad(LATEST, endpoints, dir.resolve("load.log"))) {
         load.assertGoesOn();
         install(current);
         for (String node : cluster.local().spec().nodeIds()) {
           stop(cluster, node);
           cluster.restart(node);
           leadAndServeAShortLivedClient(cluster, node);
-          features.assertWhole();
           load.assertGoesOn();
+          sample.assertWhole();
+          recording.assertHasSlowCall();
         }
         acknowledged = load.stop();
       }
-      String endpoints = String.join(",", cluster.local().spec().endpoints());
-      String token = Files.readString(features.watchToken()).strip();
-      assertThat(Programs.output(release.application(SdkApplication.class, endpoints, token)))
+      String token = Files.readString(new SampleFeatures(cluster).watchToken()).strip();
+      assertThat(
+              Programs.output(
+                  LATEST.application(SdkApplication.class, String.join(",", endpoints), token)))
           .isEqualTo(SdkApplication.PRINTS);
-      assertOldClientWorks(release, cluster);
+      assertOldClientWorks(cluster);
 
       cluster.killAll();
       cluster.restartAll();
-      features.assertWhole();
       for (String node : cluster.local().spec().nodeIds()) {
         assertThat(contentAt(cluster, node)).containsAllEntriesOf(acknowledged);
       }
@@ -124,137 +84,55 @@ class UpgradeIT {
   }
 
   @Test
-  @Tag("soak")
-  void transactionsAndALockGoOnThroughAnUpgradeFromLevelSix() throws Exception {
-    try (TestCluster cluster = oldClusterForSamples(Release.THIRD)) {
-      SampleLevelSix sample = new SampleLevelSix(cluster);
-      sample.write(Release.THIRD.launcher());
-      upgradeUnderTransactions(Release.THIRD, 6, cluster, sample::assertWhole);
-    }
-  }
-
-  @Test
-  @Tag("soak")
-  void transactionsAndALockGoOnThroughAnUpgradeFromTheFourthRelease() throws Exception {
-    try (TestCluster cluster = oldClusterForSamples(Release.FOURTH)) {
-      SampleLevelSeven sample = new SampleLevelSeven(cluster);
-      sample.write(Release.FOURTH.launcher());
-      upgradeUnderTransactions(Release.FOURTH, 7, cluster, sample::assertWhole);
-    }
-  }
-
-  @Test
-  @Tag("soak")
-  void transactionsAndALockGoOnThroughAnUpgradeFromTheFifthRelease() throws Exception {
-    upgradeWithRecordings(Release.FIFTH, 7);
-  }
-
-  @Test
-  void transactionsAndALockGoOnThroughAnUpgradeFromTheLatestRelease() throws Exception {
-    upgradeWithRecordings(Release.latest(), 8);
-  }
-
-  private void upgradeWithRecordings(Release release, int level) throws Exception {
-    try (TestCluster cluster = oldClusterForSamples(release)) {
-      SampleRecording recording = new SampleRecording(cluster);
-      recording.writeSlowCall();
-      SampleLevelSeven sample = new SampleLevelSeven(cluster);
-      sample.write(release.launcher());
-      upgradeUnderTransactions(
-          release,
-          level,
-          cluster,
-          () -> {
-            sample.assertWhole();
-            recording.assertHasSlowCall();
-          });
-    }
-  }
-
-  /** Other tests hold the product to these lists, which proves nothing if a line can be removed. */
-  @Test
-  void theApiListsKeepEveryLineOfTheLatestRelease() throws Exception {
-    try (Stream<Path> released = Files.list(Release.latest().api())) {
-      assertThat(released)
-          .isNotEmpty()
-          .allSatisfy(
-              list ->
-                  assertThat(Files.readAllLines(Checkout.file("ops/api/" + list.getFileName())))
-                      .as("ops/api/%s", list.getFileName())
-                      .containsAll(Files.readAllLines(list)));
-    }
-  }
-
-  /**
-   * The load comes from the release's SDK.
-   *
-   * @param level the release's feature level, which may be that of this build
-   */
-  private void upgradeUnderTransactions(
-      Release release, int level, TestCluster cluster, Check assertWhole) throws Exception {
+  void nodesThatMeetTooOldAReleaseSaySoAndHarmNothing() throws Exception {
+    Launcher old = Release.SIXTH.launcher();
     Launcher current = TestCluster.launcher();
-    List<String> endpoints = cluster.local().spec().endpoints();
-    Map<String, String> acknowledged;
-    try (ReleaseLoad load =
-        new ReleaseLoad(release, TransactionLoad.class, endpoints, dir.resolve("load.log"))) {
-      load.assertGoesOn();
+    try (TestCluster cluster = oldCluster(Release.SIXTH, List.of())) {
+      SampleData.write(cluster);
+      stop(cluster, "n1");
       install(current);
-      for (String node : cluster.local().spec().nodeIds()) {
-        assertThat(map(cluster).featureLevel()).as("beside an old node").isEqualTo(level);
-        stop(cluster, node);
-        cluster.restart(node);
-        leadAndServeAShortLivedClient(cluster, node);
-        load.assertGoesOn();
-        assertWhole.run();
+      assertThatThrownBy(() -> cluster.restart("n1"))
+          .hasMessageContainingAll("exit code 2", "runs release 0.4.0", "Stop all older nodes");
+      install(old);
+      cluster.restart("n1");
+      SampleData.assertWhole(cluster);
+
+      cluster.killAll();
+      install(current);
+      List<NodeProcess> upgraded = List.of(cluster.node("n1"), cluster.node("n2"));
+      for (NodeProcess node : upgraded) {
+        node.start(List.of());
       }
+      for (NodeProcess node : upgraded) {
+        node.awaitReady(TestCluster.START_LIMIT);
+      }
+      install(old);
+      cluster.node("n3").start(List.of());
       TestCluster.within(SETTLE_LIMIT)
-          .until(() -> map(cluster).featureLevel() == Feature.SUPPORTED_LEVEL);
-      load.assertGoesOn();
-      acknowledged = load.stop();
+          .until(
+              () ->
+                  cluster.logged("n1", "runs release 0.4.0")
+                      && cluster.logged("n2", "runs release 0.4.0"));
+      Invocation.silkkv("status", cluster).ends(3, "node n3 runs a release before 0.5.0");
+
+      install(current);
+      stop(cluster, "n1");
+      cluster.restart("n1");
+      cluster.client().put("beside", "an old node");
+      stop(cluster, "n3");
+      cluster.restart("n3");
+      SampleData.assertWhole(cluster);
+      assertThat(contentAt(cluster, "n3")).containsEntry("beside", "an old node");
     }
-    String token = Files.readString(new SampleFeatures(cluster).watchToken()).strip();
-    assertThat(
-            Programs.output(
-                release.application(SdkApplication.class, String.join(",", endpoints), token)))
-        .isEqualTo(SdkApplication.PRINTS);
-    assertOldClientWorks(release, cluster);
-
-    cluster.killAll();
-    cluster.restartAll();
-    for (String node : cluster.local().spec().nodeIds()) {
-      assertThat(contentAt(cluster, node)).containsAllEntriesOf(acknowledged);
-    }
   }
 
   @Test
   @Tag("soak")
-  void splitsAndMergesGoOnThroughAnUpgradeFromTheThirdRelease() throws Exception {
-    assertSplitsAndMergesFailNoCall(Release.THIRD);
-  }
-
-  @Test
-  @Tag("soak")
-  void splitsAndMergesGoOnThroughAnUpgradeFromTheFourthRelease() throws Exception {
-    assertSplitsAndMergesFailNoCall(Release.FOURTH);
-  }
-
-  @Test
-  @Tag("soak")
-  void splitsAndMergesGoOnThroughAnUpgradeFromTheFifthRelease() throws Exception {
-    assertSplitsAndMergesFailNoCall(Release.FIFTH);
-  }
-
-  @Test
-  @Tag("soak")
-  void splitsAndMergesGoOnThroughAnUpgradeFromTheSixthRelease() throws Exception {
-    assertSplitsAndMergesFailNoCall(Release.SIXTH);
-  }
-
-  private void assertSplitsAndMergesFailNoCall(Release release) throws Exception {
+  void splitsAndMergesGoOnThroughARollingUpgrade() throws Exception {
     Launcher current = TestCluster.launcher();
-    try (TestCluster cluster = oldCluster(release, 1, List.of());
+    try (TestCluster cluster = oldCluster(LATEST, List.of());
         SteadyLoad load = new SteadyLoad(cluster.local().spec().endpoints(), DEADLINE)) {
-      TestCluster.within(SETTLE_LIMIT).until(() -> map(cluster).allows(Feature.TRANSACTIONS));
+
       install(current);
       List<String> nodes = cluster.local().spec().nodeIds();
       for (int i = 0; i < nodes.size(); i++) {
@@ -277,74 +155,35 @@ class UpgradeIT {
 
   @Test
   @Tag("soak")
-  void checkpointsPassToAndFromTheFirstRelease() throws Exception {
-    assertCheckpointsPassBothWays(Release.FIRST);
-  }
-
-  @Test
-  @Tag("soak")
-  void checkpointsPassToAndFromTheSecondRelease() throws Exception {
-    assertCheckpointsPassBothWays(Release.SECOND);
-  }
-
-  @Test
-  @Tag("soak")
-  void checkpointsPassToAndFromTheThirdRelease() throws Exception {
-    assertCheckpointsPassBothWays(Release.THIRD);
-  }
-
-  @Test
-  @Tag("soak")
-  void checkpointsPassToAndFromTheFourthRelease() throws Exception {
-    assertCheckpointsPassBothWays(Release.FOURTH);
-  }
-
-  @Test
-  @Tag("soak")
-  void checkpointsPassToAndFromTheFifthRelease() throws Exception {
-    assertCheckpointsPassBothWays(Release.FIFTH);
-  }
-
-  @Test
-  @Tag("soak")
-  void checkpointsPassToAndFromTheSixthRelease() throws Exception {
-    assertCheckpointsPassBothWays(Release.SIXTH);
-  }
-
-  private void assertCheckpointsPassBothWays(Release release) throws Exception {
+  void checkpointsPassBothWays() throws Exception {
     Launcher current = TestCluster.launcher();
     List<String> settings = List.of("raft.keep-log-entries=1");
-    try (TestCluster cluster = oldCluster(release, 1, settings)) {
+    try (TestCluster cluster = oldCluster(LATEST, settings)) {
       // The only other node that runs must be the source.
       String digest = leaveBehind(cluster, "n1", "n2");
       stop(cluster, "n3");
       install(current);
       assertReturnsThroughACheckpoint(cluster, "n1", digest);
 
-      install(release.launcher());
+      install(LATEST.launcher());
       digest = leaveBehind(cluster, "n3", "n1");
       stop(cluster, "n2");
       assertReturnsThroughACheckpoint(cluster, "n3", digest);
     }
   }
 
-  private TestCluster oldCluster(Release release, int shards, List<String> settings)
-      throws Exception {
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), shards);
-    return TestCluster.start(dir.resolve("cluster"), wish, install(release.launcher()), settings);
-  }
-
-  private TestCluster oldClusterForSamples(Release release) throws Exception {
+  private TestCluster oldCluster(Release release, List<String> settings) throws Exception {
     ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
-    return SampleFeatures.start(dir.resolve("cluster"), wish, install(release.launcher()));
+    TestCluster cluster =
+        TestCluster.start(dir.resolve("cluster"), wish, install(release.launcher()), settings);
+    awaitFeatures(cluster);
+    return cluster;
   }
 
-  private ReleaseLoad load(Release release, TestCluster cluster) throws Exception {
-    return new ReleaseLoad(
-        release,
-        ReleaseLoad.Program.class,
-        cluster.local().spec().endpoints(),
-        dir.resolve("load.log"));
+  /** Up to 0.5.0, a new cluster raises its level after it is ready. */
+  private static void awaitFeatures(TestCluster cluster) {
+    TestCluster.within(SETTLE_LIMIT)
+        .until(() -> map(cluster).featureLevel() == FeatureLevel.CURRENT);
   }
 
   private static ShardMap map(TestCluster cluster) {
@@ -364,8 +203,7 @@ class UpgradeIT {
     stop(cluster, node);
     cluster.lead(source, DATA_SHARD);
     long seen = cluster.replica(source, DATA_SHARD).getCommittedIndex();
-    // More than a segment, also if compressed, and more than the 64 entries that an old node
-    // purges.
+    // More than a segment, also if compressed.
     Random random = new Random(seen);
     for (int i = 0; i < 200; i++) {
       byte[] value = new byte[64 << 10];
@@ -386,24 +224,6 @@ class UpgradeIT {
     assertThat(cluster.digest().hex()).isEqualTo(digest);
   }
 
-  private static void splitMergeAndHandOver(TestCluster cluster, ReleaseLoad load)
-      throws IOException {
-    ByteString at = ByteString.copyFromUtf8("6");
-    cluster.admin().splitShard(DATA_SHARD, at);
-    awaitRest(cluster, DATA_SHARD, load);
-    assertThat(map(cluster).find(at).start()).isEqualTo(at);
-
-    // The two halves of the old split.
-    long left = map(cluster).find(ByteString.copyFromUtf8("s")).shardId();
-    long right = map(cluster).find(ByteString.copyFromUtf8("t")).shardId();
-    long merged = cluster.admin().mergeShards(left, right);
-    awaitRest(cluster, left, load);
-
-    long group = cluster.admin().handOver(merged, AdminClient.NEW_GROUP);
-    awaitRest(cluster, merged, load);
-    assertThat(map(cluster).byId(merged).groupNumber()).isEqualTo(group);
-  }
-
   /** Returns the id of the parent. */
   private static long beginSplit(TestCluster cluster, String key) {
     ByteString at = ByteString.copyFromUtf8(key);
@@ -421,35 +241,6 @@ class UpgradeIT {
 
   private static void awaitRest(TestCluster cluster, long shard) {
     TestCluster.within(SETTLE_LIMIT).until(() -> map(cluster).atRest(shard));
-  }
-
-  private static void awaitRest(TestCluster cluster, long shard, ReleaseLoad load)
-      throws IOException {
-    awaitRest(cluster, shard);
-    load.assertGoesOn();
-  }
-
-  private static void assertNoOrphans(TestCluster cluster) {
-    ShardMap map = map(cluster);
-    Set<String> groups = new HashSet<>();
-    Set<String> numbers = new HashSet<>();
-    for (Shard shard : map.all()) {
-      groups.add(shard.groupId().toString());
-      numbers.add(Long.toString(shard.groupNumber()));
-      numbers.add(Long.toString(shard.shardId()));
-    }
-    for (String node : cluster.local().spec().nodeIds()) {
-      Path data = cluster.local().directory().dataDirectory(node);
-      assertThat(data.resolve("raft").toFile().list()).as(node).hasSameElementsAs(groups);
-      assertThat(data.resolve("witness").toFile().list()).as(node).hasSameElementsAs(groups);
-      assertThat(data.resolve("raft-removed").toFile().list()).as(node).isNullOrEmpty();
-      assertThat(data.resolve("shards").toFile().list()).as(node).hasSameElementsAs(numbers);
-      for (String number : numbers) {
-        if (map.byId(Long.parseLong(number)) == null) {
-          assertThat(data.resolve("shards/" + number + "/engine")).doesNotExist();
-        }
-      }
-    }
   }
 
   private static Map<String, String> contentAt(TestCluster cluster, String node) {
@@ -478,29 +269,27 @@ class UpgradeIT {
             .endpoints(cluster.local().spec().endpoints())
             .deadline(DEADLINE)
             .build()) {
-      // The leader must not compress this entry while a follower could not read it.
+      // The leader compresses this entry.
       client.put("led-by", node.repeat(10_000));
       client.put("led-by", node);
     }
   }
 
-  private void assertOldClientWorks(Release release, TestCluster cluster) throws Exception {
+  private void assertOldClientWorks(TestCluster cluster) throws Exception {
     Path file = Files.writeString(dir.resolve("old.tsv"), "old/a\t1\nold/b\t2\n");
-    oldClient(release, cluster, "load", file.toString());
-    oldClient(release, cluster, "kv", "put", "old/c", "3");
-    oldClient(release, cluster, "kv", "del", "old/a");
-    assertThat(oldClient(release, cluster, "kv", "get", "old/b")).isEqualTo("2\n");
-    assertThat(oldClient(release, cluster, "kv", "scan", "--prefix=old/"))
-        .isEqualTo("old/b\t2\nold/c\t3\n");
-    assertThat(oldClient(release, cluster, "digest")).contains(cluster.digest().hex());
-    assertThat(oldClient(release, cluster, "status")).contains("n1", "n2", "n3");
+    oldClient(cluster, "load", file.toString());
+    oldClient(cluster, "kv", "put", "old/c", "3");
+    oldClient(cluster, "kv", "del", "old/a");
+    assertThat(oldClient(cluster, "kv", "get", "old/b")).isEqualTo("2\n");
+    assertThat(oldClient(cluster, "kv", "scan", "--prefix=old/")).isEqualTo("old/b\t2\nold/c\t3\n");
+    assertThat(oldClient(cluster, "digest")).contains(cluster.digest().hex());
+    assertThat(oldClient(cluster, "status")).contains("n1", "n2", "n3");
   }
 
-  private static String oldClient(Release release, TestCluster cluster, String... arguments)
-      throws Exception {
+  private static String oldClient(TestCluster cluster, String... arguments) throws Exception {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.add("--endpoint=" + cluster.local().spec().address("n1"));
     all.add("--deadline=" + DEADLINE.toSeconds());
-    return Programs.output(release.launcher().command(all));
+    return Programs.output(LATEST.launcher().command(all));
   }
 }

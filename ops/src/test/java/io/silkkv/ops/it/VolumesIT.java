@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.load.RecordDigest;
 import io.silkkv.ops.local.ClusterWish;
-import io.silkkv.router.Feature;
 import io.silkkv.v1.VolumeStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -110,8 +109,6 @@ class VolumesIT {
   }
 
   private void ingest() throws IOException {
-    TestCluster.within(TestCluster.START_LIMIT)
-        .until(() -> cluster.admin().map().shards().allows(Feature.INGEST));
     Path file = Files.writeString(dir.resolve("records.tsv"), "b\t1\ny\t2\n");
     silkkv("load", file, "--ingest", "--temp-dir=" + dir, cluster).ends(0, "loaded 2 records");
     keys += 2;

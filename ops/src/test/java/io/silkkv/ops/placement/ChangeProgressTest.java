@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.admin.ClusterMap;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Handovers;
 import io.silkkv.router.Membership;
 import io.silkkv.router.Merging;
@@ -29,8 +28,7 @@ class ChangeProgressTest {
           new NodeInfo("n2", "h:4", "h:5", "h:6"));
   private final ShardMap moving = Membership.replace(first, 2, "n1", "n2");
   private final ShardMap shared =
-      ShardMap.initial(new UUID(1, 0), first.nodes(), SplitPoints.evenly(4), 2)
-          .withFeatureLevel(Feature.SUPPORTED_LEVEL);
+      ShardMap.initial(new UUID(1, 0), first.nodes(), SplitPoints.evenly(4), 2);
 
   private ShardMap with(String... voters) {
     return Membership.settled(moving, 2, Set.of(voters));
@@ -65,7 +63,7 @@ class ChangeProgressTest {
   void aSplitStaysDoneWhenItsPartsAreMergedAgain() {
     ShardMap splitting = Splitting.plan(shared, 2, ByteString.copyFromUtf8("1"));
     assertThat(ChangeProgress.ofSplit(splitting, 2, 6)).contains("splits at 1 into shard 6");
-    ShardMap merging = Merging.plan(Splitting.done(splitting, 2, Set.of("n1", "n2")), 2, 6);
+    ShardMap merging = Merging.plan(Splitting.done(splitting, 2), 2, 6);
     assertThat(ChangeProgress.ofSplit(merging, 2, 6)).isEmpty();
     assertThat(ChangeProgress.ofSplit(Merging.done(merging, merging.merge(2)), 2, 6)).isEmpty();
   }

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -39,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -55,7 +51,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** What a comparison with Redis cannot show: order, folding, limits, tokens and TLS. */
 @Tag("system")
@@ -68,7 +63,6 @@ class GatewayIT {
   @BeforeAll
   static void start(@TempDir Path dir) throws Exception {
     node = OneNode.start(dir);
-    OneNode.awaitTransactions(node.client());
   }
 
   @AfterAll
@@ -286,7 +280,6 @@ class GatewayIT {
     try (OneNode small = OneNode.start(dir, "clients.call-bytes=32MiB");
         RespServer gateway = small.gateway().start();
         Wire wire = connect(gateway)) {
-      OneNode.awaitTransactions(small.client());
       assertThat(wire.call(command("mset", 10_000, i -> List.of("k" + i, value)))).isEqualTo("+OK");
     }
   }
@@ -403,31 +396,6 @@ class GatewayIT {
   }
 
   @Test
-  void theFirstSelectOfAnEmptyDatabaseIsWarnedOfIfDatabaseZeroHasKeys() throws Exception {
-    Logger logger = (Logger) LoggerFactory.getLogger("io.silkkv.resp.EmptyDatabases");
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.list = new CopyOnWriteArrayList<>();
-    log.start();
-    logger.addAppender(log);
-    try (KvClient client = node.client().build();
-        RespServer gateway = node.gateway().prefix("old/").start();
-        Wire wire = connect(gateway)) {
-      client.put("old/session", "ada");
-      client.put("old\377/01/k".getBytes(StandardCharsets.ISO_8859_1), new byte[1]);
-      wire.send("select 0\r\nselect 1\r\nselect 2\r\nselect 2\r\ndbsize\r\nselect 3\r\n");
-      assertThat(wire.read(6)).containsOnly("+OK", ":0");
-      await()
-          .untilAsserted(
-              () ->
-                  assertThat(log.list)
-                      .extracting(event -> event.getArgumentArray()[0])
-                      .containsExactlyInAnyOrder(2, 3));
-    } finally {
-      logger.detachAppender(log);
-    }
-  }
-
-  @Test
   void whatIsTooLargeIsRefusedAndTheConnectionGoesOn() throws Exception {
     String largest = MEBIBYTE.repeat(2);
     try (RespServer gateway = node.gateway().start();
@@ -525,7 +493,6 @@ class GatewayIT {
             "tls.key=" + own.key(),
             "tls.ca=" + authority.file(),
             "tls.client-auth=optional")) {
-      OneNode.awaitTransactions(secure.client().tls(authority.file()));
       String target = " --endpoint " + secure.endpoint() + " --cacert=" + authority.file();
       run("token create root --out=" + dir.resolve("root") + target);
       for (String command :

@@ -33,7 +33,6 @@ class NoKeyVersionsIT {
   @BeforeAll
   static void start(@TempDir Path dir) throws Exception {
     node = OneNode.start(dir, "engine.key-versions=false");
-    OneNode.awaitTransactions(node.client());
     client = node.client().build();
   }
 

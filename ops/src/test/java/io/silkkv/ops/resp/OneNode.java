@@ -1,8 +1,5 @@
 package io.silkkv.ops.resp;
 
-import static org.awaitility.Awaitility.await;
-
-import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.engine.testkit.TestPorts;
@@ -52,15 +49,6 @@ record OneNode(KvNode node, String endpoint) implements AutoCloseable {
 
   KvClientBuilder client() {
     return KvClient.builder().endpoint(endpoint).deadline(Duration.ofSeconds(60));
-  }
-
-  /** A new cluster raises its feature level after it is ready. */
-  static void awaitTransactions(KvClientBuilder builder) {
-    try (KvClient client = builder.build()) {
-      await()
-          .ignoreExceptions()
-          .until(() -> client.commit(KvBatch.create().delete("a").delete("z")).applied());
-    }
   }
 
   RespServerBuilder gateway() {

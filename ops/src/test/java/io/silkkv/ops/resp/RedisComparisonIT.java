@@ -56,7 +56,6 @@ class RedisComparisonIT {
             .start();
     try (OneNode node = OneNode.start(dir);
         RespServer gateway = node.gateway().start()) {
-      OneNode.awaitTransactions(node.client());
       await().ignoreExceptions().untilAsserted(() -> new Wire(redisPort).close());
       long now = Instant.now().getEpochSecond();
       Together.forEach(

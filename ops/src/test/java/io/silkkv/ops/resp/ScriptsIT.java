@@ -35,7 +35,6 @@ class ScriptsIT {
   @BeforeAll
   static void start() throws Exception {
     node = OneNode.start(dir);
-    OneNode.awaitTransactions(node.client());
     first = node.gateway().start();
     second = node.gateway().start();
   }

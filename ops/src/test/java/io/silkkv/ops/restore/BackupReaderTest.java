@@ -24,7 +24,7 @@ import io.silkkv.ops.backup.catalog.BackupWriter;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.ingest.KeyRange;
-import io.silkkv.router.Feature;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.v1.ChangeSegment;
 import io.silkkv.v1.ImageVotes;
 import io.silkkv.v1.RestorePoint;
@@ -244,7 +244,7 @@ class BackupReaderTest {
           Instant.EPOCH,
           "c",
           "c",
-          Feature.SUPPORTED_LEVEL,
+          FeatureLevel.CURRENT,
           shards,
           ByteString.EMPTY);
     }

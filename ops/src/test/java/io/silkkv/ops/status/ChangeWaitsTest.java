@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Group;
 import io.silkkv.router.Handovers;
 import io.silkkv.router.Membership;
@@ -135,8 +134,7 @@ class ChangeWaitsTest {
 
   private static ShardMap cluster() {
     return ShardMap.initial(
-            new UUID(1, 0), List.of(node(1), node(2), node(3)), SplitPoints.evenly(2), 2)
-        .withFeatureLevel(Feature.SUPPORTED_LEVEL);
+        new UUID(1, 0), List.of(node(1), node(2), node(3)), SplitPoints.evenly(2), 2);
   }
 
   private static NodeInfo node(int n) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
-import io.silkkv.router.Feature;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Group;
 import io.silkkv.router.Handovers;
 import io.silkkv.router.Membership;
@@ -12,7 +12,6 @@ import io.silkkv.router.Merging;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.SoloGroups;
 import io.silkkv.router.SplitPoints;
 import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.NodeStatus;
@@ -35,16 +34,14 @@ class ClusterStatusTest {
   }
 
   private ShardMap cluster(List<NodeInfo> nodes, int shards, int groups) {
-    ShardMap map =
-        ShardMap.initial(new UUID(1, 0), nodes, SplitPoints.evenly(shards), groups)
-            .withFeatureLevel(Feature.SUPPORTED_LEVEL);
+    ShardMap map = ShardMap.initial(new UUID(1, 0), nodes, SplitPoints.evenly(shards), groups);
     report(n1, map, "LEADER", 10);
     report(n2, map, "FOLLOWER", 7);
     return map;
   }
 
   private static void report(NodeStatus.Builder node, ShardMap map, String role, long index) {
-    node.setReady(true).setSupportedFeatureLevel(Feature.SUPPORTED_LEVEL);
+    node.setReady(true).setSupportedFeatureLevel(FeatureLevel.CURRENT);
     for (Group group : map.groups()) {
       List<Long> ids = map.shardsOf(group.number()).stream().map(Shard::shardId).toList();
       node.addGroups(
@@ -73,8 +70,8 @@ class ClusterStatusTest {
     return new ClusterStatus(
         map,
         Map.of(
-            N1, new StatusOrFailure(SoloGroups.fillIn(n1.build()), ""),
-            N2, new StatusOrFailure(SoloGroups.fillIn(n2.build()), "")));
+            N1, new StatusOrFailure(n1.build(), ""),
+            N2, new StatusOrFailure(n2.build(), "")));
   }
 
   private List<String> lines(ShardMap map, boolean all) {

@@ -26,6 +26,7 @@ import io.silkkv.raftsm.transaction.Intents;
 import io.silkkv.raftsm.transaction.Locks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,6 @@ public final class CommandApplier {
   private final Intents intents;
   private final StepApplier steps;
   private final IntentMemory memory;
-  private final StoredTouches storedTouches;
 
   private WriteBatch written = NOTHING;
 
@@ -69,27 +69,29 @@ public final class CommandApplier {
     this.sessions = state.sessions();
     this.intents = state.intents();
     this.steps = new StepApplier(intents, sessions);
-    this.storedTouches = new StoredTouches(engine, memory);
-    state.storeIntentsAs(storedTouches::toStore);
+
     this.memory = memory;
     countIntents(intents.heapBytes());
   }
 
   /**
-   * Drops the touched values from intents that were stored with them. Call it first.
+   * Drops the touched values from intents that were stored with them, as shard state 6 has them.
+   * Call it first.
    *
-   * @return whether the stored state should be replaced by a flush, because it takes too much heap
+   * @return whether it has dropped any. The engine keeps them on the heap until its next flush.
    */
   public boolean shrinkIntents() {
-    boolean fits = storedTouches.load(intents);
+    long before = intents.touchedBytes();
+    for (Intent intent : intents.all()) {
+      intents.put(intent.withoutStoredValues(Set.copyOf(intent.reads()), engine::stored));
+    }
     countIntents(intents.heapBytes());
-    return !fits;
+    return intents.touchedBytes() > before;
   }
 
   /** The shard's state is no longer in use. */
   public void close() {
     countIntents(0);
-    storedTouches.release();
   }
 
   private void countIntents(long bytes) {
@@ -227,9 +229,7 @@ public final class CommandApplier {
 
   private CommandResult prepare(
       Prepare step, Command command, boolean timely, PendingWrites pending) {
-    if (step.mode() != Prepare.Mode.CAPPED) {
-      storedTouches.allowTouches();
-    }
+
     CommandResult yes = steps.vote(step.attempt(), step.part());
     if (yes != null) {
       return yes;

@@ -14,7 +14,6 @@ import io.silkkv.raftsm.command.WallOrigins;
 import io.silkkv.raftsm.transaction.Intents;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +53,6 @@ public final class ShardState {
   private @Nullable Slice end;
   private boolean shared;
   private ShardClock clock = ShardClock.UNUSED;
-  private UnaryOperator<Intents> storedForm = UnaryOperator.identity();
 
   /** By the clock of the sessions; 0 when it never was. */
   private long watchedUntil;
@@ -200,16 +198,9 @@ public final class ShardState {
             && (ingest.clear() == null || ingest.clear().end().compareTo(end) <= 0));
   }
 
-  /** See {@link StoredTouches}. */
-  void storeIntentsAs(UnaryOperator<Intents> form) {
-    storedForm = form;
-  }
-
-  /**
-   * Equal states give equal bytes, if they store their touches alike. May read the touched values.
-   */
+  /** Equal states give equal bytes. */
   public byte[] encode() {
-    Intents stored = storedForm.apply(intents);
+
     byte[] table = sessions.encode();
     boolean timed = clock.inUse() || watchedUntil != 0 || !intents.isEmpty();
     if (end == null && !shared && !timed) {
@@ -218,14 +209,14 @@ public final class ShardState {
     Slice bound = end == null ? Slice.EMPTY : end;
     ByteWriter out = new ByteWriter(table.length + bound.length() + 50);
     if (timed) {
-      int version = timedVersion(stored);
+      int version = timedVersion();
       out.u8(version).bytes(bound).u8(shared ? 1 : 0);
       out.u64(clock.run()).varint(clock.stamps()).varint(clock.millis()).varint(watchedUntil);
       if (version >= ORIGINS_VERSION) {
         clock.origins().encode(out);
       }
       if (version >= INTENTS_VERSION) {
-        stored.encode(out);
+        intents.encode(out);
       }
     } else {
       out.u8(shared ? SHARED_VERSION : VERSION).bytes(bound);
@@ -234,8 +225,8 @@ public final class ShardState {
   }
 
   /** The lowest version with a clock that can hold it. */
-  private int timedVersion(Intents stored) {
-    if (stored.touchedBytes() > 0) {
+  private int timedVersion() {
+    if (intents.touchedBytes() > 0) {
       return TOUCHES_VERSION;
     } else if (!clock.origins().isEmpty()) {
       return ORIGINS_VERSION;

@@ -28,9 +28,9 @@ public sealed interface TransactionStep {
       implements TransactionStep {
     /** The rules by which a shard votes. The log carries them, so that all replicas agree. */
     public enum Mode {
-      /** For feature level 6: the shard refuses once its intents have 4 MiB. */
+      /** Only in logs of 0.1.0: the shard refuses once its intents have 4 MiB. */
       CAPPED,
-      /** The leader's node has found memory for the intent. From feature level 7 on. */
+      /** The leader's node has found memory for the intent. */
       BUDGETED,
       /**
        * Like {@link #BUDGETED}, but all other parts have voted yes, and this one has all
@@ -46,11 +46,6 @@ public sealed interface TransactionStep {
       if (spans.size() > Long.SIZE || part < 0 || part >= spans.size()) {
         throw new IllegalArgumentException("there is no part " + part + " of " + spans.size());
       }
-    }
-
-    /** For feature level 6. */
-    public Prepare(Attempt attempt, List<Span> spans, int part, long counters, List<Slice> reads) {
-      this(attempt, spans, part, counters, reads, Mode.CAPPED);
     }
 
     /** Whether a yes commits the attempt. Such a prepare takes no lock. */

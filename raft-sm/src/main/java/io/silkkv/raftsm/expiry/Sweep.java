@@ -14,7 +14,6 @@ import io.silkkv.raftsm.expiry.DueKeys.Due;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -80,10 +79,8 @@ public final class Sweep {
    * What the sweeps of a node share.
    *
    * @param memoryBytes how much heap each may take now
-   * @param hints whether all nodes understand an {@link Update.Expire} with what the leader read
    */
-  public record Shared(
-      LongSupplier memoryBytes, ExpiryDebt debt, BooleanSupplier hints, LongSupplier nanoTime) {}
+  public record Shared(LongSupplier memoryBytes, ExpiryDebt debt, LongSupplier nanoTime) {}
 
   public Sweep(StorageEngine engine, Shared node) {
     this.engine = engine;
@@ -183,10 +180,8 @@ public final class Sweep {
   /** The reads of one step. */
   private final class Search {
     private final long now;
-    private final boolean hints = node.hints().getAsBoolean();
 
-    /** Without hints each delete costs the followers a read, so batches stay small. */
-    private final int factor = late && hints ? LATE_FACTOR : 1;
+    private final int factor = late ? LATE_FACTOR : 1;
 
     /** By key: a lookup and the scan may find the same. */
     private final Map<Slice, Update> deletes = new LinkedHashMap<>();
@@ -222,21 +217,11 @@ public final class Sweep {
         long deadline = sought + Math.max(factor * PART_NANOS, SCAN_PER_SEEK * (sought - start));
         for (boolean more = true; more && cursor.valid(); cursor.next()) {
           if (cursor.live()) {
-            meet(view, cursor);
+            judge(view, cursor.key(), cursor.expiresAt());
           }
           more = hasRoom() && nanos() - deadline < 0;
         }
         return cursor.valid() ? cursor.key().copy() : null;
-      }
-    }
-
-    private void meet(ReadView view, Cursor cursor) {
-      long expiresAt = cursor.expiresAt();
-      if (!hints && VersionedValue.isOver(expiresAt, now)) {
-        // Caches the blocks that the apply thread will need.
-        lookUp(view, cursor.key());
-      } else {
-        judge(view, cursor.key(), expiresAt);
       }
     }
 
@@ -250,9 +235,7 @@ public final class Sweep {
     private void judge(ReadView view, Slice key, long expiresAt) {
       if (VersionedValue.isOver(expiresAt, now)) {
         Slice kept = key.copy();
-        deletes.put(
-            kept,
-            hints ? new Update.Expire(kept, expiresAt, view.sequence()) : new Update.Expire(kept));
+        deletes.put(kept, new Update.Expire(kept, expiresAt, view.sequence()));
         keyBytes += key.length();
         return;
       }

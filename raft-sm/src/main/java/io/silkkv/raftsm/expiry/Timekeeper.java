@@ -59,12 +59,8 @@ public final class Timekeeper {
   /** Written by the thread that ticks. */
   private volatile int grace = FIRST_GRACE_TICKS;
 
-  /**
-   * What the shards of a node share.
-   *
-   * @param allowed whether all nodes understand origins
-   */
-  public record Means(WallClocks walls, BooleanSupplier allowed, LongSupplier nanoTime) {}
+  /** What the shards of a node share. */
+  public record Means(WallClocks walls, LongSupplier nanoTime) {}
 
   /** The group that carries the shard now. */
   public interface Log {
@@ -196,10 +192,7 @@ public final class Timekeeper {
 
   private TimeStamp stamp() {
     TimeStamp stamp = clock.stamp();
-    ShardClock logged = clock.logged();
-    // Logged origins prove the feature level to a node whose map is outdated.
-    boolean counts = !logged.origins().isEmpty() || means.allowed().getAsBoolean();
-    WallOrigins origins = counts ? witnesses(logged).origins(stamp.millis()) : null;
+    WallOrigins origins = witnesses(clock.logged()).origins(stamp.millis());
     return origins == null ? stamp : stamp.with(origins);
   }
 

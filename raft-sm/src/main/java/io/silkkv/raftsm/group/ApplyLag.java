@@ -43,7 +43,7 @@ public final class ApplyLag {
    * @param bytesPerSecond the log that it has applied in the last second
    */
   public record Report(long appliedIndex, long lagMillis, long bytesPerSecond) {
-    /** Stands for a replica that has not reported, as one before 0.4.0 never does. */
+    /** Stands for a replica that has not reported. */
     private static final Report NONE = new Report(-1, 0, 0);
 
     public boolean isFarBehind() {

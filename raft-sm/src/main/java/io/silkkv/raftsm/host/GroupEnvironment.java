@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
  * @param later runs tasks that may block after a delay
  * @param rostersChanged runs after each change of a roster, before the event; must be quick
  * @param loggedBytes counts entries that are written to the logs
- * @param compressesEntries whether a leader may compress its entries now; must not wait
+ * @param compressesEntries whether a leader compresses its entries; must not wait
  */
 public record GroupEnvironment(
     FileSystem files,

@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The splits and merges that a group's replica prepares. The leader also waits for its followers,
- * for a limited time. It does not wait for one that is silent, in repair, or of a release that does
- * not prepare.
+ * for a limited time. It does not wait for one that is silent or in repair.
  *
  * <p>Thread-safe; no method waits.
  */
@@ -253,7 +252,7 @@ public final class Preparations implements AutoCloseable {
       CompletableFuture<Boolean> ready =
           copies
               .progress(state.roster().group(), peer)
-              .thenApply(said -> said.isEmpty() || !said.get().hasYetToPrepare(newShardId))
+              .thenApply(said -> !said.hasYetToPrepare(newShardId))
               .exceptionally(silent -> true);
       all = all.thenCombine(ready, Boolean::logicalAnd);
     }

@@ -7,17 +7,14 @@ import io.silkkv.raftsm.transfer.Progress;
 import io.silkkv.raftsm.transfer.RemoteCheckpoint;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.jspecify.annotations.Nullable;
 
 /** Copies that come through the transfer service of other nodes. */
 public record FetchedCopies(CheckpointFetcher fetcher) implements PeerCopies {
   @Override
-  public @Nullable Roster roster(long group, String peerId, long minIndex) throws IOException {
-    byte[] bytes = fetcher.roster(group, peerId, minIndex);
-    return bytes == null ? null : Roster.decode(group, bytes);
+  public Roster roster(long group, String peerId, long minIndex) throws IOException {
+    return Roster.decode(group, fetcher.roster(group, peerId, minIndex));
   }
 
   @Override
@@ -32,7 +29,7 @@ public record FetchedCopies(CheckpointFetcher fetcher) implements PeerCopies {
   }
 
   @Override
-  public CompletableFuture<Optional<Progress>> progress(long group, String peerId) {
+  public CompletableFuture<Progress> progress(long group, String peerId) {
     return fetcher.progress(group, peerId);
   }
 

@@ -1,6 +1,5 @@
 package io.silkkv.raftsm.repair;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.Position;
@@ -42,8 +41,7 @@ public final class GroupFetch {
 
   /** Whether the log from its first entry on is not enough: shards may have come with data. */
   boolean isFounded(String peerId) throws IOException {
-    Roster roster = copies.roster(group, peerId, -1);
-    return roster != null && roster.founded();
+    return copies.roster(group, peerId, -1).founded();
   }
 
   /**
@@ -54,9 +52,7 @@ public final class GroupFetch {
   public Position run(String peerId, long minIndex, boolean urgent, BooleanSupplier wanted)
       throws IOException, InterruptedException {
     Roster roster = copies.roster(group, peerId, minIndex);
-    if (roster == null) {
-      roster = Roster.solo(group, Position.of(shard(group, peerId, minIndex, urgent).flushed()));
-    }
+
     if (roster.index() < minIndex) {
       throw new IOException(
           "the checkpoint of "
@@ -83,8 +79,7 @@ public final class GroupFetch {
     return roster.position();
   }
 
-  @CanIgnoreReturnValue
-  private ReplicaStore shard(long shardId, String peerId, long index, boolean urgent)
+  private void shard(long shardId, String peerId, long index, boolean urgent)
       throws IOException, InterruptedException {
     ReplicaStore store = state.stores().get(shardId);
     store
@@ -99,7 +94,6 @@ public final class GroupFetch {
     if (store.flushed().index() < index && store.flushes().flush().join().index() < index) {
       throw new IOException("the copy of shard " + shardId + " ends before index " + index);
     }
-    return store;
   }
 
   /** Frees the space of what attempts left, also those of an earlier process. */

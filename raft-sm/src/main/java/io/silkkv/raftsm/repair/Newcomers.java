@@ -6,7 +6,6 @@ import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.transfer.Progress;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,7 +56,7 @@ public final class Newcomers {
     }
     Map<String, Long> followed = new ConcurrentHashMap<>();
     var unused =
-        askAll(peers, (peer, said) -> said.ifPresent(it -> followed.put(peer, it.followedIndex())))
+        askAll(peers, (peer, said) -> followed.put(peer, said.followedIndex()))
             .whenComplete((done, silent) -> begin(next, expected, voters, followed));
     return next.change();
   }
@@ -96,8 +95,7 @@ public final class Newcomers {
         askAll(
                 now.peers(),
                 (peer, said) -> {
-                  // An older release copies all shards before it follows the log.
-                  if (said.map(it -> it.wholeIndex() >= now.index()).orElse(true)) {
+                  if (said.wholeIndex() >= now.index()) {
                     whole.add(peer);
                   }
                 })
@@ -110,8 +108,7 @@ public final class Newcomers {
                 });
   }
 
-  private CompletableFuture<Void> askAll(
-      List<String> peers, BiConsumer<String, Optional<Progress>> answer) {
+  private CompletableFuture<Void> askAll(List<String> peers, BiConsumer<String, Progress> answer) {
     return CompletableFuture.allOf(
         peers.stream()
             .map(peer -> copies.progress(group, peer).thenAccept(said -> answer.accept(peer, said)))

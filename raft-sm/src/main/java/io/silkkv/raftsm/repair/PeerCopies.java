@@ -8,17 +8,15 @@ import io.silkkv.raftsm.transfer.Progress;
 import io.silkkv.raftsm.transfer.RemoteCheckpoint;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** What replicas fetch from each other: the border to the network. Calls without a future block. */
 public interface PeerCopies {
-  /** A peer's roster that reaches an index; null when its release knows solo groups only. */
-  @Nullable Roster roster(long group, String peerId, long minIndex) throws IOException;
+  /** A peer's roster that reaches an index. */
+  Roster roster(long group, String peerId, long minIndex) throws IOException;
 
-  /** Empty when the peer's release does not tell; fails when it does not answer. */
-  CompletableFuture<Optional<Progress>> progress(long group, String peerId);
+  /** Fails when the peer does not answer. */
+  CompletableFuture<Progress> progress(long group, String peerId);
 
   /**
    * Fetches a checkpoint into a directory. What an interrupted fetch left there is used again where

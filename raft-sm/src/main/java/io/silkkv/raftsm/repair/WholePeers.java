@@ -53,7 +53,6 @@ public final class WholePeers {
    * no obstacle, because then the group needs this one most. Blocks.
    */
   public boolean allowFollowing(String source) {
-    // A leader of an older release would give a new replica its vote at once.
     if (ask(source).join().isEmpty()) {
       return false;
     }
@@ -118,6 +117,9 @@ public final class WholePeers {
   }
 
   private CompletableFuture<Optional<Progress>> ask(String peerId) {
-    return copies.progress(group, peerId).exceptionally(silent -> Optional.empty());
+    return copies
+        .progress(group, peerId)
+        .thenApply(Optional::of)
+        .exceptionally(silent -> Optional.empty());
   }
 }

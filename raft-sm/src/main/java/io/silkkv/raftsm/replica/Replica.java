@@ -9,7 +9,6 @@ import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.IntentMemory;
@@ -121,13 +120,6 @@ public interface Replica {
    * after a read of {@link #engine()}: what was found from here on counts for nothing.
    */
   @Nullable Slice end();
-
-  /**
-   * Gives keys to a new shard in a new group, at the leader of a group that is not founded; every
-   * replica makes that of the new shard on its own node. Completes and fails like {@link #propose};
-   * may be repeated.
-   */
-  CompletableFuture<CommandResult> split(Split split);
 
   /** Figures of this moment; those about Raft are the group's. */
   ReplicaState state();

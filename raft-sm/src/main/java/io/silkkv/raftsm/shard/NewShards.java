@@ -36,12 +36,14 @@ import org.slf4j.LoggerFactory;
 public final class NewShards {
   private static final Logger LOG = LoggerFactory.getLogger(NewShards.class);
   private final StoreSetup setup;
+  private final ShardStores stores;
 
   /** One of two shards that are merged, as it was at an index. */
   public record Parent(ReplicaStore store, long index, Slice start, Slice end) {}
 
-  NewShards(StoreSetup setup) {
+  NewShards(StoreSetup setup, ShardStores stores) {
     this.setup = setup;
+    this.stores = stores;
   }
 
   /** Opens an early child from what its parent has flushed. The parent goes on meanwhile. */
@@ -105,19 +107,23 @@ public final class NewShards {
   }
 
   /**
-   * Leaves a copy for a new solo group, unopened: an engine that was opened tells of a lost log.
+   * Leaves a copy for a new solo group, unopened: an engine that was opened tells of a lost log. A
+   * group that is open here already fetches the shard from its peers instead.
    *
-   * @return whether the new shard has data now
+   * @return whether the parent may give the keys away
    */
   public boolean layDown(ReplicaStore parent, long index, long shardId) throws IOException {
     CheckpointSwap child = setup.directories(shardId);
-    if (!child.exists()) {
-      Path made = child.scratch(MADE);
-      if (parent.checkpoints().copyAt(index, engine -> engine.checkpoint(made)) != null) {
-        child.commit(made);
-      }
+    if (child.exists()) {
+      return true;
     }
-    return child.exists();
+    Path made = child.scratch(MADE);
+    if (parent.checkpoints().copyAt(index, engine -> engine.checkpoint(made)) == null) {
+      return false;
+    }
+    stores.unlessClaimed(shardId, () -> child.commit(made));
+    child.deleteDirectory(made);
+    return true;
   }
 
   /**

@@ -5,6 +5,7 @@ import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.router.Shard;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -173,7 +174,7 @@ public final class ShardStores implements AutoCloseable {
     }
 
     public NewShards newShards() {
-      return new NewShards(setup);
+      return new NewShards(setup, ShardStores.this);
     }
   }
 
@@ -250,6 +251,31 @@ public final class ShardStores implements AutoCloseable {
           }
           return null;
         });
+  }
+
+  /** Changes the files of a shard that no group has claimed. None can claim it meanwhile. */
+  void unlessClaimed(long shardId, FileChange change) throws IOException {
+    try {
+      stores.compute(
+          shardId,
+          (id, known) -> {
+            try {
+              if (known == null || known.claims() == 0) {
+                change.run();
+              }
+              return known;
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  @FunctionalInterface
+  interface FileChange {
+    void run() throws IOException;
   }
 
   /** What else goes with a shard. */

@@ -114,12 +114,6 @@ public record Intent(
     return new Intent(attempt, spans, parts, committed, session, reads, lean, counters, expiresAt);
   }
 
-  /** The opposite of {@link #withoutStoredValues}. */
-  public Intent withValues(Function<Slice, @Nullable VersionedValue> stored) {
-    List<PreparedWrite> whole = mutations(stored).stream().map(PreparedWrite::of).toList();
-    return new Intent(attempt, spans, parts, committed, session, reads, whole, counters, expiresAt);
-  }
-
   /**
    * What its commit writes.
    *

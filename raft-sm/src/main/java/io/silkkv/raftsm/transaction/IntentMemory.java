@@ -15,9 +15,6 @@ public final class IntentMemory {
   private final long limitBytes;
   private final AtomicLong usedBytes = new AtomicLong();
 
-  /** Used in the node's memory only. */
-  private final AtomicLong storedBytes = new AtomicLong();
-
   /** Of a node. */
   public IntentMemory(long limitBytes) {
     this(null, limitBytes);
@@ -53,21 +50,5 @@ public final class IntentMemory {
   /** Negative beyond the limit. */
   public long freeBytes() {
     return limitBytes - usedBytes();
-  }
-
-  /**
-   * Counts touched values in the stored state of a shard, unless the node's would exceed twice its
-   * limit.
-   */
-  public boolean tryStore(long bytes) {
-    boolean fits = node().storedBytes.addAndGet(bytes) / 2 <= node().limitBytes;
-    if (!fits) {
-      releaseStored(bytes);
-    }
-    return fits;
-  }
-
-  public void releaseStored(long bytes) {
-    node().storedBytes.addAndGet(-bytes);
   }
 }

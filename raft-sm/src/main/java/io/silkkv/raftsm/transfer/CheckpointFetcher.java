@@ -1,7 +1,6 @@
 package io.silkkv.raftsm.transfer;
 
 import io.grpc.Channel;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.engine.api.LogPosition;
@@ -14,14 +13,12 @@ import io.silkkv.v1.GetRosterRequest;
 import io.silkkv.v1.TransferGrpc;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Pulls checkpoints from other nodes. A stream that breaks or stalls is opened again at the offset
@@ -109,8 +106,8 @@ public final class CheckpointFetcher {
     new Fetch(files, channels.apply(peerId), options, true, tools).suspect(shardId, name);
   }
 
-  /** The bytes of a peer's roster; null when its release has none. Blocks. */
-  public byte @Nullable [] roster(long group, String fromPeerId, long minIndex) throws IOException {
+  /** The bytes of a peer's roster. Blocks. */
+  public byte[] roster(long group, String fromPeerId, long minIndex) throws IOException {
     try {
       return TransferGrpc.newBlockingStub(channels.apply(fromPeerId))
           .withDeadlineAfter(options.stallLimit().toNanos(), TimeUnit.NANOSECONDS)
@@ -118,39 +115,30 @@ public final class CheckpointFetcher {
           .getRoster()
           .toByteArray();
     } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-        return null;
-      }
+
       throw new IOException(
           fromPeerId + " gives no roster of group " + group + ": " + e.getStatus(), e);
     }
   }
 
-  /** Empty when the peer's release does not tell. Fails when it does not answer in a second. */
-  public CompletableFuture<Optional<Progress>> progress(long group, String peerId) {
-    CompletableFuture<Optional<Progress>> result = new CompletableFuture<>();
+  /** Fails when the peer does not answer in a second. */
+  public CompletableFuture<Progress> progress(long group, String peerId) {
+    CompletableFuture<Progress> result = new CompletableFuture<>();
     StreamObserver<GetProgressResponse> answer =
         new StreamObserver<>() {
           @Override
           public void onNext(GetProgressResponse said) {
             result.complete(
-                Optional.of(
-                    new Progress(
-                        said.getWholeIndex(),
-                        said.getNeedsCopy(),
-                        said.getFollowedIndex(),
-                        said.getPrepares() ? said.getPreparedList() : null)));
+                new Progress(
+                    said.getWholeIndex(),
+                    said.getNeedsCopy(),
+                    said.getFollowedIndex(),
+                    said.getPrepares() ? said.getPreparedList() : null));
           }
 
           @Override
           public void onError(Throwable failure) {
-            // A node with access control refuses a call that it does not know.
-            Status.Code code = Status.fromThrowable(failure).getCode();
-            if (code == Status.Code.UNIMPLEMENTED || code == Status.Code.PERMISSION_DENIED) {
-              result.complete(Optional.empty());
-            } else {
-              result.completeExceptionally(failure);
-            }
+            result.completeExceptionally(failure);
           }
 
           @Override

@@ -58,9 +58,6 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointService.class);
   static final String CHECKPOINTS = "checkpoints";
 
-  /** The version of a shard's state is the first byte of the engine's attachment. */
-  private static final int NEWEST_STATE_OF_LEVEL_6 = 7;
-
   /** Time to take a checkpoint, and time to swap it in and ask for the log after it. */
   private static final Duration MOMENT = Duration.ofSeconds(60);
 
@@ -298,24 +295,9 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     }
   }
 
-  /** A receiver cannot start with a shard state that it cannot decode. */
-  private static void requireKnownState(OpenCheckpointRequest request, CheckpointSource source) {
-    if (request.getFeatureLevel() == 0) {
-      byte[] state = source.engine().attachment();
-      if (state.length > 0 && state[0] > NEWEST_STATE_OF_LEVEL_6) {
-        throw status(
-            Status.FAILED_PRECONDITION,
-            "shard "
-                + request.getShardId()
-                + " is stored in a newer format for now; upgrade the receiver, or try again later");
-      }
-    }
-  }
-
   private OpenCheckpointResponse take(
       OpenCheckpointRequest request, CheckpointSource source, long minIndex) {
     long shardId = request.getShardId();
-    requireKnownState(request, source);
     UUID id = environment.platform().newId();
     PinnedFiles pinned;
     try {
@@ -324,13 +306,7 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     } catch (IOException e) {
       throw status(Status.INTERNAL, "cannot take a checkpoint of shard " + shardId + ": " + e);
     }
-    try {
-      // A flush may have ended meanwhile.
-      requireKnownState(request, source);
-    } catch (RuntimeException e) {
-      pinned.close();
-      throw e;
-    }
+
     long index = pinned.position().index();
     if (index < minIndex) {
       pinned.close();

@@ -13,7 +13,7 @@ import io.silkkv.engine.io.WritableFile;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.transfer.FetchPlan.Item;
 import io.silkkv.raftsm.transport.ReplicationMeter;
-import io.silkkv.router.Feature;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.pace.Backoff;
 import io.silkkv.router.pace.RateLimit;
 import io.silkkv.v1.CheckFileRequest;
@@ -232,7 +232,7 @@ final class Fetch {
     }
   }
 
-  /** Null when the peer does not tell, as one of an older release. */
+  /** Null when the peer does not tell. */
   private byte @Nullable [] digest(FetchPlan plan, Item item) throws CheckpointGone {
     try {
       return TransferGrpc.newBlockingStub(channel)
@@ -280,7 +280,7 @@ final class Fetch {
     return OpenCheckpointRequest.newBuilder()
         .setShardId(shardId)
         .setMinIndex(minIndex)
-        .setFeatureLevel(Feature.SUPPORTED_LEVEL);
+        .setFeatureLevel(FeatureLevel.CURRENT);
   }
 
   private FetchPlan open(long shardId, String peerId, long minIndex) throws InterruptedException {

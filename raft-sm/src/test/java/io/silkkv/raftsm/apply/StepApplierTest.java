@@ -154,7 +154,8 @@ class StepApplierTest {
   @Test
   void theHomePartRemembersTheCountersOfAllParts() {
     Command add = Command.updating(CALL, List.of(), List.of(new Update.Increment(key("b"), 5, 0)));
-    assertThat(shard.apply(add.as(new Prepare(FIRST, SPANS, 0, 0b10, List.of()))))
+    assertThat(
+            shard.apply(add.as(new Prepare(FIRST, SPANS, 0, 0b10, List.of(), Prepare.Mode.CAPPED))))
         .isEqualTo(new Prepared(Map.of(1, 5L)));
     assertThat(shard.apply(add)).as("a retry as a plain write").isEqualTo(LOCKED);
 
@@ -162,7 +163,9 @@ class StepApplierTest {
 
     CommandResult outcome = new Counted(0, List.of(7L, 5L));
     assertThat(shard.apply(add)).isEqualTo(outcome);
-    assertThat(shard.apply(add.as(new Prepare(SECOND, SPANS, 0, 0b10, List.of()))))
+    assertThat(
+            shard.apply(
+                add.as(new Prepare(SECOND, SPANS, 0, 0b10, List.of(), Prepare.Mode.CAPPED))))
         .isEqualTo(new Repeated(outcome));
   }
 
@@ -234,7 +237,10 @@ class StepApplierTest {
 
   @Test
   void anAbortCountsOnlyTheReadsThatStayedLocked() {
-    shard.apply(step(new Prepare(FIRST, SPANS, 0, 0, List.of(key("b"), key("e"), key("f")))));
+    shard.apply(
+        step(
+            new Prepare(
+                FIRST, SPANS, 0, 0, List.of(key("b"), key("e"), key("f")), Prepare.Mode.CAPPED)));
     Shard right = shard.split("d");
     shard.apply(commit(FIRST, "b"));
 
@@ -437,7 +443,9 @@ class StepApplierTest {
             List.of(
                 new Update.Increment(key("b"), 5, 9),
                 new Update.Plain(new WriteBatch.Delete(key("f")))));
-    shard.applyAll(all.as(new Prepare(FIRST, SPANS, 0, 1, List.of())), inquire(SECOND, 0));
+    shard.applyAll(
+        all.as(new Prepare(FIRST, SPANS, 0, 1, List.of(), Prepare.Mode.CAPPED)),
+        inquire(SECOND, 0));
     String client = "00000000000000010000000000000001";
     String hex =
         "06"
@@ -512,7 +520,7 @@ class StepApplierTest {
       List<Condition> conditions,
       Update... updates) {
     return Command.updating(session, conditions, List.of(updates))
-        .as(new Prepare(attempt, SPANS, part, 0, List.of()));
+        .as(new Prepare(attempt, SPANS, part, 0, List.of(), Prepare.Mode.CAPPED));
   }
 
   private static Command budgeted(Attempt attempt, Update... updates) {

@@ -27,7 +27,13 @@ class StepCodecTest {
   @Test
   void theFormatsOfStepsDoNotChange() {
     assertFormat(
-        new Prepare(ATTEMPT, List.of(new Span(A, B), new Span(Z, Z)), 1, 5, List.of(Z)),
+        new Prepare(
+            ATTEMPT,
+            List.of(new Span(A, B), new Span(Z, Z)),
+            1,
+            5,
+            List.of(Z),
+            Prepare.Mode.CAPPED),
         "01" + ATTEMPT_HEX + "02" + "01610162" + "017a00" + "01" + "0000000000000005" + "01017a");
     String vote = ATTEMPT_HEX + "01" + "016100" + "00" + "0000000000000001" + "00";
     List<Span> spans = List.of(new Span(A, A));

@@ -31,8 +31,6 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SweepTest {
   private static final int KEYS = 1_500;
@@ -55,11 +53,10 @@ class SweepTest {
     resources.close();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void deletesEachKeyOnceItIsDueAlthoughFewFitIntoMemory(boolean hints) {
+  @Test
+  void deletesEachKeyOnceItIsDueAlthoughFewFitIntoMemory() {
     RandomGenerator random = seeded.random();
-    Sweep sweep = sweep(LITTLE_MEMORY, hints);
+    Sweep sweep = sweep(LITTLE_MEMORY);
     long[] expiresAt = new long[KEYS];
     for (int now = 0; now <= 600; now += 50) {
       for (int i = 0; now <= 200 && i < KEYS; i++) {
@@ -85,7 +82,7 @@ class SweepTest {
     apply(store, 0, puts(0, 500, 8 << 10));
     store.flushes().flush().join();
 
-    assertThat(drain(sweep(LITTLE_MEMORY, true), 10)).isEqualTo(500);
+    assertThat(drain(sweep(LITTLE_MEMORY), 10)).isEqualTo(500);
 
     assertThat(reads.bytes(IoClass.EXPIRY, Direction.READ)).isBetween(1L, 500L * 100);
     assertThat(reads.bytes(IoClass.CLIENT_READ, Direction.READ)).isZero();
@@ -96,7 +93,7 @@ class SweepTest {
     apply(store, 0, puts(0, 4_000, 2 << 10));
     store.flushes().flush().join();
 
-    assertThat(drain(sweep(LITTLE_MEMORY, true), 10)).isEqualTo(4_000);
+    assertThat(drain(sweep(LITTLE_MEMORY), 10)).isEqualTo(4_000);
 
     assertThat(reads.operations(IoClass.EXPIRY, Direction.READ)).isLessThan(4_000 / 40);
     assertThat(reads.bytes(IoClass.EXPIRY, Direction.READ)).isLessThan(10 << 20);
@@ -105,7 +102,7 @@ class SweepTest {
 
   @Test
   void aScanHelpsLookupsThatAreBehind() {
-    Sweep sweep = sweep(Long.MAX_VALUE, true);
+    Sweep sweep = sweep(Long.MAX_VALUE);
     drain(sweep, 0);
     apply(store, 0, puts(0, 4_000, 2 << 10));
     store.flushes().flush().join();
@@ -119,7 +116,7 @@ class SweepTest {
   @Test
   void hintsChangeNoOutcomeWhateverComesBetweenTheReadAndTheDelete() {
     RandomGenerator random = seeded.random();
-    Sweep sweep = sweep(LITTLE_MEMORY / 4, true);
+    Sweep sweep = sweep(LITTLE_MEMORY / 4);
     try (ReplicaStore plain = open("/plain")) {
       for (int now = 1; now < 300; now++) {
         List<Update> deletes = sweep.step(now);
@@ -146,7 +143,7 @@ class SweepTest {
 
   @Test
   void aWriterThatIsFasterThanTheSweepIsSlowedDownButRenewalsAreNot() {
-    Sweep sweep = sweep(LITTLE_MEMORY, true);
+    Sweep sweep = sweep(LITTLE_MEMORY);
     int batch = 2 * Sweep.LATE_STEP_KEYS;
     int written = 0;
     int deleted = 0;
@@ -188,8 +185,8 @@ class SweepTest {
         Stores.setup(files, Path.of(directory), Stores.lsm(resources), SessionOptions.DEFAULT));
   }
 
-  private Sweep sweep(long memoryBytes, boolean hints) {
-    var shared = new Sweep.Shared(() -> memoryBytes, new ExpiryDebt(), () -> hints, this::nanoTime);
+  private Sweep sweep(long memoryBytes) {
+    var shared = new Sweep.Shared(() -> memoryBytes, new ExpiryDebt(), this::nanoTime);
     Sweep sweep = new Sweep(store.engine(), shared);
     store.expiry().sweepBy(sweep);
     return sweep;

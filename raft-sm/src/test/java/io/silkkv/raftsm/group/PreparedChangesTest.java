@@ -387,7 +387,7 @@ class PreparedChangesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"prepared", "silent", "old", "late"})
+  @ValueSource(strings = {"prepared", "silent", "late"})
   void theLeaderWaitsForAFollowerUntilItIs(String what) throws IOException {
     try (SimulatedNode follower = new SimulatedNode(new MemFileSystem(), history.logs)) {
       follower.catchUp(seeded.random());
@@ -402,7 +402,7 @@ class PreparedChangesTest {
       switch (what) {
         case "prepared" -> follower.prepare(2, divide, 5, () -> {});
         case "silent" -> leader.silent.add("peer");
-        case "old" -> follower.isOld = true;
+
         default -> {
           for (int tick = 0; tick < 50; tick++) {
             leader.tick();

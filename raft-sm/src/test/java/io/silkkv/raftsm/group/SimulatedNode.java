@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -56,9 +55,6 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
 
   /** Whether {@link #catchUp} prepares the splits and merges that it is about to apply. */
   boolean looksAhead;
-
-  /** Whether it tells its progress as a release that does not prepare. */
-  boolean isOld;
 
   /** Peer ids that do not tell their progress. */
   final Set<String> silent = new HashSet<>();
@@ -251,18 +247,17 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   }
 
   @Override
-  public CompletableFuture<Optional<Progress>> progress(long group, String peerId) {
+  public CompletableFuture<Progress> progress(long group, String peerId) {
     GroupState there = peer.group(group);
     long index = there.roster().index();
     return silent.contains(peerId)
         ? CompletableFuture.failedFuture(new IOException(peerId + " is silent"))
         : CompletableFuture.completedFuture(
-            Optional.of(
-                new Progress(
-                    there.isWhole() ? index : -1,
-                    !there.isWhole(),
-                    index,
-                    peer.isOld ? null : peer.preparations(group).prepared())));
+            new Progress(
+                there.isWhole() ? index : -1,
+                !there.isWhole(),
+                index,
+                peer.preparations(group).prepared()));
   }
 
   @Override

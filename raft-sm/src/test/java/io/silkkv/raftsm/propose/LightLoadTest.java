@@ -158,7 +158,12 @@ class LightLoadTest extends BatcherFixture {
               command("part", 1)
                   .as(
                       new TransactionStep.Prepare(
-                          ATTEMPT, List.of(span, span), part, 0, List.of())));
+                          ATTEMPT,
+                          List.of(span, span),
+                          part,
+                          0,
+                          List.of(),
+                          TransactionStep.Prepare.Mode.BUDGETED)));
     }
   }
 

@@ -9,7 +9,6 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,7 @@ class NewcomersTest {
       List.of(new PeerSpec("n1", "h:1"), new PeerSpec("n2", "h:2"));
 
   private final List<String> asked = new ArrayList<>();
-  private CompletableFuture<Optional<Progress>> answer = new CompletableFuture<>();
+  private CompletableFuture<Progress> answer = new CompletableFuture<>();
   private final Newcomers newcomers =
       new Newcomers(
           2,
@@ -38,11 +37,11 @@ class NewcomersTest {
     assertThat(newcomers.change(BEFORE, AFTER, 10)).isCompletedExceptionally();
     assertThat(asked).isEmpty();
 
-    answer.complete(Optional.of(new Progress(9, true, 10)));
+    answer.complete(new Progress(9, true, 10));
     newcomers.tick();
     assertThat(asked).containsExactly("holdBack", "changeMembers");
 
-    answer = CompletableFuture.completedFuture(Optional.of(new Progress(10, false, 10)));
+    answer = CompletableFuture.completedFuture(new Progress(10, false, 10));
     newcomers.tick();
     assertThat(asked).endsWith("letVote");
     assertThat(first).isNotDone();

@@ -9,15 +9,16 @@ import io.silkkv.engine.api.EngineListener;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.group.Position;
 import io.silkkv.raftsm.group.Roster;
 import io.silkkv.raftsm.shard.Stores;
 import io.silkkv.raftsm.transfer.Progress;
 import io.silkkv.raftsm.transfer.RemoteCheckpoint;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,6 +29,8 @@ public final class PlayedPeers implements PeerCopies {
   private final EngineResources resources;
   private final List<Request> requests = new CopyOnWriteArrayList<>();
   private final BlockingQueue<LogPosition> answers = new LinkedBlockingQueue<>();
+
+  private volatile LogPosition given;
 
   /** What a replica asked for. */
   public record Request(String from, long minIndex) {}
@@ -49,9 +52,20 @@ public final class PlayedPeers implements PeerCopies {
     answers.add(new LogPosition(term, index, 0));
   }
 
+  /** The question whether the group is founded needs no answer of the test. */
   @Override
-  public Roster roster(long group, String peerId, long minIndex) {
-    return null;
+  public Roster roster(long group, String peerId, long minIndex) throws IOException {
+    if (minIndex < 0) {
+      return Roster.solo(group, Position.NONE);
+    }
+    requests.add(new Request(peerId, minIndex));
+    try {
+      given = answers.take();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
+    }
+    return Roster.solo(group, Position.of(given));
   }
 
   @Override
@@ -59,8 +73,7 @@ public final class PlayedPeers implements PeerCopies {
       long shardId, String peerId, long minIndex, Path incoming, boolean urgent)
       throws IOException, InterruptedException {
     resources.files().createDirectories(incoming);
-    requests.add(new Request(peerId, minIndex));
-    LogPosition position = answers.take();
+
     try (StorageEngine engine =
         Stores.lsm(resources)
             .open(
@@ -82,14 +95,14 @@ public final class PlayedPeers implements PeerCopies {
                     throw cause;
                   }
                 })) {
-      engine.write(new WriteBatch(), position);
+      engine.write(new WriteBatch(), given);
       return engine.rotate(new byte[0]).join();
     }
   }
 
   @Override
-  public CompletableFuture<Optional<Progress>> progress(long group, String peerId) {
-    return CompletableFuture.completedFuture(Optional.empty());
+  public CompletableFuture<Progress> progress(long group, String peerId) {
+    return CompletableFuture.failedFuture(new IOException(peerId + " is silent"));
   }
 
   @Override

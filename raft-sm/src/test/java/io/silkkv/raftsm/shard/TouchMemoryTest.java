@@ -35,9 +35,6 @@ class TouchMemoryTest {
       EngineResources.create(files, 64L << 20, 1L << 20, System::nanoTime, 1);
   private final ApplyMemory ample = new ApplyMemory(1L << 30);
 
-  /** Stores 2 MiB of touched values. */
-  private final ApplyMemory scarce = new ApplyMemory(8 << 20);
-
   @AfterEach
   void close() {
     resources.close();
@@ -56,29 +53,13 @@ class TouchMemoryTest {
   }
 
   @Test
-  void theShardsOfANodeShareTheLimitOfStoredValues() {
-    try (ReplicaStore first = open(1, scarce);
-        ReplicaStore second = open(2, scarce)) {
-      assertThat(touch(first, 2)).isEqualTo(touch(second, 2));
-      assertThat(List.of(flushedVersion(first), flushedVersion(second))).containsExactly(6, 8);
-
-      assertThat(apply(first, commit(1))).isEqualTo(apply(first, commit(2)));
-      assertThat(List.of(flushedVersion(first), flushedVersion(second))).containsExactly(6, 6);
-    }
-  }
-
-  @Test
-  void storedIntentsKeepTheirFormatUnlessTheyDoNotFit() {
+  void storedIntentsLackTheValuesAndStillCommitThem() {
     try (ReplicaStore store = open(1, ample)) {
       assertThat(touch(store, 3)).containsOnly(YES);
-      assertThat(flushedVersion(store)).isEqualTo(6);
-    }
-    try (ReplicaStore store = open(1, scarce)) {
-      assertThat(scarce.intents().usedBytes()).isLessThan(2000);
       store.flushes().flush().join();
       assertThat(store.engine().attachment().length).isLessThan(2000);
     }
-    try (ReplicaStore store = open(1, scarce)) {
+    try (ReplicaStore store = open(1, ample)) {
       assertThat(apply(store, commit(2))).isInstanceOf(CommandResult.Ended.class);
       assertThat(store.engine().get(key(2)).value()).isEqualTo(VALUE);
     }
@@ -86,7 +67,7 @@ class TouchMemoryTest {
 
   @Test
   void aBackupFindsATouchedValueWhoseOldTtlHasEnded() {
-    try (ReplicaStore store = open(1, scarce)) {
+    try (ReplicaStore store = open(1, ample)) {
       assertThat(touch(store, 2)).containsOnly(YES);
       PinnedShard pinned = store.pin();
       try (ReadView view = pinned.view()) {
@@ -103,16 +84,17 @@ class TouchMemoryTest {
     for (int i = 1; i <= keys; i++) {
       var unused = apply(store, write(new Update.PutFor(key(i), VALUE, 50)));
       var step =
-          new Prepare(new Attempt(1, i, 0), List.of(new Span(key(i), key(i))), 0, 0, List.of());
+          new Prepare(
+              new Attempt(1, i, 0),
+              List.of(new Span(key(i), key(i))),
+              0,
+              0,
+              List.of(),
+              Prepare.Mode.CAPPED);
       votes.add(apply(store, write(new Update.Touch(key(i), 900)).as(step)));
     }
     var unused = apply(store, write().at(new TimeStamp(1, 0, 100)));
     return votes;
-  }
-
-  private static int flushedVersion(ReplicaStore store) {
-    store.flushes().flush().join();
-    return store.engine().attachment()[0];
   }
 
   private static Command commit(int number) {

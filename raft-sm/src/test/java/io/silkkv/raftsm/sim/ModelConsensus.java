@@ -26,7 +26,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
-import org.jspecify.annotations.Nullable;
 
 /** A node's Raft library in a {@link World}. {@code ConsensusContract} holds it and Ratis alike. */
 public final class ModelConsensus implements Consensus {
@@ -126,7 +125,7 @@ public final class ModelConsensus implements Consensus {
     UUID own = founding.own();
     String named = own == null ? null : own.toString();
     if (peer != null
-        && !founding.hasAnother(peerId)
+        && !founding.shuns(peerId)
         && peer.options.peerId().equals(peerId)
         && !host.world().isRaftCut(host, peer.host)) {
       boolean unused =
@@ -136,13 +135,9 @@ public final class ModelConsensus implements Consensus {
                   peer.host,
                   () ->
                       Optional.ofNullable(peer.groups.get(number))
-                          .filter(group -> group.listens() && peer.admits(options.peerId(), named))
+                          .filter(group -> group.listens() && peer.founding.admits(named))
                           .ifPresent(delivery));
     }
-  }
-
-  private boolean admits(String peerId, @Nullable String named) {
-    return founding.admits(peerId, named);
   }
 
   boolean isDead(String peerId) {

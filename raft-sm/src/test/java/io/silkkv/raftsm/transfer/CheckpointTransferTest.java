@@ -432,23 +432,6 @@ class CheckpointTransferTest {
     }
   }
 
-  @Test
-  void aNewerShardStateGoesOnlyToAReceiverThatKnowsIt() {
-    world.shard.stateVersion = 8;
-
-    assertThatThrownBy(() -> open(TransferWorld.SHARD, 0))
-        .hasMessageContaining("upgrade the receiver");
-    assertThat(world.service().pinned()).isZero();
-
-    var request =
-        OpenCheckpointRequest.newBuilder().setShardId(TransferWorld.SHARD).setFeatureLevel(7);
-    assertThat(
-            TransferGrpc.newBlockingStub(world.channel())
-                .openCheckpoint(request.build())
-                .getFilesList())
-        .isNotEmpty();
-  }
-
   private OpenCheckpointResponse open(long shardId, long minIndex) {
     return TransferGrpc.newBlockingStub(world.channel())
         .openCheckpoint(

@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** An engine that is nothing but a directory of files; all that a checkpoint needs. */
 final class FileEngine implements StorageEngine {
-  volatile byte stateVersion = 7;
 
   private final FileSystem files;
   private final Path directory;
@@ -99,7 +98,7 @@ final class FileEngine implements StorageEngine {
 
   @Override
   public byte[] attachment() {
-    return new byte[] {stateVersion};
+    return new byte[0];
   }
 
   @Override

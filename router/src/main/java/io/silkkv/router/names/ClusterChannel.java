@@ -5,7 +5,6 @@ import io.grpc.Attributes;
 import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ClientStreamTracer;
 import io.grpc.ClientTransportFilter;
 import io.grpc.CompositeCallCredentials;
 import io.grpc.Context;
@@ -102,15 +101,12 @@ public final class ClusterChannel extends ManagedChannel {
   }
 
   /** Completes if the node at the other end belongs to the cluster. */
-  private void ask(Connection connection, CallOptions waiting, CompletableFuture<Void> checked) {
+  private void ask(Connection connection, CompletableFuture<Void> checked) {
     CallOptions options =
         CallOptions.DEFAULT
             .withCallCredentials(connection)
             .withDeadlineAfter(QUESTION_SECONDS, TimeUnit.SECONDS);
-    // An older node answers with its whole map, which on a slow link must count as a sign of life.
-    for (ClientStreamTracer.Factory tracer : waiting.getStreamTracerFactories()) {
-      options = options.withStreamTracerFactory(tracer);
-    }
+
     ClientCalls.asyncUnaryCall(
         channel.newCall(AdminGrpc.getGetShardMapMethod(), options), QUESTION, new Answer(checked));
   }
@@ -190,7 +186,7 @@ public final class ClusterChannel extends ManagedChannel {
       Connection connection = Objects.requireNonNull(request.getTransportAttrs().get(CONNECTION));
       var unused =
           connection
-              .check(next -> questions.run(() -> ask(connection, request.getCallOptions(), next)))
+              .check(next -> questions.run(() -> ask(connection, next)))
               .whenComplete(
                   (same, failure) -> {
                     if (failure == null || passesUnchecked(request, failure)) {

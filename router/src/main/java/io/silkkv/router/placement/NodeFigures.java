@@ -4,7 +4,6 @@ package io.silkkv.router.placement;
  * What a node says of itself.
  *
  * @param zone as it is configured; empty for none
- * @param supportedLevel the highest feature level that it understands
  * @param processors 0 when unknown
  * @param ready whether its replicas have caught up since its start
  * @param full whether its disk refuses writes
@@ -14,7 +13,6 @@ package io.silkkv.router.placement;
  */
 public record NodeFigures(
     String zone,
-    int supportedLevel,
     int processors,
     boolean ready,
     boolean full,

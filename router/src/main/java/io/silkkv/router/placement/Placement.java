@@ -1,6 +1,5 @@
 package io.silkkv.router.placement;
 
-import io.silkkv.router.Feature;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.PlannedChanges;
 import io.silkkv.router.ShardMap;
@@ -81,7 +80,7 @@ public final class Placement {
     ShardMap next = map;
     for (NodeInfo node : map.nodes()) {
       NodeFigures said = figures.nodes().get(node.nodeId());
-      if (map.allows(Feature.PLACEMENT) && said != null && !said.zone().equals(node.zone())) {
+      if (said != null && !said.zone().equals(node.zone())) {
         next = PlannedChanges.zone(next, node.nodeId(), said.zone());
         steps.add(new Step.Zone(node.nodeId(), said.zone(), "its configuration says so"));
       }
@@ -95,11 +94,7 @@ public final class Placement {
     if (!round.settings.automatic()) {
       return "automatic placement is off";
     }
-    if (!round.map().allows(Feature.PLACEMENT)) {
-      return "automatic placement waits for feature level "
-          + Feature.PLACEMENT.level()
-          + "; upgrade and start all nodes";
-    }
+
     if (round.map().policy().paused()) {
       return "automatic placement is paused (silkkv placement resume)";
     }

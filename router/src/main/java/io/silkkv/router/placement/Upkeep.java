@@ -14,7 +14,6 @@ import io.silkkv.router.ShardMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,13 +26,12 @@ final class Upkeep {
   /** One step of a drain, or else of the growth after a recovery. */
   static void drain(Round round) {
     ShardMap map = round.map();
-    // A node of level 0 does not understand a withdrawal, and would go on changing.
-    boolean mayWithdraw = round.nodes.saying(node -> node.supportedLevel() == 0).isEmpty();
+
     ShardMap next =
         Draining.toTargets(
                 map,
                 (shard, from) -> target(round, shard, from),
-                mayWithdraw ? round.nodes.silentFor(Nodes.GONE) : Set.of(),
+                round.nodes.silentFor(Nodes.GONE),
                 round::canFinish)
             .orElseGet(
                 () ->

@@ -4,7 +4,6 @@ import static io.silkkv.router.placement.SimulatedCluster.MIB;
 import static io.silkkv.router.placement.SimulatedCluster.founded;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.router.Feature;
 import io.silkkv.router.Group;
 import io.silkkv.router.Holds;
 import io.silkkv.router.KeepTogether;
@@ -249,7 +248,7 @@ class PlacementTest {
       }
       cluster.run(minutes(5));
     }
-    cluster.map = cluster.map.withFeatureLevel(Feature.PLACEMENT.level());
+
     assertThat(withoutLeads(cluster.run(HOUR.multipliedBy(2)))).isEmpty();
     cluster.assertReplicated(5);
 
@@ -274,10 +273,9 @@ class PlacementTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"is off", "is paused", "waits for feature level 4"})
+  @ValueSource(strings = {"is off", "is paused"})
   void withoutAutomaticPlacementOnlyDrainsGoOn(String why) {
-    ShardMap first = SimulatedCluster.firstMap(5, 8);
-    ShardMap map = why.startsWith("waits") ? first : SimulatedCluster.planned(first);
+    ShardMap map = SimulatedCluster.planned(SimulatedCluster.firstMap(5, 8));
     SimulatedCluster cluster =
         new SimulatedCluster(map.withPolicy(map.policy().withPaused(why.endsWith("paused"))), 1);
     cluster.settings = settings(!why.endsWith("off"), ShardMap.MAX_SHARDS);

@@ -3,7 +3,6 @@ package io.silkkv.router.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Group;
 import io.silkkv.router.Handover;
 import io.silkkv.router.Handovers;
@@ -94,15 +93,15 @@ final class SimulatedCluster {
     return cluster;
   }
 
-  /** As the release before the planner would have it. */
+  /** Its cuts are kept. */
   static ShardMap firstMap(int nodes, int shards) {
     List<NodeInfo> founders = IntStream.rangeClosed(1, nodes).mapToObj(i -> node("n" + i)).toList();
     List<ByteString> cuts = IntStream.range(1, shards).mapToObj(i -> cut(i, shards)).toList();
-    return ShardMap.initial(ID, founders, cuts, 1).withFeatureLevel(Feature.RECOVERY.level());
+    return ShardMap.initial(ID, founders, cuts, 1);
   }
 
   static ShardMap planned(ShardMap map) {
-    return Holds.releaseAll(map.withFeatureLevel(Feature.PLACEMENT.level()))
+    return Holds.releaseAll(map)
         .withPolicy(Policy.DEFAULT.withKeepTogether(KeepTogether.parse(SimulatedData.RULE)));
   }
 
@@ -230,7 +229,7 @@ final class SimulatedCluster {
       for (Shard shard : map.splitting()) {
         if (hasQuorum(shard.groupNumber()) && map.handover(shard.shardId()) == null) {
           data.split(shard);
-          map = Splitting.done(map, shard.shardId(), Set.of());
+          map = Splitting.done(map, shard.shardId());
         }
       }
       for (Merge merge : map.merges()) {
@@ -254,7 +253,6 @@ final class SimulatedCluster {
             id,
             new NodeFigures(
                 zones.getOrDefault(id, ""),
-                Feature.SUPPORTED_LEVEL,
                 processors,
                 true,
                 free <= 0,

@@ -22,7 +22,6 @@ import org.testcontainers.utility.DockerImageName;
 
 /** The containers and the network of one start of a {@link SilkKvCluster}. */
 final class ContainerDeployment implements Deployment {
-  private static final String FEATURES_ON = " all nodes support feature level ";
 
   /**
    * @param customizer changes each node's container
@@ -115,11 +114,6 @@ final class ContainerDeployment implements Deployment {
       throw new IllegalStateException("the cluster does not run; call start()");
     }
     return container;
-  }
-
-  @Override
-  public boolean hasFeatures(String node) {
-    return container(node).getLogs().contains(FEATURES_ON);
   }
 
   @Override

@@ -69,12 +69,7 @@ public abstract class FaultyCluster implements AutoCloseable {
     try {
       nodes.start();
       nodes().forEach(node -> awaitReady(node, Polls.LIMIT));
-      for (String node : nodes()) {
-        Polls.until(
-            () -> nodes.hasFeatures(node),
-            Polls.LIMIT,
-            () -> "node " + node + " has not turned its features on" + nodes.lastWords(node));
-      }
+
       nodes.addUsers();
     } catch (RuntimeException failure) {
       stop();

@@ -14,7 +14,6 @@ import io.silkkv.node.transaction.Transactions;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.raftsm.command.TransactionStep;
-import io.silkkv.router.Feature;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
@@ -52,7 +51,7 @@ public record TransactionPath(
   public void commit(PendingCall call) {
     WriteRequest request = call.write();
     ShardMap map = locator.map();
-    if (refuses(call, map, Commands.checkCommit(request, limits))) {
+    if (refuses(call, Commands.checkCommit(request, limits))) {
       return;
     }
     ByteString homeKey = Routing.homeKey(request);
@@ -71,7 +70,7 @@ public record TransactionPath(
   public void snapshotGet(PendingCall call) {
     BatchGetRequest request = call.call().getSnapshotGet();
     ShardMap map = locator.map();
-    if (refuses(call, map, limits.checkSnapshot(request))) {
+    if (refuses(call, limits.checkSnapshot(request))) {
       return;
     }
     if (request.getKeysCount() == 0) {
@@ -97,7 +96,7 @@ public record TransactionPath(
     ShardMap map = locator.map();
     boolean empty =
         write.getMutationsCount() + write.getConditionsCount() == 0 && !write.hasCloseSession();
-    if (refuses(call, map, empty ? null : Commands.checkCommit(write, limits))) {
+    if (refuses(call, empty ? null : Commands.checkCommit(write, limits))) {
       return;
     }
     Shard shard = map.find(Bytes.byteString(step.key()));
@@ -111,20 +110,10 @@ public record TransactionPath(
     }
   }
 
-  /** Whether it has failed the call, for a fault or for the cluster's feature level. */
-  private boolean refuses(PendingCall call, ShardMap map, @Nullable ErrorDetail fault) {
+  /** Fails the call if there is a fault. */
+  private static boolean refuses(PendingCall call, @Nullable ErrorDetail fault) {
     if (fault != null) {
       call.fail(fault);
-    } else if (!map.allows(Feature.TRANSACTIONS)) {
-      locator.refreshSoon();
-      call.fail(
-          KvErrors.refused(
-              Reason.UNSUPPORTED,
-              "transactions need feature level "
-                  + Feature.TRANSACTIONS.level()
-                  + ", but the cluster is at level "
-                  + map.featureLevel()
-                  + ": start and upgrade all its nodes; 'silkkv status' names those that it waits for"));
     }
     return call.isAnswered();
   }

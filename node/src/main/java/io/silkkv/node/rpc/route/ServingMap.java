@@ -3,7 +3,6 @@ package io.silkkv.node.rpc.route;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Group;
 import io.silkkv.router.Merge;
 import io.silkkv.router.Merging;
@@ -13,7 +12,6 @@ import io.silkkv.router.Splitting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -91,16 +89,14 @@ public final class ServingMap {
 
   private static State planned(ShardMap stored) {
     List<Plan> plans = new ArrayList<>();
-    // Below that level a split makes a new group, whose voters are not known before its election.
-    if (stored.allows(Feature.SHARED_GROUPS)) {
-      for (Group group : stored.groups()) {
-        for (Shard shard : stored.dueSplits(group.number())) {
-          long child = Objects.requireNonNull(shard.split()).newShardId();
-          plans.add(new Plan(child, map -> Splitting.done(map, shard.shardId(), Set.of())));
-        }
-        for (Merge merge : stored.dueMerges(group.number())) {
-          plans.add(new Plan(merge.newShardId(), map -> Merging.done(map, merge)));
-        }
+
+    for (Group group : stored.groups()) {
+      for (Shard shard : stored.dueSplits(group.number())) {
+        long child = Objects.requireNonNull(shard.split()).newShardId();
+        plans.add(new Plan(child, map -> Splitting.done(map, shard.shardId())));
+      }
+      for (Merge merge : stored.dueMerges(group.number())) {
+        plans.add(new Plan(merge.newShardId(), map -> Merging.done(map, merge)));
       }
     }
     return new State(stored, stored, plans);

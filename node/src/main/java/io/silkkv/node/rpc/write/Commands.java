@@ -140,7 +140,7 @@ public final class Commands {
       return Command.closing(new SessionClose(uuid(close.getClientId()), close.getSettled()));
     }
     SessionStamp session = request.hasSession() ? stamp(request.getSession()) : null;
-    if (UpdateErrors.anyIn(request)) {
+    if (hasUpdate(request)) {
       return Command.updating(
           session,
           conditions(request),
@@ -155,7 +155,7 @@ public final class Commands {
 
   /** The keys that applying a write looks up. */
   static List<ByteString> keysRead(WriteRequest request) {
-    if (request.getConditionsCount() == 0 && !UpdateErrors.anyIn(request)) {
+    if (request.getConditionsCount() == 0 && !hasUpdate(request)) {
       return List.of();
     }
     return Stream.concat(
@@ -234,5 +234,20 @@ public final class Commands {
           });
     }
     return conditions;
+  }
+
+  /** Whether a write has a mutation that the log must work out. */
+  private static boolean hasUpdate(WriteRequest request) {
+    for (int i = 0; i < request.getMutationsCount(); i++) {
+      boolean update =
+          switch (request.getMutations(i).getKindCase()) {
+            case EXPIRING_PUT, TOUCH, PUT_KEEPING_TTL, INCREMENT -> true;
+            case PUT, DELETE, DELETE_RANGE, KIND_NOT_SET -> false;
+          };
+      if (update) {
+        return true;
+      }
+    }
+    return false;
   }
 }

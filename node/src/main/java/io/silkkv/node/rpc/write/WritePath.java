@@ -12,7 +12,6 @@ import io.silkkv.node.rpc.route.ShardLocator;
 import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.router.Feature;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
@@ -20,7 +19,6 @@ import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.WriteRequest;
-import io.silkkv.v1.WriteResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -70,11 +68,7 @@ public record WritePath(
   }
 
   private void closeSession(PendingCall call, ByteString key) {
-    if (!locator.map().allows(Feature.CLOSE_SESSION)) {
-      // Some replica may be unable to read the entry. The session expires by itself.
-      WriteReplies.reply(call, WriteResponse.newBuilder());
-      return;
-    }
+
     Shard shard = locator.shardOf(call, key);
     if (shard != null) {
       write(call, shard);
@@ -98,12 +92,7 @@ public record WritePath(
       return;
     }
     WriteRequest request = call.write();
-    ErrorDetail unsupported = UpdateErrors.unsupported(request, locator.map());
-    if (unsupported != null) {
-      locator.refreshSoon();
-      call.fail(unsupported);
-      return;
-    }
+
     String noRoom = work.noRoom(shard);
     if (!noRoom.isEmpty() && Commands.needsRoom(request)) {
       call.fail(Failures.diskFull(noRoom));

@@ -30,25 +30,6 @@ import picocli.CommandLine.ParseResult;
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class BenchAllCommand implements Callable<Integer> {
-  /** Names that earlier releases accept, with the sections that answer their questions. */
-  private static final Map<String, String> DEPRECATED =
-      Map.of(
-          "curve",
-          "slice",
-          "scheduler-1k",
-          "slice",
-          "scheduler-16k",
-          "peaks",
-          "catch-up",
-          "slice",
-          "checkpoint",
-          "slice",
-          "curve-128",
-          "slice",
-          "twins",
-          "slice",
-          "followers",
-          "slice");
 
   @Option(
       names = "--only",
@@ -97,11 +78,7 @@ final class BenchAllCommand implements Callable<Integer> {
     Collection<String> names = only.isEmpty() && !writeOnly ? known.keySet() : only;
     AllBench all =
         new AllBench(
-            names.stream()
-                .map(name -> DEPRECATED.getOrDefault(name, name))
-                .distinct()
-                .map(name -> Choice.of("--only", name, known))
-                .toList(),
+            names.stream().distinct().map(name -> Choice.of("--only", name, known)).toList(),
             trial,
             new Results(trial ? results.resolve("trial") : results),
             new Pages(checkout),

@@ -40,32 +40,18 @@ class OverloadIT {
     try (TestCluster cluster = TestCluster.notStarted(dir, oneNode(), List.of())) {
       String endpoint = startWithHalfACore(cluster);
 
-      check(
-          new ProcessBuilder(
-              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-              "-XX:TieredStopAtLevel=1",
-              "-Dlogback.configurationFile=silkkv-command-logback.xml",
-              "-cp",
-              System.getProperty("java.class.path"),
-              Flood.class.getName(),
-              endpoint));
+      check(endpoint);
     }
   }
 
-  /** That client holds nothing back, so the node must shed the excess. */
+  /** Plain gRPC holds nothing back, so the node must shed the excess. */
   @Test
   void goodputHoldsWithTlsAndAClientWithoutALimit() throws Exception {
     try (TestCluster cluster = TestCluster.notStarted(dir, oneNode().withTls(), List.of())) {
       String endpoint = startWithHalfACore(cluster);
       Credentials root = cluster.credentials();
 
-      check(
-          Release.FOURTH.application(
-              Flood.class,
-              endpoint,
-              root.ca().toString(),
-              root.cert().toString(),
-              root.key().toString()));
+      check(endpoint, root.ca().toString(), root.cert().toString(), root.key().toString());
     }
   }
 
@@ -81,7 +67,16 @@ class OverloadIT {
     return cluster.local().spec().address("n1");
   }
 
-  private static void check(ProcessBuilder flood) throws Exception {
+  private static void check(String... arguments) throws Exception {
+    ProcessBuilder flood =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-Dlogback.configurationFile=silkkv-command-logback.xml",
+            "-cp",
+            System.getProperty("java.class.path"),
+            Flood.class.getName());
+    flood.command().addAll(List.of(arguments));
     List<String> lines = Programs.output(flood).lines().toList();
     lines.forEach(System.out::println);
 

@@ -45,7 +45,7 @@ class BenchCompareCommandTest {
   void itIsAlsoAnOptionOfBench() throws IOException {
     Path file = write("same.json", Figure.of(1));
 
-    assertThat(run("bench", "--compare", file.toString(), file.toString())).isEqualTo(ExitCode.OK);
+    assertThat(run("bench", "compare", file.toString(), file.toString())).isEqualTo(ExitCode.OK);
 
     assertThat(text(out).lines()).contains("silkkv-silk burst put");
   }

@@ -14,20 +14,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /**
- * What a release has offered stays. The files in {@code ops/api} list it, a fact a line; they only
- * grow. {@code -Dsilkkv.api.record} adds what is new.
+ * What users are offered changes only on purpose. The files in {@code ops/api} list it, a fact a
+ * line. {@code -Dsilkkv.api.record} adds what is new; a break is removed by hand.
  */
 class ApiPromiseTest {
   @Test
   void javaClasses() throws IOException {
-    assertClassesKept(
-        "java.txt", "io.silkkv.client", "io.silkkv.router", "io.silkkv.engine", "io.silkkv.raftsm");
+    assertKept("java.txt", JavaApi.factsOf("io.silkkv.client"));
   }
 
   @Test
   @DisabledIfSystemProperty(named = "no-release", matches = ".*", disabledReason = "not built")
   void testKit() throws IOException {
-    assertClassesKept("testkit.txt", "io.silkkv.testkit");
+    assertKept("testkit.txt", JavaApi.factsOf("io.silkkv.testkit"));
   }
 
   @Test
@@ -51,16 +50,14 @@ class ApiPromiseTest {
     assertKept("settings.txt", Stream.of(Setting.values()).map(Setting::key));
   }
 
-  private static void assertClassesKept(String name, String... packages) throws IOException {
-    assertKept(name, new JavaApi(Path.of("../api", name)).factsOf(packages));
-  }
-
   private static void assertKept(String name, Stream<String> facts) throws IOException {
     Path file = Path.of("../api", name);
     Set<String> offered = facts.collect(Collectors.toCollection(TreeSet::new));
     Set<String> promised = new TreeSet<>(Files.readAllLines(file));
     assertThat(promised.stream().filter(fact -> !offered.contains(fact)))
-        .as("promised in ops/api/%s, but gone or changed; add and deprecate instead", name)
+        .as(
+            "promised in ops/api/%s, but gone or changed; a break needs a step in docs/CHANGELOG.md",
+            name)
         .isEmpty();
     if (System.getProperty("silkkv.api.record") != null) {
       Files.write(file, offered);

@@ -3,63 +3,36 @@ package io.silkkv.ops.promise;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * What a program may rely on in the offered classes. A class is offered, with its nested classes,
- * when its list in {@code ops/api} names it. To offer another, add the line {@code NAME: class} or
- * {@code NAME: interface}, and record the rest.
- */
+/** What a program may rely on in the public classes of a package that applications import. */
 final class JavaApi {
-  /** Applications import these packages, so none of their public classes may go unlisted. */
-  private static final Pattern FOR_APPLICATIONS =
-      Pattern.compile("io\\.silkkv\\.(client|testkit)\\.(?!internal\\.).*");
 
-  /** Public only because a record shows its component and its interfaces. */
-  private static final Pattern INTERNAL =
-      Pattern.compile(
-          "^engine\\.EngineOptions: (is engine\\.compaction|.*Map<engine\\.EngineOption)");
+  private JavaApi() {}
 
-  /** Names of top-level classes. */
-  private final Set<String> listed;
-
-  JavaApi(Path list) throws IOException {
-    listed =
-        Files.readAllLines(list).stream()
-            .map(fact -> "io.silkkv." + fact.replaceFirst("[$:].*", ""))
-            .collect(Collectors.toSet());
+  private static boolean isOffered(String className) {
+    return className.startsWith("io.silkkv.") && !className.contains(".internal.");
   }
 
-  private boolean isOffered(String className) {
-    return listed.contains(className.replaceFirst("\\$.*", ""))
-        || FOR_APPLICATIONS.matcher(className).matches();
-  }
-
-  Stream<String> factsOf(String... packages) {
+  static Stream<String> factsOf(String packageName) {
     return new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("-tests.jar"))
-            .importPackages(packages)
+            .importPackages(packageName)
             .stream()
             .filter(type -> isOffered(type.getName()))
             .<Class<?>>map(JavaClass::reflect)
             .filter(JavaApi::isVisible)
-            .flatMap(this::facts);
+            .flatMap(JavaApi::facts);
   }
 
-  private Stream<String> facts(Class<?> type) {
+  private static Stream<String> facts(Class<?> type) {
     List<String> facts = new ArrayList<>();
     facts.add(type.isInterface() ? "interface" : "class");
     Stream.concat(
@@ -81,12 +54,11 @@ final class JavaApi {
     return facts.stream()
         .map(fact -> type.getName() + ": " + fact.replace(type.getName() + ".", ""))
         .map(fact -> fact.replaceAll("\\b(public|final|abstract|default|synchronized) ", ""))
-        .map(fact -> fact.replaceAll("io\\.silkkv\\.|java\\.lang\\.", ""))
-        .filter(fact -> !INTERNAL.matcher(fact).find());
+        .map(fact -> fact.replaceAll("io\\.silkkv\\.|java\\.lang\\.", ""));
   }
 
   /** A method that moves into an interface or an abstract class is still there for its callers. */
-  private Stream<String> inherited(Class<?> type) {
+  private static Stream<String> inherited(Class<?> type) {
     return Stream.of(type.getMethods())
         .filter(method -> Modifier.isAbstract(method.getDeclaringClass().getModifiers()))
         .filter(method -> !Modifier.isAbstract(method.getModifiers()) && !method.isSynthetic())

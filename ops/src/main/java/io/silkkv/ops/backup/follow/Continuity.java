@@ -1,6 +1,5 @@
 package io.silkkv.ops.backup.follow;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.FailedCalls;
@@ -66,12 +65,7 @@ public record Continuity(Set<String> processIds, Set<String> losses) {
         processIds.add(answer.getProcessId());
         losses.addAll(answer.getAcceptedLossesList());
       } catch (ExecutionException e) {
-        if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
-          throw new OpsException(
-              ExitCode.BAD_INPUT,
-              call.getKey() + " runs a release without restore points; upgrade all nodes first",
-              e);
-        }
+
         if (e.getCause() instanceof StatusRuntimeException refusal) {
           Refusals.check(refusal);
           why = ": " + FailedCalls.describe(refusal);

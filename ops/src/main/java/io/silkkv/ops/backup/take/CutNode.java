@@ -6,7 +6,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.admin.Refusals;
-import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.v1.BackupGrpc;
 import io.silkkv.v1.DescribeCutRequest;
@@ -113,10 +112,6 @@ final class CutNode {
   private RuntimeException explain(Status status) {
     String said = id + ": " + status.getDescription();
     return switch (status.getCode()) {
-      case UNIMPLEMENTED ->
-          new OpsException(
-              ExitCode.BAD_INPUT,
-              id + " runs a release that is too old for this; upgrade all nodes first");
       case ABORTED -> new Setback(Setback.Kind.CHANGED, said);
       case DATA_LOSS -> new Setback(Setback.Kind.DAMAGED, said);
       default -> new Setback(Setback.Kind.FAILED, said);

@@ -148,7 +148,7 @@ record DivisionLog(
             .join();
   }
 
-  /** An older release would lose that election. It stands by itself, as after a crash. */
+  /** A successor that has missed the notice would lose. It stands by itself, as after a crash. */
   private void orderElection(RaftPeerId successor, TermIndex matched) throws IOException {
     if (LeaseNotice.send(division, matched.getTerm(), successor)) {
       CandidateServices.grpc(division.getRaftServer())

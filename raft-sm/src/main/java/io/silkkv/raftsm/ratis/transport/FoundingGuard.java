@@ -3,7 +3,6 @@ package io.silkkv.raftsm.ratis.transport;
 import io.silkkv.raftsm.FoundingCheck;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.io.grpc.CallCredentials;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
@@ -48,7 +47,7 @@ final class FoundingGuard implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     String named = headers.get(FOUNDING);
-    if (named != null && !check.admits("", named)) {
+    if (named != null && !check.admits(named)) {
       refuse(call);
       return new ServerCall.Listener<>() {};
     }
@@ -71,11 +70,11 @@ final class FoundingGuard implements ServerInterceptor {
     String why =
         own == null
             ? ", which has no founding id yet"
-            : " of founding " + own + ", and the caller is not known to belong to it";
+            : " of founding " + own + ", and the caller names another or none";
     call.close(Status.UNAVAILABLE.withDescription(WrongPeer.REFUSAL + self + why), new Metadata());
   }
 
-  /** A call of an older release. Only its messages tell who calls. */
+  /** A call without a founding id, which ends once this node has one. */
   private final class Unnamed<Q> extends SimpleForwardingServerCallListener<Q> {
     private final ServerCall<Q, ?> call;
 
@@ -92,8 +91,7 @@ final class FoundingGuard implements ServerInterceptor {
       if (refused) {
         return;
       }
-      RaftRpcRequestProto request = VoteGuard.request(message);
-      refused = request != null && !check.admits(request.getRequestorId().toStringUtf8(), null);
+      refused = !check.admits(null);
       if (refused) {
         refuse(call);
       } else {
@@ -115,9 +113,8 @@ final class FoundingGuard implements ServerInterceptor {
       @Override
       public <Q, R> ClientCall<Q, R> interceptCall(
           MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        // An older release would take the call.
         CallOptions checked =
-            check.hasAnother(peerId) ? options.withCallCredentials(new Unsent(peerId)) : options;
+            check.shuns(peerId) ? options.withCallCredentials(new Unsent(peerId)) : options;
         return new Outgoing<>(next.newCall(method, checked), peerId);
       }
     };
@@ -138,7 +135,7 @@ final class FoundingGuard implements ServerInterceptor {
           new SimpleForwardingClientCallListener<>(caller) {
             @Override
             public void onHeaders(Metadata answer) {
-              if (!check.admits(peerId, answer.get(FOUNDING))) {
+              if (!check.admits(answer.get(FOUNDING))) {
                 // gRPC drops the messages and ends the call. A cancel would race with the sender.
                 throw foreign(peerId).asRuntimeException();
               }
@@ -165,6 +162,6 @@ final class FoundingGuard implements ServerInterceptor {
 
   private static Status foreign(String peerId) {
     return Status.UNAVAILABLE.withDescription(
-        "peer " + peerId + " is not known to have the founding id of this node");
+        "peer " + peerId + " has another founding id than this node, or runs too old a release");
   }
 }

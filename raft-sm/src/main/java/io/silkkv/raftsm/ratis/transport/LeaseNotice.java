@@ -14,8 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A leader's message to its successor that its lease has ended for good. It proves as much as the
- * leader's vote, but needs no disk. Ratis has no such message, so it travels as a pre-vote that
- * older releases reject without any effect.
+ * leader's vote, but needs no disk. Ratis has no such message, so it travels as a pre-vote.
  *
  * <pre>
  * notice = RequestVote(preVote, toLeader, candidateTerm = the lease's term, an empty log)

@@ -37,12 +37,7 @@ class FoundingGuardTest {
     }
 
     @Override
-    public boolean hasOwn(String peerId) {
-      return seen.containsKey(peerId) && !hasAnother(peerId);
-    }
-
-    @Override
-    public boolean hasAnother(String peerId) {
+    public boolean shuns(String peerId) {
       return seen.containsKey(peerId) && !seen.get(peerId).equals(own);
     }
   }
@@ -60,22 +55,25 @@ class FoundingGuardTest {
   }
 
   @Test
-  void anOlderReleaseIsHeardOnlyOnceItHasShownTheFoundingId() throws IOException {
-    assertUnheard(null, new Check(FIRST));
-    assertUnheard(null, new Check(FIRST, Map.of("n1", SECOND, "n3", FIRST)));
-    assertThat(ask(null, new Check(FIRST, Map.of("n1", FIRST)))).isEqualTo(1);
+  void aPeerThatNamesNoFoundingIdIsNotHeard() {
+    assertUnheard(null, new Check(FIRST, Map.of("n1", FIRST)));
+    assertUnheard(new Check(null), new Check(FIRST));
   }
 
   @Test
-  void soDoItsAnswersCount() throws IOException {
-    assertThatThrownBy(() -> ask(new Check(FIRST), null))
+  void norDoItsAnswersCount() {
+    assertThatThrownBy(() -> ask(new Check(FIRST, Map.of("n2", FIRST)), null))
         .isInstanceOf(StatusRuntimeException.class)
-        .hasStackTraceContaining("n2 is not known to have the founding id");
-    assertThat(ask(new Check(FIRST, Map.of("n2", FIRST)), null)).isPositive();
+        .hasStackTraceContaining("too old a release");
   }
 
   @Test
-  void anOlderReleaseOfAnotherFoundingIsSentNothing() {
+  void nodesThatHaveYetToReadTheirFoundingIdTalk() throws IOException {
+    assertThat(ask(new Check(null), new Check(null))).isEqualTo(1);
+  }
+
+  @Test
+  void aShunnedPeerIsSentNothing() {
     assertUnheard(new Check(FIRST, Map.of("n2", SECOND)), null);
   }
 

@@ -11,11 +11,6 @@ public interface Deployment extends AutoCloseable {
   /** Starts the nodes, and does not wait until they are ready. Close it also after a failure. */
   void start();
 
-  /**
-   * A new cluster turns its features on a moment after it is ready, and needs all nodes for that.
-   */
-  boolean hasFeatures(String node);
-
   /** Adds the users of the blueprint, once all nodes are ready. */
   void addUsers();
 

@@ -10,7 +10,6 @@ import io.silkkv.client.SimulatedClient;
 import io.silkkv.node.sim.SimulatedCluster;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.World;
-import io.silkkv.router.Feature;
 import io.silkkv.router.NodeInfo;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +26,7 @@ final class Application {
   final SimulatedClient client;
   private final SimulatedCluster cluster;
   private int unanswered;
-  private boolean featuresOn;
+
   private boolean calm;
   private boolean closed;
 
@@ -88,16 +87,10 @@ final class Application {
     world.every(
         () -> world.between(1, mostMillis),
         () -> {
-          if (!closed && !host.isPaused() && hasFeatures()) {
+          if (!closed && !host.isPaused()) {
             host.run(task);
           }
         });
-  }
-
-  /** A new cluster refuses TTLs and transactions until it has raised its feature level. */
-  private boolean hasFeatures() {
-    featuresOn |= cluster.allowsEverywhere(Feature.TRANSACTIONS);
-    return featuresOn;
   }
 
   <T> void expect(CompletableFuture<T> call, Consumer<T> answered) {

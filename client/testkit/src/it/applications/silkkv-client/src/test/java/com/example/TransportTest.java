@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.silkkv.router.Feature;
 import io.silkkv.testkit.EmbeddedSilkKv;
 import io.silkkv.testkit.SilkKvExtension;
 import io.silkkv.v1.AdminGrpc;
@@ -16,14 +15,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SilkKvExtension.class)
 class TransportTest {
   @Test
-  void theStubsShowANewNodeWithAllFeatures(EmbeddedSilkKv node) {
+  void theStubsReadTheShardMap(EmbeddedSilkKv node) {
     ManagedChannel channel =
         ManagedChannelBuilder.forTarget(node.endpoint()).usePlaintext().build();
     try {
       GetShardMapResponse response =
           AdminGrpc.newBlockingStub(channel).getShardMap(GetShardMapRequest.getDefaultInstance());
 
-      assertEquals(Feature.SUPPORTED_LEVEL, response.getMap().getFeatureLevel());
+      assertEquals(1, response.getMap().getShardsCount());
     } finally {
       channel.shutdownNow();
     }

@@ -1055,28 +1055,6 @@
         <silkkv.seed>${maven.build.timestamp}</silkkv.seed>
       </properties>
     </profile>
-    <!-- Deprecated: runs the tests of -Psoak. -->
-    <profile>
-      <id>thorough</id>
-      <properties>
-        <test.excluded-groups>none</test.excluded-groups>
-        <release-extras.skip>false</release-extras.skip>
-        <test.rounds>100</test.rounds>
-        <test.timeout>30m</test.timeout>
-        <it.forks>1</it.forks>
-      </properties>
-    </profile>
-    <!-- Deprecated: runs the tests of -Psoak. -->
-    <profile>
-      <id>long</id>
-      <properties>
-        <test.excluded-groups>none</test.excluded-groups>
-        <release-extras.skip>false</release-extras.skip>
-        <test.rounds>100</test.rounds>
-        <test.timeout>30m</test.timeout>
-        <it.forks>1</it.forks>
-      </properties>
-    </profile>
     <!-- -Dquick: compile and test only, for the inner loop. -->
     <profile>
       <id>quick</id>

@@ -40,7 +40,9 @@
     <bolt.version>1.6.4</bolt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
     <commons-csv.version>1.14.1</commons-csv.version>
+    <commons-io.version>2.20.0</commons-io.version>
     <datasketches.version>6.2.0</datasketches.version>
     <error-prone.version>2.42.0</error-prone.version>
     <grpc.version>1.85.1</grpc.version>
@@ -387,6 +389,18 @@
         <artifactId>commons-csv</artifactId>
         <version>${commons-csv.version}</version>
       </dependency>
+      <!-- Load files that are packed with gzip. -->
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons-compress.version}</version>
+      </dependency>
+      <!-- Byte order marks and encodings of load files. -->
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
       <!-- Interactive shell: history and completion. -->
       <dependency>
         <groupId>org.jline</groupId>
@@ -513,12 +527,7 @@
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
       </dependency>
-      <!-- Commons CSV and the libraries of tests. -->
-      <dependency>
-        <groupId>commons-io</groupId>
-        <artifactId>commons-io</artifactId>
-        <version>2.20.0</version>
-      </dependency>
+      <!-- Commons CSV, Commons Compress and the libraries of tests. -->
       <dependency>
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>

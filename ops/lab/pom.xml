@@ -171,7 +171,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>testcontainers,docker-java-api,docker-java-transport,docker-java-transport-zerodep,duct-tape,jackson-annotations,jna,commons-compress,commons-lang3</includeArtifactIds>
+              <includeArtifactIds>testcontainers,docker-java-api,docker-java-transport,docker-java-transport-zerodep,duct-tape,jackson-annotations,jna</includeArtifactIds>
               <outputDirectory>${dist.dir}/containers</outputDirectory>
             </configuration>
           </execution>

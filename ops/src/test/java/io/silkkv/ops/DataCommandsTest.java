@@ -249,6 +249,8 @@ class DataCommandsTest {
         "--keep-cr|'a\t1\r\n'|'a\t1\\r'",
         "--format csv|'a\t\"1 \"\"2\"\"\"'|'a\t1 \"2\"'",
         "--encoding windows-1252|'\374;\200'|'ü\t€'",
+        "--encoding utf-16be|'\0007\0,\0\374'|'7\tü'",
+        "--encoding windows-1252|'\377\3767\0,\0\374\0'|'7\tü'",
         "--skip-lines 1 --key-column id --value-column Name|'Title\nname;x;id\nAda;;7'|'7\tAda'",
         "--delimiter : --key-column 3 --value-column 1|1:2:3|'3\t1'"
       })
@@ -366,20 +368,6 @@ class DataCommandsTest {
     run("load", file);
     Files.writeString(file, head + "b\t2\nccccc\t3\n");
     assertThat(run("load", file).err()).contains("has changed");
-    assertThat(stored()).isEqualTo(Files.readString(file));
-  }
-
-  @Test
-  void theOffsetOfAStateInFormatOneIsNotTrusted() throws IOException {
-    Path file = Files.writeString(dir.resolve("a.tsv"), "a\t1\nbbb\t2\n");
-    Files.writeString(
-        LoadState.fileFor(file),
-        "format=1\ncluster="
-            + CLUSTER_ID
-            + "\nfingerprint="
-            + "0".repeat(64)
-            + "\noffset=5\nlines=1\nloaded=1\nskipped=0\n");
-    assertThat(run("load", file).err()).contains("from line 1");
     assertThat(stored()).isEqualTo(Files.readString(file));
   }
 

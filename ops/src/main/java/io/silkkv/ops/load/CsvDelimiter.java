@@ -16,10 +16,8 @@ final class CsvDelimiter {
    * Of TAB, comma and semicolon, the one that most rows hold outside of quotes. TAB wins a tie, and
    * else the one that comes first: values hold punctuation more often than keys do.
    */
-  static char detect(String sample, Consumer<String> notes) {
-    // A last row that is cut off may lack its delimiter.
-    int end = sample.length() < Lookahead.SAMPLE_BYTES ? -1 : sample.lastIndexOf('\n');
-    String bare = QUOTED.matcher(end > 1 ? sample.substring(0, end) : sample).replaceAll("");
+  static char detect(PlainText text, Consumer<String> notes) {
+    String bare = QUOTED.matcher(text.wholeLines()).replaceAll("");
     long commas = rowsWith(bare, ",");
     long semicolons = rowsWith(bare, ";");
     if (rowsWith(bare, "\t") >= Math.max(commas, semicolons)) {

@@ -50,19 +50,18 @@ final class CsvRecords implements RecordSource {
   private @Nullable CsvLayout layout;
   private long line;
 
-  CsvRecords(Lookahead text, Dialect dialect, Consumer<String> notes) throws IOException {
+  CsvRecords(PlainText text, Dialect dialect, Consumer<String> notes) throws IOException {
     this.dialect = dialect;
     this.notes = notes;
-    String sample = text.sample();
-    Matcher hint = EXCEL_HINT.matcher(sample);
-    boolean hinted = hint.lookingAt() && text.skipLine();
+    Matcher hint = EXCEL_HINT.matcher(text.head());
+    boolean hinted = hint.lookingAt();
     Character delimiter = dialect.columns().delimiter();
     if (delimiter == null) {
-      delimiter = hinted ? hint.group(1).charAt(0) : CsvDelimiter.detect(sample, notes);
+      delimiter = hinted ? hint.group(1).charAt(0) : CsvDelimiter.detect(text, notes);
     }
     linesBefore = dialect.skipLines() + (hinted ? 1L : 0L);
-    crlfIsLineEnd = !dialect.keepCr() && !BARE_LF.matcher(sample).find();
-    meter = new MeteredStream(text);
+    crlfIsLineEnd = !dialect.keepCr() && !BARE_LF.matcher(text.head()).find();
+    meter = new MeteredStream((hinted ? text.skipLines(1) : text).bytes());
     parser =
         CSVParser.parse(
             meter, ISO_8859_1, CSVFormat.RFC4180.builder().setDelimiter(delimiter).get());
@@ -87,8 +86,7 @@ final class CsvRecords implements RecordSource {
       }
       layout.check(row);
       return new KeyValue(
-          Signature.withoutByteOrderMark(bytes(row.get(layout.key()))),
-          bytes(row.get(layout.value())));
+          PlainText.withoutMark(bytes(row.get(layout.key()))), bytes(row.get(layout.value())));
     }
     return null;
   }

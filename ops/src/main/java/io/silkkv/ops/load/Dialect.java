@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a person has said about a file; the rest is detected.
  *
- * @param encoding null to detect it
+ * @param encoding of a file without a byte order mark; null to keep its bytes
  * @param skipLines lines at the top that are no data
  * @param keepCr whether a CR before an LF is data
  */

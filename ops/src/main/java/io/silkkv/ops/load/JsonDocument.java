@@ -63,8 +63,8 @@ final class JsonDocument implements RecordSource {
   }
 
   /** Whether a file that begins so is a document, and not one record per line. */
-  static boolean beginsWith(String firstLine) {
-    return BEGINNING.matcher(firstLine).lookingAt();
+  static boolean beginsWith(String head) {
+    return BEGINNING.matcher(head).lookingAt();
   }
 
   @Override

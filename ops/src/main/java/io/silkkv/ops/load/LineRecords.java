@@ -37,16 +37,14 @@ final class LineRecords implements RecordSource {
   /**
    * @param stripMarks false where a byte order mark at the start of a line may be part of a key
    */
-  LineRecords(Lookahead text, Dialect dialect, boolean stripMarks, Parser parser)
-      throws IOException {
-    this.in = text;
+  LineRecords(PlainText text, Dialect dialect, boolean stripMarks, Parser parser) {
+    this.in = text.bytes();
     this.parser = parser;
     this.stripMarks = stripMarks;
     this.keepCr = dialect.keepCr();
     this.number = dialect.skipLines();
-    boolean onlyCr =
-        !keepCr && text.firstLine().strip().contains("\r") && !text.sample().strip().contains("\n");
-    this.lineEnd = onlyCr ? '\r' : '\n';
+    String head = text.head().strip();
+    this.lineEnd = !keepCr && head.contains("\r") && !head.contains("\n") ? '\r' : '\n';
   }
 
   @Override
@@ -59,7 +57,7 @@ final class LineRecords implements RecordSource {
       }
       byte[] bytes = withoutCr(line.toByteArray());
       if (stripMarks) {
-        bytes = Signature.withoutByteOrderMark(bytes);
+        bytes = PlainText.withoutMark(bytes);
       }
       KeyValue record = isBlank(bytes) ? null : parser.parse(bytes);
       if (record != null) {

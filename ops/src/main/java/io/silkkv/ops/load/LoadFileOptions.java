@@ -27,8 +27,8 @@ final class LoadFileOptions {
       paramLabel = "NAME",
       converter = EncodingName.class,
       description =
-          "Convert from this encoding, e.g. windows-1252 (default: UTF-16 and UTF-32 are converted,"
-              + " other bytes are kept).")
+          "Convert a file without a byte order mark from this encoding, e.g. windows-1252 or"
+              + " utf-16le (default: its bytes are kept).")
   private @Nullable Charset encoding;
 
   @Option(

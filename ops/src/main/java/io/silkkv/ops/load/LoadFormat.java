@@ -1,6 +1,5 @@
 package io.silkkv.ops.load;
 
-import java.io.IOException;
 import java.util.Locale;
 
 /** How a file says what to store. */
@@ -26,27 +25,18 @@ public enum LoadFormat {
     return name.matches(".*\\.tsv(\\.gz)?") ? TSV : AUTO;
   }
 
-  static LoadFormat ofContent(Lookahead text) throws IOException {
-    String first = text.firstLine();
-    boolean hasTab = first.stripLeading().lines().limit(1).anyMatch(line -> line.contains("\t"));
-    // Most files are decided by their first line, without waiting for more.
-    if (first.matches("(?s)[\r\n]*+[^,;\r]*\t.*")) {
-      return TSV;
-    }
-    if (!hasTab && first.matches("(?s)\\s*(\\{\\s*(\".*)?|\\[\\s*([{\\]].*)?)")) {
-      return JSONL;
-    }
-    if (CsvRecords.EXCEL_HINT.matcher(first).lookingAt()) {
+  static LoadFormat ofContent(PlainText text) {
+    if (CsvRecords.EXCEL_HINT.matcher(text.head()).lookingAt()) {
       return CSV;
     }
-    String sample = text.sample();
-    // Quotes mean nothing in TSV. A last line may be cut off before its TAB.
-    boolean allTabs =
-        hasTab
-            && sample
-                .substring(0, sample.lastIndexOf('\n') + 1)
-                .lines()
-                .allMatch(line -> line.isEmpty() || line.contains("\t"));
-    return allTabs || CsvDelimiter.detect(sample, note -> {}) == '\t' ? TSV : CSV;
+    // A TAB before any delimiter; or TABs in all lines, where quotes mean nothing.
+    if (text.head().matches("(?s)[\r\n]*+[^,;\r\n]*\t.*")
+        || text.wholeLines().lines().allMatch(line -> line.isEmpty() || line.contains("\t"))) {
+      return TSV;
+    }
+    if (text.head().matches("(?s)\\s*(\\{\\s*[\"\r\n].*|\\[\\s*[{\\]\r\n].*)")) {
+      return JSONL;
+    }
+    return CsvDelimiter.detect(text, note -> {}) == '\t' ? TSV : CSV;
   }
 }

@@ -28,7 +28,7 @@ public final class LoadReader implements Closeable {
   private final Set<String> noted = new HashSet<>();
 
   private final RepeatedKeys keys = new RepeatedKeys(RepeatedKeys.SLOTS_MAX);
-  private final Lookahead text;
+  private final PlainText text;
   private final RecordSource source;
 
   /** A reader that detects all but the format, and gives no notes. */
@@ -46,11 +46,7 @@ public final class LoadReader implements Closeable {
     this.dialect = dialect;
     this.notes = notes;
     try {
-      text = PlainText.of(saved, dialect.encoding());
-      int skipped = 0;
-      while (skipped < dialect.skipLines() && text.skipLine()) {
-        skipped++;
-      }
+      text = PlainText.of(saved, dialect);
       source = source(dialect.format());
     } catch (IOException e) {
       in.close();
@@ -71,13 +67,11 @@ public final class LoadReader implements Closeable {
     }
     return switch (format) {
       case AUTO -> source(detectedFormat());
-      case TSV ->
-          new LineRecords(
-              text, dialect, text.hadByteOrderMark(), new TsvLines(dialect, this::note));
+      case TSV -> new LineRecords(text, dialect, text.marked(), new TsvLines(dialect, this::note));
       case CSV -> new CsvRecords(text, dialect, this::note);
       case JSONL ->
-          JsonDocument.beginsWith(text.firstLine())
-              ? new JsonDocument(text, dialect, this::note)
+          JsonDocument.beginsWith(text.head())
+              ? new JsonDocument(text.bytes(), dialect, this::note)
               : new LineRecords(
                   text,
                   dialect,
@@ -149,6 +143,6 @@ public final class LoadReader implements Closeable {
 
   @Override
   public void close() throws IOException {
-    text.close();
+    text.bytes().close();
   }
 }

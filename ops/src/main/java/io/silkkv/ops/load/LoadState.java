@@ -32,9 +32,6 @@ public record LoadState(String clusterId, BulkLoader.Totals done) {
   private static final int FILE_BYTES_MAX = 4 << 10;
   private static final String FORMAT = "2";
 
-  /** Its fingerprint covers the first 64 KiB only, so nothing counts as done. */
-  private static final String FORMAT_UNVERIFIABLE = "1";
-
   /** The state file of a load file. */
   public static Path fileFor(Path loadFile) {
     return UserFiles.withSuffix(loadFile, ".silkkv-load");
@@ -69,16 +66,14 @@ public record LoadState(String clusterId, BulkLoader.Totals done) {
 
   private static BulkLoader.Totals totals(Properties stored) {
     String format = text(stored, "format");
-    return switch (format) {
-      case FORMAT ->
-          new BulkLoader.Totals(
-              Long.parseLong(text(stored, "lines")),
-              Long.parseLong(text(stored, "loaded")),
-              Long.parseLong(text(stored, "skipped")),
-              HexFormat.fromHexDigitsToLong(text(stored, "fingerprint")));
-      case FORMAT_UNVERIFIABLE -> BulkLoader.Totals.NONE;
-      default -> throw new IllegalArgumentException("format is " + format);
-    };
+    if (!format.equals(FORMAT)) {
+      throw new IllegalArgumentException("format is " + format);
+    }
+    return new BulkLoader.Totals(
+        Long.parseLong(text(stored, "lines")),
+        Long.parseLong(text(stored, "loaded")),
+        Long.parseLong(text(stored, "skipped")),
+        HexFormat.fromHexDigitsToLong(text(stored, "fingerprint")));
   }
 
   /** Reads past the records that are done; false when the file no longer begins with them. */

@@ -3,13 +3,13 @@ package io.silkkv.ops.load;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.commons.io.input.ProxyInputStream;
 
 /**
  * Counts bytes, and bounds what a parser may take for one record: a quote that is never closed
  * would make it hold the whole file. For one thread, but any thread may ask for the {@link #count}.
  */
-final class MeteredStream extends ChunkStream {
-  private final InputStream in;
+final class MeteredStream extends ProxyInputStream {
   private final AtomicLong count = new AtomicLong();
   private long limit = Long.MAX_VALUE;
 
@@ -19,7 +19,7 @@ final class MeteredStream extends ChunkStream {
   }
 
   MeteredStream(InputStream in) {
-    this.in = in;
+    super(in);
   }
 
   long count() {
@@ -32,16 +32,15 @@ final class MeteredStream extends ChunkStream {
   }
 
   @Override
-  public int read(byte[] into, int from, int length) throws IOException {
-    int read = in.read(into, from, length);
+  protected void afterRead(int read) throws IOException {
     if (read > 0 && count.addAndGet(read) > limit) {
       throw new LimitException();
     }
-    return read;
   }
 
+  /** Does not ask the source: for a named pipe, Java 17 fails that with "Illegal seek". */
   @Override
-  public void close() throws IOException {
-    in.close();
+  public int available() {
+    return 0;
   }
 }

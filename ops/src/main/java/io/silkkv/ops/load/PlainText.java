@@ -1,133 +1,164 @@
 package io.silkkv.ops.load;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.io.Reader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
+import org.apache.commons.io.input.ProxyInputStream;
+import org.apache.commons.io.input.ReaderInputStream;
 
 /**
- * Turns a file as it was saved into plain text: unpacked, converted to UTF-8 where its encoding is
- * known, without a byte order mark. All other bytes stay as they are.
+ * A file as plain text: unpacked, converted to UTF-8 from the encoding that its byte order mark or
+ * the user names, and without the lines to skip. All other bytes stay as they are.
+ *
+ * @param head what {@code bytes} begins with, one character per byte
+ * @param marked whether the file had a byte order mark
  */
-final class PlainText {
-  private static final Pattern SEPARATOR = Pattern.compile("[\t,;|{\\[]");
-  private static final Pattern TAR = Pattern.compile("(?s).{256}\0ustar");
+record PlainText(InputStream bytes, String head, boolean marked) {
+  private static final int HEAD_BYTES = 64 << 10;
 
-  private PlainText() {}
+  private static final String GZIP = "\037\213\010";
+  private static final String UTF8_MARK = "\357\273\277";
 
-  /**
-   * @param encoding null to detect it
-   */
-  static Lookahead of(InputStream saved, @Nullable Charset encoding) throws IOException {
-    Lookahead text = new Lookahead(saved);
-    if (text.signature() == Signature.GZIP) {
-      text = new Lookahead(new Gunzip(text));
+  /** Zstandard, xz, bzip2, zip (also xlsx), xls and tar. */
+  private static final Pattern NO_TEXT =
+      Pattern.compile("(?s)\\(\265/\375|\3757zX|BZh.1AY|PK\3\4|\320\317\021\340|.{256}\0ustar");
+
+  /** Two characters of ASCII. Not TAB, so that the four bytes lie within a key. */
+  private static final Pattern UTF16 = Pattern.compile("([ -\177\r\n]\0){2}|(\0[ -\177\r\n]){2}");
+
+  private static final Pattern RESERVED =
+      Pattern.compile(
+          String.join("|", GZIP, UTF8_MARK, "\377\376|\376\377|\0\0\376\377")
+              + ("|" + UTF16 + "|" + NO_TEXT));
+
+  static PlainText of(InputStream saved, Dialect dialect) throws IOException {
+    InputStream file = new BufferedInputStream(saved);
+    BOMInputStream unmarked =
+        BOMInputStream.builder()
+            .setInputStream(isPacked(file) ? gunzip(file) : file)
+            .setByteOrderMarks(
+                ByteOrderMark.UTF_8,
+                ByteOrderMark.UTF_16LE,
+                ByteOrderMark.UTF_16BE,
+                ByteOrderMark.UTF_32LE,
+                ByteOrderMark.UTF_32BE)
+            .get();
+    Charset charset =
+        unmarked.hasBOM() ? Charset.forName(unmarked.getBOMCharsetName()) : dialect.encoding();
+    InputStream text =
+        new BufferedInputStream(
+            charset == null || charset.equals(UTF_8) ? unmarked : toUtf8(unmarked, charset));
+    String start = peek(text, HEAD_BYTES);
+    if (NO_TEXT.matcher(start).lookingAt()) {
+      throw new IOException(
+          "it is an archive, a spreadsheet, or packed with something else than gzip;"
+              + " unpack it, or save its data as CSV");
     }
-    Charset charset = encoding == null ? detect(text) : encoding;
-    if (!charset.equals(UTF_8)) {
-      text = new Lookahead(new ToUtf8(text, charset));
+    if (charset == null && UTF16.matcher(start).lookingAt()) {
+      throw new IOException(
+          "it looks like UTF-16 without a byte order mark; give --encoding utf-16le or utf-16be,"
+              + " or utf-8 to keep its bytes");
     }
-    text.skipByteOrderMark();
-    if (TAR.matcher(text.firstLine()).lookingAt()) {
-      throw new IOException("it is a tar archive; unpack it, or pipe it in with tar -xOf");
-    }
-    return text;
+    return new PlainText(text, start, unmarked.hasBOM()).skipLines(dialect.skipLines());
   }
 
   /** Reads gzip data up to its checksum; anything else has none. */
   static void verify(InputStream saved) throws IOException {
-    Lookahead packed = new Lookahead(saved);
-    if (packed.signature() == Signature.GZIP) {
-      try (InputStream text = new Gunzip(packed)) {
+    InputStream file = new BufferedInputStream(saved);
+    if (isPacked(file)) {
+      try (InputStream text = gunzip(file)) {
         text.transferTo(OutputStream.nullOutputStream());
       }
     }
   }
 
-  private static Charset detect(Lookahead text) throws IOException {
-    Signature signature = text.signature();
-    String title = signature.title();
-    return switch (signature) {
-      case UTF8 -> UTF_8;
-      case UTF16_LE, UTF16_BE, UTF32_LE, UTF32_BE -> ifText(text, Charset.forName(title));
-      case GZIP, ZSTD, XZ, BZIP2 ->
-          throw new IOException(
-              "it is packed with " + title + "; pipe it through " + title + " -dc");
-      case ZIP, OFFICE -> throw new IOException("it is " + title + "; save its data as CSV");
-      case NONE -> {
-        Charset likely = unmarkedUtf16(text.peek(4));
-        yield likely == null ? UTF_8 : ifText(text, likely);
+  /** Whether a file that begins with these bytes would be converted or refused. */
+  static boolean isReserved(byte[] start) {
+    return RESERVED.matcher(new String(start, ISO_8859_1)).lookingAt();
+  }
+
+  /** Files that were joined have a byte order mark at the start of later lines too. */
+  static byte[] withoutMark(byte[] line) {
+    int length = UTF8_MARK.length();
+    return line.length >= length && UTF8_MARK.equals(new String(line, 0, length, ISO_8859_1))
+        ? Arrays.copyOfRange(line, length, line.length)
+        : line;
+  }
+
+  /** The rest after so many lines, which end with LF, CRLF or CR. This text is used up. */
+  PlainText skipLines(int count) throws IOException {
+    int left = count;
+    while (left > 0) {
+      int next = bytes.read();
+      if (next < 0) {
+        break;
+      }
+      if (next == '\n' || (next == '\r' && !peek(bytes, 1).equals("\n"))) {
+        left--;
+      }
+    }
+    return new PlainText(bytes, peek(bytes, HEAD_BYTES), marked);
+  }
+
+  /** The lines of the head, without a last one that may be cut off. */
+  String wholeLines() {
+    int end = head.length() < HEAD_BYTES ? -1 : head.lastIndexOf('\n');
+    return end > 1 ? head.substring(0, end) : head;
+  }
+
+  private static String peek(InputStream buffered, int count) throws IOException {
+    buffered.mark(count);
+    String next = new String(buffered.readNBytes(count), ISO_8859_1);
+    buffered.reset();
+    return next;
+  }
+
+  private static boolean isPacked(InputStream buffered) throws IOException {
+    return peek(buffered, GZIP.length()).equals(GZIP);
+  }
+
+  /** Not the JDK's stream, which takes damage in the header of a later member for the end. */
+  private static InputStream gunzip(InputStream packed) throws IOException {
+    String damaged = "its gzip data is damaged or cut off; copy or pack it again";
+    try {
+      var gzip =
+          GzipCompressorInputStream.builder()
+              .setInputStream(packed)
+              .setDecompressConcatenated(true);
+      return explaining(gzip.get(), IOException.class, damaged);
+    } catch (IOException e) {
+      throw new IOException(damaged, e);
+    }
+  }
+
+  private static InputStream toUtf8(InputStream in, Charset charset) throws IOException {
+    var reader = new InputStreamReader(in, charset.newDecoder());
+    return explaining(
+        ReaderInputStream.builder().setReader(reader).setCharset(UTF_8).get(),
+        CharacterCodingException.class,
+        "it is not valid " + charset + "; save it as UTF-8, or name its --encoding");
+  }
+
+  /** Gives one kind of failure a message for the user. */
+  private static InputStream explaining(
+      InputStream source, Class<? extends IOException> failure, String message) {
+    return new ProxyInputStream(source) {
+      @Override
+      protected void handleIOException(IOException e) throws IOException {
+        throw failure.isInstance(e) ? new IOException(message, e) : e;
       }
     };
-  }
-
-  /** The byte order in which the first two characters are ASCII, if there is one. */
-  static @Nullable Charset unmarkedUtf16(byte[] head) {
-    if (head.length < 4) {
-      return null;
-    }
-    if (isAscii(head[0], head[1]) && isAscii(head[2], head[3])) {
-      return StandardCharsets.UTF_16LE;
-    }
-    return isAscii(head[1], head[0]) && isAscii(head[3], head[2])
-        ? StandardCharsets.UTF_16BE
-        : null;
-  }
-
-  /** Not TAB: the four bytes would then be more than a key, whose writer avoids this form. */
-  private static boolean isAscii(byte low, byte high) {
-    return high == 0 && (low >= ' ' || low == '\r' || low == '\n');
-  }
-
-  /** A binary key may begin as UTF-16 does, but what follows it does not decode to records. */
-  private static Charset ifText(Lookahead text, Charset charset) throws IOException {
-    String sample = new String(text.peek(Lookahead.SAMPLE_BYTES), charset);
-    return SEPARATOR.matcher(sample).find() && sample.indexOf(0) < 0 ? charset : UTF_8;
-  }
-
-  /** Converts text, and fails where a decoder would replace a character. */
-  private static final class ToUtf8 extends ChunkStream {
-    private final Charset charset;
-    private final Reader reader;
-    private final CharBuffer chars = CharBuffer.allocate(8 << 10);
-    private ByteBuffer bytes = ByteBuffer.allocate(0);
-
-    ToUtf8(InputStream in, Charset charset) {
-      this.charset = charset;
-      this.reader = new InputStreamReader(in, charset.newDecoder());
-    }
-
-    @Override
-    public int read(byte[] into, int from, int length) throws IOException {
-      try {
-        while (!bytes.hasRemaining()) {
-          if (reader.read(chars.clear()) < 0) {
-            return -1;
-          }
-          bytes = UTF_8.newEncoder().encode(chars.flip());
-        }
-      } catch (CharacterCodingException e) {
-        throw new IOException(
-            "it is not valid " + charset + "; save it as UTF-8, or name its --encoding", e);
-      }
-      int count = Math.min(length, bytes.remaining());
-      bytes.get(into, from, count);
-      return count;
-    }
-
-    @Override
-    public void close() throws IOException {
-      reader.close();
-    }
   }
 }

@@ -30,9 +30,9 @@ final class TopRows {
    *
    * @throws IOException when a header follows the title, which leaves no doubt
    */
-  static void checkTitle(Lookahead text, Dialect dialect, Consumer<String> notes)
+  static void checkTitle(PlainText text, Dialect dialect, Consumer<String> notes)
       throws IOException {
-    String first = text.firstLine().lines().filter(line -> !line.isBlank()).findFirst().orElse("");
+    String first = text.head().lines().filter(line -> !line.isBlank()).findFirst().orElse("");
     String title = new String(first.getBytes(ISO_8859_1), UTF_8);
     if (dialect.header() == Dialect.Header.ABSENT
         || dialect.fields() == Dialect.Fields.HEX
@@ -42,7 +42,7 @@ final class TopRows {
         || !PROSE.matcher(title).matches()) {
       return;
     }
-    List<String> lines = text.sample().lines().limit(TITLE_LINES_MAX).toList();
+    List<String> lines = text.head().lines().limit(TITLE_LINES_MAX).toList();
     int count = (int) lines.stream().takeWhile(line -> ONE_CELL.matcher(line).matches()).count();
     if (count == lines.size()) {
       return;

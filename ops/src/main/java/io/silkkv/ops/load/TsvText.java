@@ -57,7 +57,7 @@ public final class TsvText {
     ByteArrayOutputStream escaped = new ByteArrayOutputStream(key.length);
     write(escaped, key);
     byte[] text = escaped.toByteArray();
-    if (Signature.of(text) == Signature.NONE && PlainText.unmarkedUtf16(text) == null) {
+    if (!PlainText.isReserved(text)) {
       out.write(text);
     } else {
       out.write(("\\x" + HexFormat.of().toHexDigits(key[0])).getBytes(ISO_8859_1));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.ops.base.ByteText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,11 +16,11 @@ import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.io.input.CircularInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,13 +64,17 @@ class SavedFilesTest {
     return read(new ByteArrayInputStream(bytes.getBytes(ISO_8859_1)));
   }
 
-  /** A pipe at its worst: a byte at a time, and never anything available. */
+  /** A pipe at its worst: a byte at a time, and no answer to what is available. */
   private static InputStream pipe(byte[] bytes) {
-    InputStream all = new ByteArrayInputStream(bytes);
-    return new ChunkStream() {
+    return new FilterInputStream(new ByteArrayInputStream(bytes)) {
       @Override
       public int read(byte[] into, int from, int length) throws IOException {
-        return all.read(into, from, Math.min(1, length));
+        return in.read(into, from, Math.min(1, length));
+      }
+
+      @Override
+      public int available() throws IOException {
+        throw new IOException("Illegal seek");
       }
     };
   }
@@ -89,9 +94,7 @@ class SavedFilesTest {
     "UTF-8,false",
     "UTF-8,true",
     "UTF-16LE,true",
-    "UTF-16LE,false",
     "UTF-16BE,true",
-    "UTF-16BE,false",
     "UTF-32LE,true",
     "UTF-32BE,true"
   })
@@ -125,6 +128,12 @@ class SavedFilesTest {
     TsvText.writeKey(file, key);
     assertThat(read(file.toString(ISO_8859_1) + "\t\0,x\n"))
         .containsExactly(ByteText.printable(key) + "=\\x00,x");
+  }
+
+  @Test
+  void aTarArchiveIsRefused() {
+    assertThatThrownBy(() -> read("a.tsv" + "\0".repeat(252) + "ustar\0a\t1\n"))
+        .hasMessageContaining("unpack it");
   }
 
   @Test
@@ -262,7 +271,10 @@ class SavedFilesTest {
         "'[\n{\"key\":1,\"value\":1},]'|line 2 is not JSON: bad syntax",
         "[{\"key\":1,\"value\":1}|ends too early",
         "PK\3\4x|save its data as CSV",
-        "BZh91AY&SY|bzip2 -dc"
+        "BZh91AY&SY|unpack it",
+        "'a\0b\0,\0c\0'|--encoding utf-16le",
+        "'\0a\0,\0c'|--encoding utf-16le",
+        "'\377\376a\0,\0c'|not valid UTF-16LE"
       })
   void whatCannotBeReadNamesTheRemedy(String text, String message) {
     assertThatThrownBy(() -> read(text))
@@ -273,14 +285,7 @@ class SavedFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"a,\"", "[{\"key\":\""})
   void aQuoteWithoutEndDoesNotFillTheMemory(String start) {
-    InputStream endless =
-        new ChunkStream() {
-          @Override
-          public int read(byte[] into, int from, int length) {
-            Arrays.fill(into, from, from + length, (byte) 'x');
-            return length;
-          }
-        };
+    InputStream endless = new CircularInputStream(new byte[] {'x'}, -1);
     assertThatThrownBy(() -> read(new SequenceInputStream(pipe(start.getBytes(UTF_8)), endless)))
         .hasMessageContaining("of more than");
   }

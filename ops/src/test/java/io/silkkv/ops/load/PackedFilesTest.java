@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 
-class GunzipTest {
+class PackedFilesTest {
   private static byte[] member(String text) throws IOException {
     ByteArrayOutputStream packed = new ByteArrayOutputStream();
     try (OutputStream out = new GZIPOutputStream(packed)) {
@@ -30,21 +30,21 @@ class GunzipTest {
   }
 
   private static String unpack(byte[] packed) throws IOException {
-    try (InputStream in = new Gunzip(new ByteArrayInputStream(packed))) {
+    Dialect dialect = Dialect.of(LoadFormat.AUTO);
+    try (InputStream in = PlainText.of(new ByteArrayInputStream(packed), dialect).bytes()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
   @Test
-  void membersWithAllOptionalFieldsAndZerosBehindThemAreRead() throws IOException {
+  void membersWithAllOptionalFieldsAreRead() throws IOException {
     byte[] plain = member("two");
     byte[] header = Arrays.copyOf(plain, 10);
     header[3] = 2 | 4 | 8 | 16;
-    byte[] fields = {2, 0, 'B', 'C', 'n', 0, 'c', 0, 7, 7};
+    byte[] fields = {6, 0, 'B', 'C', 2, 0, 9, 9, 'n', 0, 'c', 0, 7, 7};
     byte[] rich = join(header, fields, Arrays.copyOfRange(plain, 10, plain.length));
 
-    assertThat(unpack(join(member("one "), member(""), rich, new byte[20_000])))
-        .isEqualTo("one two");
+    assertThat(unpack(join(member("one "), member(""), rich))).isEqualTo("one two");
   }
 
   @Test
@@ -53,7 +53,8 @@ class GunzipTest {
     byte[] whole = join(first, member("b\t2\n".repeat(50)));
     String text = unpack(whole);
 
-    for (int bit = 0; bit < 8 * whole.length; bit++) {
+    // Without its first three bytes, a file is not taken for gzip.
+    for (int bit = 8 * 3; bit < 8 * whole.length; bit++) {
       byte[] flipped = whole.clone();
       flipped[bit / 8] ^= (byte) (1 << bit % 8);
       try {
@@ -62,9 +63,11 @@ class GunzipTest {
         assertThat(e).hasMessageContaining("damaged or cut off");
       }
     }
-    for (int length = first.length + 1; length < whole.length; length++) {
+    for (int length = 3; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
-      assertThatThrownBy(() -> unpack(cut)).hasMessageContaining("damaged or cut off");
+      if (length != first.length) {
+        assertThatThrownBy(() -> unpack(cut)).hasMessageContaining("damaged or cut off");
+      }
     }
     assertThatThrownBy(() -> unpack(join(whole, new byte[] {0, 0, 'x'})))
         .hasMessageContaining("damaged or cut off");

@@ -29,8 +29,8 @@ final class SourceOptions {
       names = "--at",
       paramLabel = "TIME",
       description =
-          "Read the last restore point up to this time, such as 14:07, 'yesterday 2:07pm'"
-              + " or '10m ago'; or 'latest'. Local time unless it names a zone.")
+          "Read the last restore point up to this time: 14:07, 'yesterday 14:07', '10m ago',"
+              + " ISO 8601 or Unix time; or 'latest'. Local time unless it names a zone.")
   private @Nullable String at;
 
   @Option(names = "--prefix", paramLabel = "TEXT", description = "Only the keys with this prefix.")

@@ -13,8 +13,8 @@ public final class UnclearTimeException extends RuntimeException {
 
   static UnclearTimeException noTime() {
     return new UnclearTimeException(
-        "is not a time; write for example 14:07, 2:07pm, 'yesterday 14:07',"
-            + " '2026-03-02 14:07 UTC', 2026-03-02T14:07:30+01:00 or '10m ago'");
+        "is not a time; write ISO 8601 (2026-03-02T14:07:30+01:00, '2026-03-02 14:07 UTC'), a time"
+            + " of day (14:07, 'yesterday 14:07'), Unix time (1772456850) or '10m ago'");
   }
 
   /** As the refusal of an option's value. */

@@ -1,4 +1,4 @@
-/** Reads times as people type them and as other programs print them. */
+/** Reads the times that commands take. */
 @NullMarked
 package io.silkkv.ops.time;
 

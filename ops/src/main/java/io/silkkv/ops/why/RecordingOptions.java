@@ -35,9 +35,8 @@ final class RecordingOptions {
       names = "--at",
       paramLabel = "TIME",
       description =
-          "The time around a moment, such as 14:07, 'yesterday 2:07pm', '10m ago' or"
-              + " a time from a log; or a day, or a range such as 14:00-14:30. Local time unless it"
-              + " names a zone.")
+          "The time around a moment: 14:07, 'yesterday 14:07', '10m ago', ISO 8601 or Unix time;"
+              + " or a day, or a range such as 14:00-14:30. Local time unless it names a zone.")
   private @Nullable String at;
 
   @Option(

@@ -2,10 +2,10 @@ package io.silkkv.router.tls;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
+import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.util.List;
-import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +16,11 @@ public final class ClientTls {
     Musl.avoidBoringSsl(Path.of("/proc/self/maps"), System.getProperties());
   }
 
-  private final CurrentTrust trust;
+  private final PeerCheck trust;
   private final KeyManager[] keys;
 
-  private ClientTls(Supplier<Authority> nodes, KeyManager... keys) {
-    this.trust = new CurrentTrust((chain, validation) -> nodes.get().check(chain, validation));
+  private ClientTls(PeerCheck trust, KeyManager... keys) {
+    this.trust = trust;
     this.keys = keys;
   }
 
@@ -35,13 +35,20 @@ public final class ClientTls {
             ? new Reloading<>(List.of(), Authority::ofJvm)
             : new Reloading<>(List.of(ca), () -> Authority.load(ca, ca.toString()));
     if (cert == null && key == null) {
-      return new ClientTls(nodes::latest);
+      return new ClientTls((chain, validation) -> nodes.latest().check(chain, validation));
     }
     if (cert == null || key == null) {
       throw new IllegalArgumentException("give both a certificate and its key, or neither");
     }
-    Reloading<Identity> own = new Reloading<>(List.of(cert, key), () -> Identity.load(cert, key));
-    return new ClientTls(nodes::latest, new CurrentKey(own::latest));
+    var keys = new AdvancedTlsX509KeyManager();
+    var own = new Reloading<>(List.of(cert, key), () -> Identity.load(cert, key).presentWith(keys));
+    return new ClientTls(
+        (chain, validation) -> {
+          nodes.latest().check(chain, validation);
+          // A client presents its certificate only after it has checked the server's.
+          own.latest();
+        },
+        keys);
   }
 
   /**
@@ -58,7 +65,8 @@ public final class ClientTls {
 
   /** For gRPC channels. */
   public ChannelCredentials credentials() {
-    TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder().trustManager(trust);
+    TlsChannelCredentials.Builder tls =
+        TlsChannelCredentials.newBuilder().trustManager(trust.manager());
     return (keys.length == 0 ? tls : tls.keyManager(keys)).build();
   }
 

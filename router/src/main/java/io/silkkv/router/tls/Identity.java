@@ -1,5 +1,6 @@
 package io.silkkv.router.tls;
 
+import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -24,6 +25,12 @@ record Identity(List<X509Certificate> chain, PrivateKey key) {
       throw new CredentialFileException(key, "not the key of the first certificate in " + cert);
     }
     return identity;
+  }
+
+  /** For the handshakes that begin from now on. */
+  Identity presentWith(AdvancedTlsX509KeyManager manager) {
+    manager.updateIdentityCredentials(chain.toArray(X509Certificate[]::new), key);
+    return this;
   }
 
   X509Certificate leaf() {

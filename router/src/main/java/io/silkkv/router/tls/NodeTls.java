@@ -3,6 +3,7 @@ package io.silkkv.router.tls;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.TlsChannelCredentials;
+import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -44,12 +45,12 @@ public final class NodeTls {
   /** The first byte of a TLS connection. HTTP/2 in plaintext begins with a letter. */
   public static final byte HANDSHAKE_RECORD = 22;
 
-  private static final CurrentTrust DEFERRED = new CurrentTrust((chain, validation) -> {});
+  private static final PeerCheck DEFERRED = (chain, validation) -> {};
 
   private final TlsMode mode;
   private final ClientAuth clientAuth;
   private final @Nullable Reloading<NodeCertificates> certificates;
-  private final CurrentKey key = new CurrentKey(() -> current().own());
+  private final AdvancedTlsX509KeyManager key = new AdvancedTlsX509KeyManager();
   private final List<Consumer<Refusal>> listeners = new CopyOnWriteArrayList<>();
   private final AtomicInteger plaintext = new AtomicInteger();
 
@@ -73,6 +74,9 @@ public final class NodeTls {
     this.mode = mode;
     this.clientAuth = clientAuth;
     this.certificates = certificates;
+    if (certificates != null) {
+      certificates.current().own().presentWith(key);
+    }
   }
 
   /**
@@ -99,8 +103,12 @@ public final class NodeTls {
    * @return whether anything changed
    * @throws CredentialFileException when they are broken; the old ones stay in use
    */
-  public boolean reload() {
-    return certificates != null && certificates.reload();
+  public synchronized boolean reload() {
+    boolean changed = certificates != null && certificates.reload();
+    if (changed) {
+      current().own().presentWith(key);
+    }
+    return changed;
   }
 
   /** When the first certificate expires in {@code cert}, {@code ca} and {@code client-ca}. */
@@ -130,12 +138,13 @@ public final class NodeTls {
 
   /** For a port that admits nodes only. */
   public TrustManager inboundTrust() {
-    return new CurrentTrust((chain, validation) -> current().checkNode(chain, validation));
+    PeerCheck check = (chain, validation) -> current().checkNode(chain, validation);
+    return check.manager();
   }
 
   /** For connections to nodes. Reports its refusals, which gRPC shows as mere I/O errors. */
   public TrustManager outboundTrust() {
-    return new CurrentTrust(
+    PeerCheck check =
         (chain, validation) -> {
           try {
             current().checkNode(chain, validation);
@@ -143,12 +152,13 @@ public final class NodeTls {
             refused(Port.OUTBOUND, "another node", String.valueOf(e.getMessage()));
             throw e;
           }
-        });
+        };
+    return check.manager();
   }
 
   /** Passes every chain: the port must call {@link #identify} before it serves anything. */
   public TrustManager deferredTrust() {
-    return DEFERRED;
+    return DEFERRED.manager();
   }
 
   /** For the HTTP port, with {@link #deferredTrust}. */

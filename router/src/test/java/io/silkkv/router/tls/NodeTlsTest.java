@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.X509KeyManager;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,7 +88,7 @@ class NodeTlsTest {
     Path link = Files.createSymbolicLink(dir.resolve("tls.crt"), old.cert());
     NodeTls tls =
         nodes.nodeTls(TlsMode.REQUIRE, new Issued(link, old.key()), clients, ClientAuth.REQUIRED);
-    CurrentKey key = (CurrentKey) tls.keyManager();
+    X509KeyManager key = (X509KeyManager) tls.keyManager();
     assertThat(tls.reload()).isFalse();
 
     Files.delete(link);

@@ -10,6 +10,7 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.io.PrivateDirectories;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.volume.OfflineFileSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -80,7 +81,7 @@ public record EngineDigest(LogPosition flushed, long entries, String sha256) {
             LsmEngine.open(
                 directory,
                 EngineOptions.DEFAULTS.toBuilder()
-                    .memtableBytes(EngineResources.MIN_MEMTABLE_BUDGET_BYTES / 2)
+                    .set(EngineOption.MEMTABLE_BYTES, EngineResources.MIN_MEMTABLE_BUDGET_BYTES / 2)
                     .build(),
                 resources,
                 new Reader());

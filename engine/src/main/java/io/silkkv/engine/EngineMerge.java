@@ -13,6 +13,7 @@ import io.silkkv.engine.io.VolumeException;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.rebuild.Rebuilder;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.SSTableProperties;
 import io.silkkv.engine.sstable.SSTableReader;
@@ -148,7 +149,7 @@ public final class EngineMerge {
     return new Rebuilder(
         resources.files(),
         options.layout(Tier.LAST),
-        options.targetFileBytes(),
+        options.get(EngineOption.TARGET_FILE_BYTES),
         resources.room(),
         resources.wallClock());
   }

@@ -1,7 +1,6 @@
 package io.silkkv.engine;
 
-import java.util.ArrayList;
-import java.util.List;
+import io.silkkv.engine.setting.EngineOption;
 import java.util.Map;
 
 /**
@@ -18,7 +17,7 @@ public final class EngineSettings {
    */
   private record State(EngineOptions own, EngineOptions keeping) {
     static State of(EngineOptions options) {
-      return new State(options, options.toBuilder().keyVersions(true).build());
+      return new State(options, options.toBuilder().set(EngineOption.KEY_VERSIONS, true).build());
     }
   }
 
@@ -44,45 +43,25 @@ public final class EngineSettings {
   /**
    * Changes options, all or none.
    *
-   * @param values by {@link EngineOption#key}, in the form that {@link EngineOption#set} takes
+   * @param values texts by name
    * @return the options from now on
-   * @throws FixedOptionException when one of them would change that no open engine can follow
-   * @throws IllegalArgumentException naming an option that does not exist, or all values that are
-   *     out of range or do not fit each other
+   * @throws IllegalArgumentException naming the options that are unknown, out of range or not live,
+   *     or that do not fit each other
    */
   public EngineOptions change(Map<String, String> values) {
     synchronized (lock) {
       EngineOptions before = state.own;
-      EngineOptions changed = with(before, values);
-      for (EngineOption option : EngineOption.values()) {
-        if (!option.isLive() && !option.get(changed).equals(option.get(before))) {
-          throw new FixedOptionException(option);
+      EngineOptions changed = before.with(values);
+      for (EngineOption<?> option : EngineOption.CATALOG.all()) {
+        if (!option.isLive() && !changed.get(option).equals(before.get(option))) {
+          throw new IllegalArgumentException(
+              option
+                  + " cannot change while the engine is open: set it in the settings of the node"
+                  + " and restart it");
         }
       }
       state = State.of(changed);
       return changed;
     }
-  }
-
-  /**
-   * Options with some values replaced.
-   *
-   * @throws IllegalArgumentException as {@link #change}
-   */
-  public static EngineOptions with(EngineOptions options, Map<String, String> values) {
-    EngineOptions.Builder builder = options.toBuilder();
-    List<String> violations = new ArrayList<>();
-    values.forEach(
-        (key, text) -> {
-          try {
-            EngineOption.of(key).set(builder, text);
-          } catch (IllegalArgumentException e) {
-            violations.add(e.getMessage());
-          }
-        });
-    if (!violations.isEmpty()) {
-      throw new IllegalArgumentException(String.join("; ", violations));
-    }
-    return builder.build();
   }
 }

@@ -1,7 +1,9 @@
 package io.silkkv.engine;
 
 import io.silkkv.engine.api.DeviceBudget;
-import io.silkkv.engine.api.SilkSettings;
+import io.silkkv.engine.setting.SilkSettings;
+import io.silkkv.engine.setting.ValueType;
+import io.silkkv.engine.setting.Values;
 
 /**
  * Who decides when flushes and compactions may use a volume, and how fast. Reads of clients, the
@@ -12,15 +14,11 @@ import io.silkkv.engine.api.SilkSettings;
  *
  * <pre>
  * policy = "none" | "fixed:" rate | "auto-tuned:" rate | "silk" [":" option {"," option}]
- * option = "budget=" rate | "read=" rate | "write=" rate | "iops=" number | "floor=" rate | "threshold=" rate | "epsilon=" rate | "period-millis=" duration
- *        | "replication-weight=" decimal | "pace-seconds=" duration | "learn=" ("on" | "off") | "parts=" ("all" | "bandwidth-only" | "priorities-only")
+ * option = name "=" value
  * </pre>
  *
- * <p>Rates and durations are those of {@link io.silkkv.engine.api.Quantities}. {@code budget} is
- * what the volume carries of reads and writes together, {@code read} and {@code write} are bounds
- * for one of them alone, and {@code iops} is that of their requests. Without a budget the volume
- * has to be measured ({@link VolumeProbe}). The other options have the defaults of {@link
- * SilkSettings}.
+ * <p>Rates are those of {@link io.silkkv.engine.api.Quantities}, and {@link SilkSettings} declares
+ * the options. Without a budget the volume has to be measured ({@link VolumeProbe}).
  */
 public sealed interface IoPolicy {
   /** No limit: internal work takes what the volume gives. The lanes still keep flushes apart. */
@@ -38,10 +36,6 @@ public sealed interface IoPolicy {
    * @param bytesPerSecond the rate; {@link DeviceBudget#MIN_RATE} or more
    */
   record Fixed(long bytesPerSecond) implements IoPolicy {
-    public Fixed {
-      checkRate("fixed", bytesPerSecond);
-    }
-
     @Override
     public String toString() {
       return "fixed:" + bytesPerSecond;
@@ -57,10 +51,6 @@ public sealed interface IoPolicy {
    *     is a twentieth of it
    */
   record AutoTuned(long maxBytesPerSecond) implements IoPolicy {
-    public AutoTuned {
-      checkRate("auto-tuned", maxBytesPerSecond);
-    }
-
     @Override
     public String toString() {
       return "auto-tuned:" + maxBytesPerSecond;
@@ -77,7 +67,7 @@ public sealed interface IoPolicy {
   record Silk(SilkSettings settings) implements IoPolicy {
     @Override
     public String toString() {
-      return IoPolicyText.write(settings);
+      return settings.given().equals(Values.NONE) ? "silk" : "silk:" + settings.given();
     }
   }
 
@@ -86,24 +76,23 @@ public sealed interface IoPolicy {
     return new None();
   }
 
-  /** SILK with the defaults for a volume on which reads and writes share one bandwidth. */
-  static IoPolicy silk(long deviceBytesPerSecond) {
-    return new Silk(SilkSettings.DEFAULTS.withBudget(DeviceBudget.shared(deviceBytesPerSecond)));
-  }
-
   /**
    * Reads a policy.
    *
    * @throws IllegalArgumentException when the text is none; the message says what is wrong
    */
   static IoPolicy parse(String text) {
-    return IoPolicyText.parse(text);
-  }
-
-  private static void checkRate(String name, long bytesPerSecond) {
-    if (bytesPerSecond < DeviceBudget.MIN_RATE) {
-      throw new IllegalArgumentException(
-          name + " rate must be at least " + DeviceBudget.MIN_RATE + ", not " + bytesPerSecond);
-    }
+    String[] parts = text.strip().split(":", 2);
+    String rest = parts.length < 2 ? "" : parts[1];
+    ValueType<Long> rate = ValueType.rate(DeviceBudget.MIN_RATE);
+    return switch (parts.length < 2 ? parts[0] : parts[0] + ":") {
+      case "none" -> none();
+      case "fixed:" -> new Fixed(rate.parse(rest));
+      case "auto-tuned:" -> new AutoTuned(rate.parse(rest));
+      case "silk", "silk:" ->
+          new Silk(new SilkSettings(SilkSettings.CATALOG.read(ValueType.items(rest))));
+      default ->
+          throw ValueType.mustBe(text, "none, fixed:RATE, auto-tuned:RATE, silk or silk:OPTIONS");
+    };
   }
 }

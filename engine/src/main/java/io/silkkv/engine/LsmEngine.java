@@ -33,6 +33,7 @@ import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.EngineLoad;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.scrub.Scrubber;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.DamagedTables;
 import io.silkkv.engine.version.Levels;
@@ -100,7 +101,7 @@ public final class LsmEngine implements StorageEngine {
       EngineListener listener) {
     this.name = "the engine in " + directory;
     this.options = options;
-    this.keyVersions = options.get().keyVersions();
+    this.keyVersions = options.get().get(EngineOption.KEY_VERSIONS);
     this.resources = resources;
     this.random = resources.newRandom();
     BackgroundJobs jobs = resources.jobs();
@@ -112,7 +113,7 @@ public final class LsmEngine implements StorageEngine {
             resources.files(),
             directory,
             resources.nanoTime(),
-            () -> options.get().deleteBytesPerSecond(),
+            () -> options.get().get(EngineOption.DELETE_BYTES_PER_SECOND),
             deletions::request);
     this.store =
         new TableStore(
@@ -128,7 +129,7 @@ public final class LsmEngine implements StorageEngine {
             directory,
             store,
             obsoleteFiles,
-            () -> options.get().manifestRollBytes());
+            () -> options.get().get(EngineOption.MANIFEST_ROLL_BYTES));
     checkVersions();
     MemTable first = newMemTable();
     this.state =
@@ -230,7 +231,7 @@ public final class LsmEngine implements StorageEngine {
     return new Scrubber(
         versions,
         damaged,
-        () -> TimeUnit.SECONDS.toNanos(options.get().scrubPeriodSeconds()),
+        () -> TimeUnit.SECONDS.toNanos(options.get().get(EngineOption.SCRUB_PERIOD_SECONDS)),
         random.nextLong(versions.nextFileNumber() + 1),
         resources.nanoTime().getAsLong(),
         this::isStopped);
@@ -252,7 +253,7 @@ public final class LsmEngine implements StorageEngine {
   }
 
   private void flushOld() {
-    long age = options.get().flushAgeSeconds();
+    long age = options.get().get(EngineOption.FLUSH_AGE_SECONDS);
     if (age > 0) {
       writer.memory().askIfOlder(TimeUnit.SECONDS.toNanos(age));
     }
@@ -289,7 +290,7 @@ public final class LsmEngine implements StorageEngine {
   }
 
   private MemTable newMemTable() {
-    return new MemTable(resources.slabs(), options.get().memtableBytes(), random);
+    return new MemTable(resources.slabs(), options.get().get(EngineOption.MEMTABLE_BYTES), random);
   }
 
   @Override
@@ -349,7 +350,8 @@ public final class LsmEngine implements StorageEngine {
     // Each ingest closes a memtable: they must not fill the flush queue and stall writes.
     return !nearsStall()
         && state.waitingTables() == 0
-        && flushQueue.waitingMemtables() < Math.max(1, options.get().maxWaitingMemtables() - 1)
+        && flushQueue.waitingMemtables()
+            < Math.max(1, options.get().get(EngineOption.MAX_WAITING_MEMTABLES) - 1)
         && pressingTables() <= options.get().l0CompactionTrigger();
   }
 
@@ -366,7 +368,7 @@ public final class LsmEngine implements StorageEngine {
   @Override
   public boolean wantsRotation() {
     return !isStopped()
-        && flushQueue.waitingMemtables() < options.get().maxWaitingMemtables()
+        && flushQueue.waitingMemtables() < options.get().get(EngineOption.MAX_WAITING_MEMTABLES)
         && writer.wantsRotation();
   }
 
@@ -441,11 +443,6 @@ public final class LsmEngine implements StorageEngine {
   @Override
   public void startClock(long millis) {
     state.publish(state.applied(), millis);
-  }
-
-  @Override
-  public List<@Nullable VersionedValue> getAll(List<Slice> keys) {
-    return getAll(keys, length -> {});
   }
 
   @Override
@@ -561,8 +558,10 @@ public final class LsmEngine implements StorageEngine {
     return new EngineLoad(
         writer.writtenBytes(),
         flushQueue.waitingBytes(),
-        Math.max(0, now.memtableBytes() - writer.active().sizeBytes()),
-        Math.max((double) pressingTables() / now.l0StopWrites(), compactions.crowding()),
+        Math.max(0, now.get(EngineOption.MEMTABLE_BYTES) - writer.active().sizeBytes()),
+        Math.max(
+            (double) pressingTables() / now.get(EngineOption.L0_STOP_WRITES),
+            compactions.crowding()),
         compactions.debtBytes(levels),
         compactions.isTrimming() || isPurging(),
         levels.tables(0).isEmpty() ? 1 : levels.tables(0).get(0).storedPerRawByte());

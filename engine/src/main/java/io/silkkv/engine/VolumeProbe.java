@@ -60,11 +60,6 @@ public final class VolumeProbe {
    * @param iops small reads per second; 0 when they were not measured
    */
   public record Result(double writes, double reads, double both, double iops) {
-    /** Without IOPS. */
-    public Result(double writes, double reads, double both) {
-      this(writes, reads, both, 0);
-    }
-
     /** The same as a budget. */
     public DeviceBudget budget() {
       return DeviceBudget.measured(reads, writes, both)

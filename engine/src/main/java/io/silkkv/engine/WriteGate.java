@@ -4,6 +4,7 @@ import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.EngineStats.StallCause;
 import io.silkkv.engine.compaction.CompactionScheduler;
 import io.silkkv.engine.flush.FlushQueue;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.VersionSet;
 import java.util.List;
 import java.util.function.Supplier;
@@ -69,21 +70,24 @@ final class WriteGate {
     EngineOptions now = options.get();
     int waiting = flushQueue.waitingMemtables();
     // One memtable that is being flushed is no sign of trouble, however short the queue.
-    boolean last = waiting > 1 && waiting == now.maxWaitingMemtables() - 1;
+    boolean last = waiting > 1 && waiting == now.get(EngineOption.MAX_WAITING_MEMTABLES) - 1;
     return Backpressure.share(
-        Math.max((double) l0Tables() / now.l0StopWrites(), compactions.crowding()),
+        Math.max(
+            (double) l0Tables() / now.get(EngineOption.L0_STOP_WRITES), compactions.crowding()),
         (double) resources.slabs().usedBytes() / resources.slabs().budgetBytes(),
         last ? writer.active().fill() : 0);
   }
 
   private @Nullable StallCause stallCause() {
-    if (flushQueue.waitingMemtables() >= options.get().maxWaitingMemtables()) {
+    if (flushQueue.waitingMemtables() >= options.get().get(EngineOption.MAX_WAITING_MEMTABLES)) {
       return StallCause.MEMTABLES;
     }
     if (resources.budget().exhausted()) {
       return StallCause.MEMORY;
     }
-    return l0Tables() >= options.get().l0StopWrites() ? StallCause.LEVEL_ZERO : null;
+    return l0Tables() >= options.get().get(EngineOption.L0_STOP_WRITES)
+        ? StallCause.LEVEL_ZERO
+        : null;
   }
 
   private int l0Tables() {

@@ -11,6 +11,8 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.version.BlobCensus;
@@ -35,12 +37,12 @@ class EngineBlobsTest {
   private static final long LIVE_BYTES = (long) KEYS * VALUE_BYTES;
   private static final EngineOptions OPTIONS =
       EngineOptions.DEFAULTS.toBuilder()
-          .memtableBytes(LIVE_BYTES / 16)
-          .targetFileBytes(LIVE_BYTES / 32)
-          .levelBaseBytes(LIVE_BYTES / 4)
-          .blockBytes(256)
-          .deleteBytesPerSecond(0)
-          .compression(TierCompression.all(Compression.NONE))
+          .set(EngineOption.MEMTABLE_BYTES, LIVE_BYTES / 16)
+          .set(EngineOption.TARGET_FILE_BYTES, LIVE_BYTES / 32)
+          .set(EngineOption.LEVEL_BASE_BYTES, LIVE_BYTES / 4)
+          .set(EngineOption.BLOCK_BYTES, 256)
+          .set(EngineOption.DELETE_BYTES_PER_SECOND, 0)
+          .set(EngineOption.COMPRESSION, TierCompression.all(Compression.NONE))
           .build();
 
   @RegisterExtension final Seeded seeded = new Seeded();
@@ -152,7 +154,7 @@ class EngineBlobsTest {
 
   @Test
   void compactionsSeparateValuesThatWereWrittenWithoutBlobFiles() {
-    String usual = Long.toString(fixture.settings.now().blobMinBytes());
+    String usual = Long.toString(fixture.settings.now().get(EngineOption.BLOB_MIN_BYTES));
     fixture.settings.change(Map.of("blob-min-bytes", "0"));
     fill();
     assertThat(stats().blobs()).isEqualTo(EngineStats.Blobs.NONE);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.EngineStats;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.version.FileNames;
 import io.silkkv.engine.version.Levels;
@@ -23,7 +25,8 @@ final class EngineCompressionTest {
 
   /** Ascending keys never overlap, so nothing but compression makes a merge rewrite them. */
   private static long[] bytesByLevel(TierCompression compression) {
-    EngineOptions options = EngineFixture.TINY.toBuilder().compression(compression).build();
+    EngineOptions options =
+        EngineFixture.TINY.toBuilder().set(EngineOption.COMPRESSION, compression).build();
     try (EngineFixture engine = new EngineFixture(new MemFileSystem(), options)) {
       for (int i = 0; i < 2000; i++) {
         engine.put("key" + (100_000 + i), VALUE + i);
@@ -61,8 +64,8 @@ final class EngineCompressionTest {
       Compression upper, Compression middle, Compression last) throws IOException {
     EngineOptions options =
         EngineFixture.TINY.toBuilder()
-            .compression(new TierCompression(upper, middle, last))
-            .levelBaseBytes(1 << 10)
+            .set(EngineOption.COMPRESSION, new TierCompression(upper, middle, last))
+            .set(EngineOption.LEVEL_BASE_BYTES, 1 << 10)
             .build();
     MemFileSystem files = new MemFileSystem();
     try (EngineFixture engine = new EngineFixture(files, options)) {
@@ -113,11 +116,26 @@ final class EngineCompressionTest {
             0,
             0,
             List.of(),
-            EngineStats.Reads.NONE);
+            EngineStats.Reads.NONE,
+            EngineStats.Blobs.NONE);
     assertThat(stats.spaceAmplification()).isEqualTo(1.0);
     EngineStats empty =
         new EngineStats(
-            List.of(), 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, List.of(), EngineStats.Reads.NONE);
+            List.of(),
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            1,
+            0,
+            0,
+            0,
+            0,
+            List.of(),
+            EngineStats.Reads.NONE,
+            EngineStats.Blobs.NONE);
     assertThat(empty.spaceAmplification()).isNaN();
   }
 
@@ -130,7 +148,9 @@ final class EngineCompressionTest {
     EngineOptions.Builder options = EngineFixture.TINY.toBuilder();
     long[] flushed = new long[2];
     for (int i = 0; i < 2; i++) {
-      options.compression(TierCompression.all(i == 0 ? Compression.NONE : Compression.LZ4));
+      options.set(
+          EngineOption.COMPRESSION,
+          TierCompression.all(i == 0 ? Compression.NONE : Compression.LZ4));
       try (EngineFixture engine = new EngineFixture(new MemFileSystem(), options.build())) {
         for (int key = 0; key < 50; key++) {
           engine.put("key" + key, VALUE);

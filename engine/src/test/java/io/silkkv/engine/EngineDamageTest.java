@@ -9,6 +9,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** A table with a damaged block: what depends on it fails by name, all else works. */
 class EngineDamageTest {
   private static final EngineOptions OPTIONS =
-      EngineFixture.TINY.toBuilder().scrubPeriodSeconds(1000).build();
+      EngineFixture.TINY.toBuilder().set(EngineOption.SCRUB_PERIOD_SECONDS, 1000).build();
 
   private final MemFileSystem disk = new MemFileSystem();
   private final FaultInjectingFileSystem files = new FaultInjectingFileSystem(disk);
@@ -138,7 +139,7 @@ class EngineDamageTest {
       assertThat(fixture.told.damages).hasSize(1);
       EngineStats stats = fixture.engine.stats();
       assertThat(stats.levels().get(6).files()).as("what was older").isEqualTo(1);
-      assertThat(most).as("of 200").isLessThan(OPTIONS.l0StopWrites());
+      assertThat(most).as("of 200").isLessThan(OPTIONS.get(EngineOption.L0_STOP_WRITES));
       assertThat(stats.writeAmplification()).as("each is written log2 of 200 times").isLessThan(13);
       for (int key = 0; key < 20; key++) {
         assertThat(fixture.get("key" + key)).isEqualTo("199 of " + key);

@@ -12,6 +12,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +36,8 @@ class EngineExpiryTest {
   private final StorageEngine engine;
 
   EngineExpiryTest(int blobMinBytes) {
-    options = EngineOptions.DEFAULTS.toBuilder().blobMinBytes(blobMinBytes).build();
+    options =
+        EngineOptions.DEFAULTS.toBuilder().set(EngineOption.BLOB_MIN_BYTES, blobMinBytes).build();
     engine = open("/engine");
   }
 

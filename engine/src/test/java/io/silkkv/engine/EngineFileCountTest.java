@@ -3,6 +3,7 @@ package io.silkkv.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.VirtualShards.Shard;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,9 +21,13 @@ class EngineFileCountTest {
   private static final int BLOB = 1000;
   private static final EngineOptions OPTIONS =
       EngineOptions.DEFAULTS.toBuilder()
-          .targetFileBytes(EngineOptions.DEFAULTS.targetFileBytes() / SCALE)
-          .levelBaseBytes(EngineOptions.DEFAULTS.levelBaseBytes() / SCALE)
-          .blobMinBytes(500)
+          .set(
+              EngineOption.TARGET_FILE_BYTES,
+              EngineOptions.DEFAULTS.get(EngineOption.TARGET_FILE_BYTES) / SCALE)
+          .set(
+              EngineOption.LEVEL_BASE_BYTES,
+              EngineOptions.DEFAULTS.get(EngineOption.LEVEL_BASE_BYTES) / SCALE)
+          .set(EngineOption.BLOB_MIN_BYTES, 500)
           .build();
 
   enum Keys {

@@ -16,6 +16,8 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.memtable.SlabPool;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.IoScheduler;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.TestVolumes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,19 +36,19 @@ final class EngineFixture implements AutoCloseable {
   /** Small enough that a few hundred writes reach the third level; sizes on disk are as written. */
   static final EngineOptions TINY =
       EngineOptions.DEFAULTS.toBuilder()
-          .memtableBytes(16 << 10)
-          .blockBytes(256)
-          .compression(TierCompression.all(Compression.NONE))
-          .targetFileBytes(2 << 10)
-          .l0CompactionTrigger(2)
-          .l0StopWrites(8)
-          .levelBaseBytes(4 << 10)
-          .levelMultiplier(3)
-          .manifestRollBytes(4 << 10)
+          .set(EngineOption.MEMTABLE_BYTES, 16 << 10)
+          .set(EngineOption.BLOCK_BYTES, 256)
+          .set(EngineOption.COMPRESSION, TierCompression.all(Compression.NONE))
+          .set(EngineOption.TARGET_FILE_BYTES, 2 << 10)
+          .set(EngineOption.L0_COMPACTION_TRIGGER, 2)
+          .set(EngineOption.L0_STOP_WRITES, 8)
+          .set(EngineOption.LEVEL_BASE_BYTES, 4 << 10)
+          .set(EngineOption.LEVEL_MULTIPLIER, 3)
+          .set(EngineOption.MANIFEST_ROLL_BYTES, 4 << 10)
           .build();
 
   /** The same with most values of the {@link EngineModel} in blob files. */
-  static final EngineOptions BLOBS = TINY.toBuilder().blobMinBytes(30).build();
+  static final EngineOptions BLOBS = TINY.toBuilder().set(EngineOption.BLOB_MIN_BYTES, 30).build();
 
   /** Remembers what it was told. */
   static final class Told implements EngineListener {

@@ -6,6 +6,8 @@ import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.volume.Space;
@@ -30,10 +32,10 @@ class EngineFullDiskTest {
   private static final long RESERVE = TOTAL / 20;
   private static final EngineOptions OPTIONS =
       EngineOptions.DEFAULTS.toBuilder()
-          .memtableBytes(TOTAL / 128)
-          .targetFileBytes(TOTAL / 128)
-          .levelBaseBytes(TOTAL / 32)
-          .compression(TierCompression.all(Compression.NONE))
+          .set(EngineOption.MEMTABLE_BYTES, TOTAL / 128)
+          .set(EngineOption.TARGET_FILE_BYTES, TOTAL / 128)
+          .set(EngineOption.LEVEL_BASE_BYTES, TOTAL / 32)
+          .set(EngineOption.COMPRESSION, TierCompression.all(Compression.NONE))
           .build();
 
   @RegisterExtension final Seeded seeded = new Seeded();
@@ -138,7 +140,8 @@ class EngineFullDiskTest {
     fill();
     otherData = free() - RESERVE / 4 - (80 << 10);
 
-    for (String key : model.keySet().stream().limit(3L * OPTIONS.l0StopWrites()).toList()) {
+    for (String key :
+        model.keySet().stream().limit(3L * OPTIONS.get(EngineOption.L0_STOP_WRITES)).toList()) {
       assertThat(fixture.engine.acceptsWrites()).isTrue();
       fixture.delete(key);
       assertThat(fixture.rotate("")).isCompleted();

@@ -8,6 +8,8 @@ import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -187,13 +189,13 @@ class EngineIdleDeleteTest {
   private void open(Place place) {
     EngineOptions options =
         EngineOptions.DEFAULTS.toBuilder()
-            .compression(TierCompression.all(Compression.NONE))
-            .memtableBytes(place.memtableBytes)
-            .targetFileBytes(place.memtableBytes)
-            .l0CompactionTrigger(place.l0Trigger)
-            .l0StopWrites(200)
-            .levelBaseBytes(place.baseBytes)
-            .levelMultiplier(3)
+            .set(EngineOption.COMPRESSION, TierCompression.all(Compression.NONE))
+            .set(EngineOption.MEMTABLE_BYTES, place.memtableBytes)
+            .set(EngineOption.TARGET_FILE_BYTES, place.memtableBytes)
+            .set(EngineOption.L0_COMPACTION_TRIGGER, place.l0Trigger)
+            .set(EngineOption.L0_STOP_WRITES, 200)
+            .set(EngineOption.LEVEL_BASE_BYTES, place.baseBytes)
+            .set(EngineOption.LEVEL_MULTIPLIER, 3)
             .build();
     fixture = new EngineFixture(new MemFileSystem(), options);
   }

@@ -3,6 +3,7 @@ package io.silkkv.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.LogPosition;
@@ -13,6 +14,8 @@ import io.silkkv.engine.ingest.BuiltTable;
 import io.silkkv.engine.ingest.TableBuilder;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.version.Levels;
@@ -33,7 +36,9 @@ class EngineIngestTest {
   private final EngineFixture fixture =
       new EngineFixture(
           files,
-          EngineFixture.TINY.toBuilder().compression(TierCompression.DEFAULTS).build(),
+          EngineFixture.TINY.toBuilder()
+              .set(EngineOption.COMPRESSION, TierCompression.all(Compression.ZSTD))
+              .build(),
           BackgroundJobs.manual(),
           1);
 

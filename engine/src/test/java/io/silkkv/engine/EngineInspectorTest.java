@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +21,10 @@ class EngineInspectorTest {
   @BeforeEach
   void writeAnEngine() {
     EngineOptions options =
-        EngineFixture.TINY.toBuilder().l0CompactionTrigger(10).l0StopWrites(20).build();
+        EngineFixture.TINY.toBuilder()
+            .set(EngineOption.L0_COMPACTION_TRIGGER, 10)
+            .set(EngineOption.L0_STOP_WRITES, 20)
+            .build();
     try (EngineFixture fixture = new EngineFixture(files, options)) {
       fixture.put("a", "1");
       fixture.put("b\u0000", "22");

@@ -12,6 +12,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.testkit.Waiting;
 import java.io.IOException;
@@ -77,15 +78,15 @@ class EngineIoAccountingTest {
   private IoFigures use(Path where, IoCounters counters) throws IOException {
     EngineOptions options =
         EngineOptions.DEFAULTS.toBuilder()
-            .memtableBytes(2 << 20)
-            .targetFileBytes(1 << 20)
-            .levelBaseBytes(4 << 20)
+            .set(EngineOption.MEMTABLE_BYTES, 2 << 20)
+            .set(EngineOption.TARGET_FILE_BYTES, 1 << 20)
+            .set(EngineOption.LEVEL_BASE_BYTES, 4 << 20)
             .build();
     try (EngineResources resources =
         EngineResources.create(
             new LocalFileSystem(counters),
             counters,
-            new EngineResources.Options(16 << 20, 1 << 20, IoPolicy.silk(2_000_000_000)),
+            new EngineResources.Options(16 << 20, 1 << 20, IoPolicy.parse("silk:budget=2GB/s")),
             System::nanoTime,
             seeded.seed())) {
       try (StorageEngine engine =

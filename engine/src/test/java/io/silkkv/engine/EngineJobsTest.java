@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.EngineInspector.Problem;
 import io.silkkv.engine.EngineModel.Entry;
+import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -29,7 +32,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Compactions that several threads work on, and those that end before all is merged. */
 class EngineJobsTest {
   private static final EngineOptions OPTIONS =
-      EngineFixture.TINY.toBuilder().maxL0Jobs(3).maxSubJobs(4).levelBaseBytes(16 << 10).build();
+      EngineFixture.TINY.toBuilder()
+          .set(EngineOption.MAX_L0_JOBS, 3)
+          .set(EngineOption.MAX_SUB_JOBS, 4)
+          .set(EngineOption.LEVEL_BASE_BYTES, 16 << 10)
+          .build();
   private static final int KEYS = 1500;
 
   @RegisterExtension final Seeded seeded = new Seeded();
@@ -160,7 +167,10 @@ class EngineJobsTest {
   void jobThatGivesUpKeepsTheIngestedTablesThatItHasPassed() throws IOException {
     writes = this::writeAroundAnIngest;
     EngineOptions options =
-        OPTIONS.toBuilder().compression(TierCompression.DEFAULTS).levelBaseBytes(4 << 10).build();
+        OPTIONS.toBuilder()
+            .set(EngineOption.COMPRESSION, TierCompression.all(Compression.ZSTD))
+            .set(EngineOption.LEVEL_BASE_BYTES, 4 << 10)
+            .build();
     giveUpInManyPlaces(new EngineFixture(files, options, BackgroundJobs.manual(), seeded.seed()));
   }
 
@@ -168,7 +178,10 @@ class EngineJobsTest {
   @Test
   void longMergeThatGaveUpGoesOnBehindWhatItHasFinished() {
     EngineOptions tiered =
-        TieredLoad.OPTIONS.toBuilder().targetFileBytes(4 << 10).blobMinBytes(0).build();
+        TieredLoad.OPTIONS.toBuilder()
+            .set(EngineOption.TARGET_FILE_BYTES, 4 << 10)
+            .set(EngineOption.BLOB_MIN_BYTES, 0)
+            .build();
     try (var fixture = new EngineFixture(files, tiered, BackgroundJobs.manual(), seeded.seed())) {
       TieredLoad load = new TieredLoad(400, key -> Slice.utf8("key" + (1000 + key)));
       Consumer<WriteBatch> flush =

@@ -12,6 +12,8 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionsLostException;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.List;
@@ -23,8 +25,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** An engine that forgets when values were written, once nobody can ask for it. */
 class EngineKeyVersionsTest {
   private static final EngineOptions KEEPS =
-      EngineFixture.TINY.toBuilder().blockBytes(4 << 10).targetFileBytes(64 << 10).build();
-  private static final EngineOptions FORGETS = KEEPS.toBuilder().keyVersions(false).build();
+      EngineFixture.TINY.toBuilder()
+          .set(EngineOption.BLOCK_BYTES, 4 << 10)
+          .set(EngineOption.TARGET_FILE_BYTES, 64 << 10)
+          .build();
+  private static final EngineOptions FORGETS =
+      KEEPS.toBuilder().set(EngineOption.KEY_VERSIONS, false).build();
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
@@ -67,7 +73,9 @@ class EngineKeyVersionsTest {
       for (boolean keeps : new boolean[] {true, false}) {
         EngineOptions options =
             (keeps ? KEEPS : FORGETS)
-                .toBuilder().compression(TierCompression.all(compression)).build();
+                .toBuilder()
+                    .set(EngineOption.COMPRESSION, TierCompression.all(compression))
+                    .build();
         try (EngineFixture fixture = open(new MemFileSystem(), options)) {
           fill(fixture, new SplittableRandom(seeded.seed()), 20_000);
           bytes[keeps ? 0 : 1] = bytesForEachEntry(fixture);

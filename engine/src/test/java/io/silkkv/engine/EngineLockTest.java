@@ -6,6 +6,7 @@ import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.scheduler.BackgroundJobs;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
@@ -53,7 +54,8 @@ class EngineLockTest {
   @Test
   @Tag("soak")
   void clientsNeverWaitForACallOfTheFileSystemThatAJobMakes() throws Exception {
-    EngineOptions options = EngineFixture.TINY.toBuilder().manifestRollBytes(1 << 10).build();
+    EngineOptions options =
+        EngineFixture.TINY.toBuilder().set(EngineOption.MANIFEST_ROLL_BYTES, 1 << 10).build();
     ExecutorService client = Executors.newSingleThreadExecutor();
     try (EngineFixture fixture = new EngineFixture(files, options, BackgroundJobs.manual(), 1)) {
       List<Call> held = new ArrayList<>();

@@ -14,6 +14,7 @@ import io.silkkv.engine.memtable.SlabPool;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.IoScheduler;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -223,7 +224,7 @@ class EngineMemoryTest {
   void newWritesAreRefusedWhileAllMemoryIsUsed() {
     try (Owner one = new Owner("one", EngineOptions.DEFAULTS);
         Owner other = new Owner("other", EngineOptions.DEFAULTS)) {
-      while (!slabs.overBudget()) {
+      while (slabs.usedBytes() <= slabs.budgetBytes()) {
         assertThat(other.engine.acceptsWrites() || slabs.usedBytes() == slabs.budgetBytes())
             .isTrue();
         one.writeSlab();
@@ -242,7 +243,10 @@ class EngineMemoryTest {
   @Test
   void fullMemtableWantsRotationUntilTooManyWait() {
     EngineOptions options =
-        EngineOptions.DEFAULTS.toBuilder().memtableBytes(2048).maxWaitingMemtables(2).build();
+        EngineOptions.DEFAULTS.toBuilder()
+            .set(EngineOption.MEMTABLE_BYTES, 2048)
+            .set(EngineOption.MAX_WAITING_MEMTABLES, 2)
+            .build();
     try (Owner owner = new Owner("owner", options)) {
       for (int waiting = 0; waiting < 2; waiting++) {
         assertThat(owner.engine.acceptsWrites()).isTrue();
@@ -263,7 +267,10 @@ class EngineMemoryTest {
   @Test
   void newWritesAreRefusedWhileTooManyTablesWaitOnLevelZero() {
     EngineOptions options =
-        EngineOptions.DEFAULTS.toBuilder().l0CompactionTrigger(2).l0StopWrites(3).build();
+        EngineOptions.DEFAULTS.toBuilder()
+            .set(EngineOption.L0_COMPACTION_TRIGGER, 2)
+            .set(EngineOption.L0_STOP_WRITES, 3)
+            .build();
     try (Owner owner = new Owner("owner", options)) {
       for (int i = 0; i < 3; i++) {
         assertThat(owner.engine.acceptsWrites()).isTrue();

@@ -12,6 +12,7 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.Arrays;
@@ -36,7 +37,8 @@ class EngineMetadataTest {
   void readsWithoutValuesAgreeWithFullReads(boolean keyVersions) {
     RandomGenerator random = seeded.random();
     List<Lane> lanes = List.of(Lane.values());
-    EngineOptions options = EngineFixture.BLOBS.toBuilder().keyVersions(keyVersions).build();
+    EngineOptions options =
+        EngineFixture.BLOBS.toBuilder().set(EngineOption.KEY_VERSIONS, keyVersions).build();
     try (var fixture =
         new EngineFixture(new MemFileSystem(), options, BackgroundJobs.manual(), 1)) {
       for (int round = 0; round < 400; round++) {

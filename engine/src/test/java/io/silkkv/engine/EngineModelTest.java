@@ -12,6 +12,8 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
@@ -57,20 +59,36 @@ class EngineModelTest {
   static Stream<EngineOptions> tieredShapes() {
     EngineOptions usual = TieredLoad.OPTIONS;
     EngineOptions raw =
-        usual.toBuilder().compression(TierCompression.all(Compression.NONE)).build();
+        usual.toBuilder()
+            .set(EngineOption.COMPRESSION, TierCompression.all(Compression.NONE))
+            .build();
     return Stream.of(
         usual,
-        usual.toBuilder().targetFileBytes(64 << 10).dictionaryBytes(256).build(),
-        usual.toBuilder().blockBytes(64).dictionaryBytes(256).blobMinBytes(0).build(),
-        raw.toBuilder().memtableBytes(1 << 10).blockBytes(64).bloomBitsPerKey(0).build(),
+        usual.toBuilder()
+            .set(EngineOption.TARGET_FILE_BYTES, 64 << 10)
+            .set(EngineOption.DICTIONARY_BYTES, 256)
+            .build(),
+        usual.toBuilder()
+            .set(EngineOption.BLOCK_BYTES, 64)
+            .set(EngineOption.DICTIONARY_BYTES, 256)
+            .set(EngineOption.BLOB_MIN_BYTES, 0)
+            .build(),
+        raw.toBuilder()
+            .set(EngineOption.MEMTABLE_BYTES, 1 << 10)
+            .set(EngineOption.BLOCK_BYTES, 64)
+            .set(EngineOption.BLOOM_BITS_PER_KEY, 0)
+            .build(),
         // More than the base level, so deletes go to a middle level, which later runs take along.
         raw.toBuilder()
-            .levelBaseBytes(16 << 10)
-            .bloomBitsPerKeyLast(0)
-            .prefixes(PrefixRule.length(4))
+            .set(EngineOption.LEVEL_BASE_BYTES, 16 << 10)
+            .set(EngineOption.BLOOM_BITS_PER_KEY_LAST, 0)
+            .set(EngineOption.PREFIXES, PrefixRule.length(4))
             .build(),
         // More than four times the base level, so level 0 does not go straight to the last one.
-        raw.toBuilder().targetFileBytes(2 << 10).levelBaseBytes(7 << 10).build(),
+        raw.toBuilder()
+            .set(EngineOption.TARGET_FILE_BYTES, 2 << 10)
+            .set(EngineOption.LEVEL_BASE_BYTES, 7 << 10)
+            .build(),
         EngineOptions.DEFAULTS);
   }
 
@@ -78,15 +96,26 @@ class EngineModelTest {
     EngineOptions tiny = EngineFixture.TINY;
     return Stream.of(
         EngineFixture.BLOBS,
-        tiny.toBuilder().targetFileBytes(1 << 10).levelBaseBytes(1 << 10).build(),
-        tiny.toBuilder().l0CompactionTrigger(1).l0StopWrites(2).manifestRollBytes(1 << 10).build(),
-        tiny.toBuilder().l0CompactionTrigger(9).l0StopWrites(12).levelMultiplier(2).build(),
         tiny.toBuilder()
-            .levelBaseBytes(1 << 10)
-            .levelMultiplier(100)
-            .l0StopWrites(36)
-            .l0OverlapPercent(100)
-            .maxAppendedRuns(4)
+            .set(EngineOption.TARGET_FILE_BYTES, 1 << 10)
+            .set(EngineOption.LEVEL_BASE_BYTES, 1 << 10)
+            .build(),
+        tiny.toBuilder()
+            .set(EngineOption.L0_COMPACTION_TRIGGER, 1)
+            .set(EngineOption.L0_STOP_WRITES, 2)
+            .set(EngineOption.MANIFEST_ROLL_BYTES, 1 << 10)
+            .build(),
+        tiny.toBuilder()
+            .set(EngineOption.L0_COMPACTION_TRIGGER, 9)
+            .set(EngineOption.L0_STOP_WRITES, 12)
+            .set(EngineOption.LEVEL_MULTIPLIER, 2)
+            .build(),
+        tiny.toBuilder()
+            .set(EngineOption.LEVEL_BASE_BYTES, 1 << 10)
+            .set(EngineOption.LEVEL_MULTIPLIER, 100)
+            .set(EngineOption.L0_STOP_WRITES, 36)
+            .set(EngineOption.L0_OVERLAP_PERCENT, 100)
+            .set(EngineOption.MAX_APPENDED_RUNS, 4)
             .build());
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,10 @@ class EnginePacingTest {
 
   @Test
   void refusalsRiseInSmallStepsBeforeLevelZeroStalls() {
-    try (var fixture = open(TINY.toBuilder().l0StopWrites(36).build(), BackgroundJobs.manual())) {
+    try (var fixture =
+        open(
+            TINY.toBuilder().set(EngineOption.L0_STOP_WRITES, 36).build(),
+            BackgroundJobs.manual())) {
       List<Long> refused = new ArrayList<>();
       for (int tables = 0; tables <= 36; tables++) {
         refused.add(refusedOfThousand(fixture));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -16,11 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EngineParallelJobsTest {
   private static final EngineOptions OPTIONS =
       EngineFixture.TINY.toBuilder()
-          .memtableBytes(1 << 20)
-          .levelBaseBytes(1 << 20)
-          .maxL0Jobs(8)
-          .maxSubJobs(8)
-          .maxDeepJobs(8)
+          .set(EngineOption.MEMTABLE_BYTES, 1 << 20)
+          .set(EngineOption.LEVEL_BASE_BYTES, 1 << 20)
+          .set(EngineOption.MAX_L0_JOBS, 8)
+          .set(EngineOption.MAX_SUB_JOBS, 8)
+          .set(EngineOption.MAX_DEEP_JOBS, 8)
           .build();
 
   private final FaultInjectingFileSystem files = new FaultInjectingFileSystem(new MemFileSystem());
@@ -28,7 +29,8 @@ class EngineParallelJobsTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void maxL0Jobs(int most) {
-    try (EngineFixture fixture = open(OPTIONS.toBuilder().maxL0Jobs(most).build())) {
+    try (EngineFixture fixture =
+        open(OPTIONS.toBuilder().set(EngineOption.MAX_L0_JOBS, most).build())) {
       fillLevelZero(fixture);
       assertThat(mostAtATime(fixture, Lane.L0)).isEqualTo(most);
     }
@@ -48,7 +50,11 @@ class EngineParallelJobsTest {
   @ValueSource(ints = {1, 3})
   void maxDeepJobs(int most) {
     try (EngineFixture fixture =
-        open(OPTIONS.toBuilder().maxSubJobs(1).maxDeepJobs(most).build())) {
+        open(
+            OPTIONS.toBuilder()
+                .set(EngineOption.MAX_SUB_JOBS, 1)
+                .set(EngineOption.MAX_DEEP_JOBS, most)
+                .build())) {
       fillLevelZero(fixture);
       fixture.jobs.runAll();
       // The next tables go to a level above the last one, and are far too much for it.

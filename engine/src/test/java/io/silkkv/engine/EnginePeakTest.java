@@ -7,6 +7,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.util.SplittableRandom;
 import java.util.function.IntSupplier;
@@ -26,20 +27,22 @@ class EnginePeakTest {
 
   private static final EngineOptions PLAIN =
       EngineFixture.TINY.toBuilder()
-          .memtableBytes(4 * FLUSH_BYTES)
-          .blockBytes(4096)
-          .l0CompactionTrigger(4)
-          .l0StopWrites(36)
-          .levelBaseBytes(4 * FLUSH_BYTES)
-          .levelMultiplier(10)
-          .targetFileBytes(FLUSH_BYTES / 2)
-          .manifestRollBytes(1 << 20)
-          .l0OverlapPercent(0)
-          .maxAppendedRuns(0)
+          .set(EngineOption.MEMTABLE_BYTES, 4 * FLUSH_BYTES)
+          .set(EngineOption.BLOCK_BYTES, 4096)
+          .set(EngineOption.L0_COMPACTION_TRIGGER, 4)
+          .set(EngineOption.L0_STOP_WRITES, 36)
+          .set(EngineOption.LEVEL_BASE_BYTES, 4 * FLUSH_BYTES)
+          .set(EngineOption.LEVEL_MULTIPLIER, 10)
+          .set(EngineOption.TARGET_FILE_BYTES, FLUSH_BYTES / 2)
+          .set(EngineOption.MANIFEST_ROLL_BYTES, 1 << 20)
+          .set(EngineOption.L0_OVERLAP_PERCENT, 0)
+          .set(EngineOption.MAX_APPENDED_RUNS, 0)
           .build();
 
-  private static final EngineOptions WAITS = PLAIN.toBuilder().l0OverlapPercent(40).build();
-  private static final EngineOptions APPENDS = PLAIN.toBuilder().maxAppendedRuns(3).build();
+  private static final EngineOptions WAITS =
+      PLAIN.toBuilder().set(EngineOption.L0_OVERLAP_PERCENT, 40).build();
+  private static final EngineOptions APPENDS =
+      PLAIN.toBuilder().set(EngineOption.MAX_APPENDED_RUNS, 3).build();
 
   /**
    * @param written bytes, in the peak and the valley after it

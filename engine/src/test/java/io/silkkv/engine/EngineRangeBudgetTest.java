@@ -11,6 +11,8 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.testkit.Waiting;
@@ -40,9 +42,9 @@ class EngineRangeBudgetTest {
   /** The data of a shard takes two levels, and the upper one has room for many tombstones. */
   private static final EngineOptions OPTIONS =
       EngineOptions.DEFAULTS.toBuilder()
-          .compression(TierCompression.all(Compression.NONE))
-          .targetFileBytes(64 << 10)
-          .levelBaseBytes(256 << 10)
+          .set(EngineOption.COMPRESSION, TierCompression.all(Compression.NONE))
+          .set(EngineOption.TARGET_FILE_BYTES, 64 << 10)
+          .set(EngineOption.LEVEL_BASE_BYTES, 256 << 10)
           .build();
 
   @RegisterExtension final Seeded seeded = new Seeded();

@@ -11,6 +11,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import org.junit.jupiter.api.Test;
 
@@ -207,7 +208,8 @@ class EngineRangeDeleteTest {
         wide++;
       }
       long sequences = (long) wide * small / 2;
-      assertThat(sequences * 24).isLessThan(2 * EngineFixture.TINY.memtableBytes());
+      assertThat(sequences * 24)
+          .isLessThan(2 * EngineFixture.TINY.get(EngineOption.MEMTABLE_BYTES));
     }
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -20,7 +21,10 @@ class EngineRangeSizeTest {
   private final EngineFixture fixture =
       new EngineFixture(
           new MemFileSystem(),
-          EngineFixture.TINY.toBuilder().memtableBytes(1 << 20).l0CompactionTrigger(7).build(),
+          EngineFixture.TINY.toBuilder()
+              .set(EngineOption.MEMTABLE_BYTES, 1 << 20)
+              .set(EngineOption.L0_COMPACTION_TRIGGER, 7)
+              .build(),
           BackgroundJobs.inline(),
           1);
 

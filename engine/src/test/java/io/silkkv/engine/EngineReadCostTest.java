@@ -11,6 +11,7 @@ import io.silkkv.engine.io.ForwardingFileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.scheduler.BackgroundJobs;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,9 +32,9 @@ class EngineReadCostTest {
   private static final long EXPIRES_AT = 100;
   private static final EngineOptions OPTIONS =
       EngineOptions.DEFAULTS.toBuilder()
-          .memtableBytes(6 << 20)
-          .targetFileBytes(1 << 20)
-          .l0CompactionTrigger(30)
+          .set(EngineOption.MEMTABLE_BYTES, 6 << 20)
+          .set(EngineOption.TARGET_FILE_BYTES, 1 << 20)
+          .set(EngineOption.L0_COMPACTION_TRIGGER, 30)
           .build();
 
   private record Read(IoClass why, int bytes) {}

@@ -7,6 +7,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.scheduler.BackgroundJobs;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,9 +25,9 @@ class EngineReconfigureTest {
       new EngineFixture(
           files,
           EngineFixture.TINY.toBuilder()
-              .l0CompactionTrigger(6)
-              .l0StopWrites(20)
-              .levelBaseBytes(1 << 30)
+              .set(EngineOption.L0_COMPACTION_TRIGGER, 6)
+              .set(EngineOption.L0_STOP_WRITES, 20)
+              .set(EngineOption.LEVEL_BASE_BYTES, 1 << 30)
               .build(),
           BackgroundJobs.manual(),
           1);

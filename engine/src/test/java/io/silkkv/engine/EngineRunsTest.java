@@ -9,6 +9,7 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -26,12 +27,12 @@ class EngineRunsTest {
   /** Needs two levels, so any further one is an appended run. */
   private static final EngineOptions OPTIONS =
       EngineFixture.TINY.toBuilder()
-          .targetFileBytes(1 << 10)
-          .levelBaseBytes(2 << 10)
-          .levelMultiplier(100)
-          .l0StopWrites(36)
-          .l0OverlapPercent(40)
-          .maxAppendedRuns(3)
+          .set(EngineOption.TARGET_FILE_BYTES, 1 << 10)
+          .set(EngineOption.LEVEL_BASE_BYTES, 2 << 10)
+          .set(EngineOption.LEVEL_MULTIPLIER, 100)
+          .set(EngineOption.L0_STOP_WRITES, 36)
+          .set(EngineOption.L0_OVERLAP_PERCENT, 40)
+          .set(EngineOption.MAX_APPENDED_RUNS, 3)
           .build();
 
   @RegisterExtension final Seeded seeded = new Seeded();
@@ -148,7 +149,8 @@ class EngineRunsTest {
 
   /** Every other start is without the option, as that of an older release. */
   private static void assertRecovers(Peak peak, long durable, int operation) {
-    EngineOptions options = OPTIONS.toBuilder().maxAppendedRuns(operation % 2 * 3).build();
+    EngineOptions options =
+        OPTIONS.toBuilder().set(EngineOption.MAX_APPENDED_RUNS, operation % 2 * 3).build();
     MemFileSystem left = peak.disk.crashClone(new SplittableRandom(operation));
     try (EngineFixture next = new EngineFixture(left, options, BackgroundJobs.manual(), 1)) {
       long index = next.engine.flushed().index();

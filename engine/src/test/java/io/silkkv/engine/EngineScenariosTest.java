@@ -9,6 +9,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +76,7 @@ class EngineScenariosTest {
         most = Math.max(most, fixture.engine.stats().levels().get(0).files());
         assertThat(fixture.engine.acceptsWrites()).isTrue();
       }
-      assertThat(most).isLessThan(TINY.l0StopWrites());
+      assertThat(most).isLessThan(TINY.get(EngineOption.L0_STOP_WRITES));
     }
   }
 

@@ -3,44 +3,78 @@ package io.silkkv.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.Files;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.testkit.SettingsReference;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class EngineSettingsTest {
   private final EngineSettings settings = new EngineSettings(EngineOptions.DEFAULTS);
 
-  @ParameterizedTest
-  @EnumSource
-  void everyOptionCanBeWrittenAsTextAndReadBack(EngineOption option) {
-    EngineOptions.Builder builder = EngineFixture.TINY.toBuilder();
-    option.set(builder, option.get(EngineOptions.DEFAULTS));
-
-    assertThat(option.get(builder.build())).isEqualTo(option.get(EngineOptions.DEFAULTS));
-    assertThat(EngineOption.of(option.key())).isEqualTo(option);
+  static List<EngineOption<?>> options() {
+    return EngineOption.CATALOG.all();
   }
 
   @ParameterizedTest
-  @EnumSource
-  void everyOptionRefusesWhatIsNoValueOfItAndSaysWhatIs(EngineOption option) {
+  @MethodSource("options")
+  void everyOptionCanBeWrittenAsTextAndReadBack(EngineOption<?> option) {
+    String usual = EngineOptions.DEFAULTS.text(option);
+    EngineOptions other = EngineFixture.TINY.with(Map.of(option.key(), usual));
+
+    assertThat(other.get(option)).isEqualTo(EngineOptions.DEFAULTS.get(option));
+  }
+
+  @ParameterizedTest
+  @MethodSource("options")
+  void everyOptionRefusesWhatIsNoValueOfItByName(EngineOption<?> option) {
     assertThatThrownBy(() -> settings.change(Map.of(option.key(), "-1x")))
-        .hasMessageStartingWith(option.key() + " must be " + option.range() + ", not '-1x'");
+        .hasMessageStartingWith(option.key() + ": '-1x' ");
     assertThat(settings.now()).isEqualTo(EngineOptions.DEFAULTS);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      compression       | none, LZ4,zstd | none,lz4,zstd
+      prefixes          | until:58       | until:58
+      prefixes          | length:4       | length:4
+      level-multipliers | 0, 100,2       | 0,100,2
+      """)
+  void compoundValuesAreTaken(String key, String text, String value) {
+    assertThat(changed(key, text)).isEqualTo(value);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      compression       | lz4,zstd    | three values
+      prefixes          | until:256   | until:BYTE (0 to 255)
+      level-multipliers | 2,1         | at least 2
+      level-multipliers | 2,2,2,2,2,2 | 1 to 5 numbers
+      """)
+  void wrongCompoundValuesAreExplained(String key, String text, String why) {
+    assertThatThrownBy(() -> changed(key, text)).hasMessageContainingAll(key, why);
+  }
+
+  private String changed(String key, String text) {
+    return settings.change(Map.of(key, text)).text(EngineOption.CATALOG.find(key, null));
   }
 
   @Test
   void numbersTakeUnits() {
     settings.change(Map.of("memtable-bytes", "2MiB", "block-bytes", "8KiB"));
 
-    assertThat(settings.now().memtableBytes()).isEqualTo(2 << 20);
-    assertThat(settings.now().blockBytes()).isEqualTo(8 << 10);
+    assertThat(settings.now().get(EngineOption.MEMTABLE_BYTES)).isEqualTo(2 << 20);
+    assertThat(settings.now().get(EngineOption.BLOCK_BYTES)).isEqualTo(8 << 10);
   }
 
   @ParameterizedTest
@@ -51,11 +85,10 @@ class EngineSettingsTest {
     "flush-age-seconds, 10s, 10",
     "file-ttl-seconds, 7d, 604800",
     "flush-age-seconds, 90, 90",
-    "delete-bytes-per-second, 50MB/s, 50000000",
-    "restart-interval, 1KiB, 1024"
+    "delete-bytes-per-second, 50MB/s, 50000000"
   })
   void sizesRatesAndDurationsTakeUnits(String key, String text, String value) {
-    assertThat(EngineOption.of(key).get(settings.change(Map.of(key, text)))).isEqualTo(value);
+    assertThat(changed(key, text)).isEqualTo(value);
   }
 
   @Test
@@ -69,10 +102,7 @@ class EngineSettingsTest {
   void aFixedOptionIsNamedAndNothingChanges() {
     assertThatThrownBy(
             () -> settings.change(Map.of("memtable-bytes", "2MiB", "key-versions", "false")))
-        .isInstanceOfSatisfying(
-            FixedOptionException.class,
-            e -> assertThat(e.option()).isEqualTo(EngineOption.KEY_VERSIONS))
-        .hasMessageContaining("key-versions");
+        .hasMessageStartingWith("key-versions cannot change while the engine is open");
     assertThat(settings.now()).isEqualTo(EngineOptions.DEFAULTS);
   }
 
@@ -80,7 +110,7 @@ class EngineSettingsTest {
   void aFixedOptionMayBeNamedWithTheValueThatItHas() {
     settings.change(Map.of("key-versions", "true", "block-bytes", "8192"));
 
-    assertThat(settings.now().blockBytes()).isEqualTo(8192);
+    assertThat(settings.now().get(EngineOption.BLOCK_BYTES)).isEqualTo(8192);
   }
 
   @Test
@@ -89,45 +119,31 @@ class EngineSettingsTest {
         .hasMessageContaining("l0-stop-writes must be more than l0-compaction-trigger");
     settings.change(Map.of("l0-stop-writes", "4", "l0-compaction-trigger", "3"));
 
-    assertThat(settings.now().l0StopWrites()).isEqualTo(4);
+    assertThat(settings.now().get(EngineOption.L0_STOP_WRITES)).isEqualTo(4);
   }
 
   @Test
   void anOptionThatDoesNotExistIsAnswered() {
     assertThatThrownBy(() -> settings.change(Map.of("memtable-size", "1")))
-        .hasMessageContaining("there is no engine option 'memtable-size'")
+        .hasMessageContaining("unknown engine option 'memtable-size'")
         .hasMessageContaining("memtable-bytes");
   }
 
   @Test
   void enginesThatKeepVersionsFollowAllElse() {
     EngineSettings without =
-        new EngineSettings(EngineOptions.DEFAULTS.toBuilder().keyVersions(false).build());
+        new EngineSettings(
+            EngineOptions.DEFAULTS.toBuilder().set(EngineOption.KEY_VERSIONS, false).build());
     without.change(Map.of("block-bytes", "8192"));
 
-    assertThat(without.now().keyVersions()).isFalse();
-    assertThat(without.nowKeepingVersions().keyVersions()).isTrue();
-    assertThat(without.nowKeepingVersions().blockBytes()).isEqualTo(8192);
+    assertThat(without.now().get(EngineOption.KEY_VERSIONS)).isFalse();
+    assertThat(without.nowKeepingVersions().get(EngineOption.KEY_VERSIONS)).isTrue();
+    assertThat(without.nowKeepingVersions().get(EngineOption.BLOCK_BYTES)).isEqualTo(8192);
   }
 
   @Test
   void theTableOfTheManualIsTheTableOfTheOptions() throws Exception {
-    List<String> rows = new ArrayList<>();
-    for (EngineOption option : EngineOption.values()) {
-      String[] cells = {
-        "`" + option.key() + "`",
-        option.get(EngineOptions.DEFAULTS),
-        option.unit(),
-        option.range(),
-        option.isLive() ? "yes" : "no",
-        option.effect()
-      };
-      rows.add("| " + String.join(" | ", cells) + " |");
-    }
-    try (Stream<String> lines = Files.lines(Path.of("docs/options.md"))) {
-      List<String> table =
-          lines.filter(line -> line.matches("\\| `[a-z0-9-]+` \\| .* (yes|no) \\| .*")).toList();
-      assertThat(table).isEqualTo(rows);
-    }
+    Path page = Path.of("docs/options.md");
+    SettingsReference.assertDocumented(EngineOption.CATALOG, page, page);
   }
 }

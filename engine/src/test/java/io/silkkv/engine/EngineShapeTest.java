@@ -8,6 +8,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -90,7 +91,7 @@ class EngineShapeTest {
         long now = fixture.engine.stats().debtBytes();
         long largest = levels(fixture).stream().mapToLong(EngineStats.Level::bytes).max().orElse(0);
         // A new table of level 0 can cost one pass over each level below it.
-        long bound = 6 * TINY.levelBaseBytes() + 4 * largest;
+        long bound = 6 * TINY.get(EngineOption.LEVEL_BASE_BYTES) + 4 * largest;
         assertThat(now - before).isLessThanOrEqualTo(bound);
         before = now;
       }
@@ -167,7 +168,7 @@ class EngineShapeTest {
         int base = fixture.engine.stats().baseLevel();
         most = base == 6 ? most : Math.max(most, levels(fixture).get(base).bytes());
       }
-      assertThat(most).isLessThanOrEqualTo(12 * TINY.levelBaseBytes());
+      assertThat(most).isLessThanOrEqualTo(12 * TINY.get(EngineOption.LEVEL_BASE_BYTES));
     }
   }
 
@@ -176,7 +177,9 @@ class EngineShapeTest {
   void stoppedWritesAlwaysHaveAJobThatRelievesThem() {
     try (EngineFixture fixture = open(TINY, BackgroundJobs.manual())) {
       for (int round = 0; round < 30; round++) {
-        for (int i = 0; i < TINY.l0StopWrites() || fixture.engine.acceptsWrites(); i++) {
+        for (int i = 0;
+            i < TINY.get(EngineOption.L0_STOP_WRITES) || fixture.engine.acceptsWrites();
+            i++) {
           overwrite(fixture, 1 + round * 100, 20);
           fixture.jobs.runOne(Lane.FLUSH);
         }
@@ -184,7 +187,7 @@ class EngineShapeTest {
         while (!fixture.engine.acceptsWrites()) {
           assertThat(fixture.jobs.runOne(Lane.L0)).isTrue();
           // Only against a loop without end: deeper levels do not help here.
-          assertThat(++jobs).isLessThan(8 * TINY.l0StopWrites());
+          assertThat(++jobs).isLessThan(8 * TINY.get(EngineOption.L0_STOP_WRITES));
         }
       }
     }
@@ -213,7 +216,7 @@ class EngineShapeTest {
 
   @Test
   void deletionsThatAViewHeldGoAfterItIsClosed() {
-    EngineOptions options = TINY.toBuilder().l0CompactionTrigger(3).build();
+    EngineOptions options = TINY.toBuilder().set(EngineOption.L0_COMPACTION_TRIGGER, 3).build();
     try (EngineFixture fixture = open(options, BackgroundJobs.inline())) {
       fixture.put("a", "1");
       fixture.put("b", "1");
@@ -238,7 +241,7 @@ class EngineShapeTest {
   /** facebook/rocksdb#8041: little is written, so nothing is ever due by size. */
   @Test
   void oldDataReachesTheLastLevelHoweverLittleIsWritten() {
-    EngineOptions options = TINY.toBuilder().fileTtlSeconds(100).build();
+    EngineOptions options = TINY.toBuilder().set(EngineOption.FILE_TTL_SECONDS, 100).build();
     try (EngineFixture fixture = open(options, BackgroundJobs.inline())) {
       fixture.put("a", "1");
       fixture.rotate("").join();
@@ -256,7 +259,11 @@ class EngineShapeTest {
   @Tag("soak")
   void overwritingTakesLittleMoreSpaceThanTheData() {
     EngineOptions options =
-        TINY.toBuilder().levelMultiplier(10).levelBaseBytes(8 << 10).bloomBitsPerKey(0).build();
+        TINY.toBuilder()
+            .set(EngineOption.LEVEL_MULTIPLIER, 10)
+            .set(EngineOption.LEVEL_BASE_BYTES, 8 << 10)
+            .set(EngineOption.BLOOM_BITS_PER_KEY, 0)
+            .build();
     try (EngineFixture fixture = open(options, BackgroundJobs.inline())) {
       long keys = 4000;
       for (int i = 0; i < 300; i++) {
@@ -275,7 +282,11 @@ class EngineShapeTest {
   @Tag("soak")
   void treeThatIsNotWrittenToSettlesWithATenthAboveTheLastLevel() {
     for (long base : new long[] {4 << 10, 64 << 10, 1 << 20}) {
-      EngineOptions options = TINY.toBuilder().levelBaseBytes(base).bloomBitsPerKey(0).build();
+      EngineOptions options =
+          TINY.toBuilder()
+              .set(EngineOption.LEVEL_BASE_BYTES, base)
+              .set(EngineOption.BLOOM_BITS_PER_KEY, 0)
+              .build();
       try (EngineFixture fixture = open(options, BackgroundJobs.inline())) {
         for (int i = 0; i < 61; i++) {
           overwrite(fixture, 2000, 100);
@@ -303,7 +314,7 @@ class EngineShapeTest {
   /** With slow writes a memtable lasts for longer than it takes to call a tree quiet. */
   @Test
   void writesBetweenTwoFlushesKeepTheTreeFromSettling() {
-    EngineOptions options = TINY.toBuilder().levelBaseBytes(64 << 10).build();
+    EngineOptions options = TINY.toBuilder().set(EngineOption.LEVEL_BASE_BYTES, 64 << 10).build();
     try (EngineFixture fixture = open(options, BackgroundJobs.inline())) {
       for (int i = 0; i < 61; i++) {
         overwrite(fixture, 2000, 100);
@@ -330,7 +341,7 @@ class EngineShapeTest {
 
   @Test
   void aTreeSettlesAtItsTimeWhateverTheWallClockSays() {
-    EngineOptions options = TINY.toBuilder().levelBaseBytes(64 << 10).build();
+    EngineOptions options = TINY.toBuilder().set(EngineOption.LEVEL_BASE_BYTES, 64 << 10).build();
     try (EngineFixture fixture = open(options, BackgroundJobs.inline())) {
       for (int i = 0; i < 61; i++) {
         overwrite(fixture, 2000, 100);
@@ -349,7 +360,7 @@ class EngineShapeTest {
 
   @Test
   void aTableThatAWrongClockHasDatedFarAheadCountsAsOld() {
-    EngineOptions options = TINY.toBuilder().fileTtlSeconds(100).build();
+    EngineOptions options = TINY.toBuilder().set(EngineOption.FILE_TTL_SECONDS, 100).build();
     try (EngineFixture fixture = open(options, BackgroundJobs.inline())) {
       fixture.put("a", "1");
       fixture.rotate("").join();
@@ -361,7 +372,7 @@ class EngineShapeTest {
 
   @Test
   void timeAloneMakesCompactionsStart() {
-    EngineOptions options = TINY.toBuilder().fileTtlSeconds(100).build();
+    EngineOptions options = TINY.toBuilder().set(EngineOption.FILE_TTL_SECONDS, 100).build();
     try (EngineFixture fixture = open(options, BackgroundJobs.inline())) {
       fixture.put("a", "1");
       fixture.put("b", "1");
@@ -386,7 +397,7 @@ class EngineShapeTest {
   @Test
   void refusedWritesAreCountedWithTheirCauseAndTime() {
     try (EngineFixture fixture = open(TINY, BackgroundJobs.manual())) {
-      for (int i = 0; i < TINY.l0StopWrites(); i++) {
+      for (int i = 0; i < TINY.get(EngineOption.L0_STOP_WRITES); i++) {
         overwrite(fixture, 100, 20);
         fixture.jobs.runOne(Lane.FLUSH);
       }
@@ -400,7 +411,7 @@ class EngineShapeTest {
       EngineStats.Stall ended = stall(fixture, EngineStats.StallCause.LEVEL_ZERO);
       assertThat(ended.count()).isEqualTo(1);
       assertThat(ended.nanos()).isEqualTo(500);
-      for (int i = 0; i < TINY.maxWaitingMemtables(); i++) {
+      for (int i = 0; i < TINY.get(EngineOption.MAX_WAITING_MEMTABLES); i++) {
         overwrite(fixture, 100, 20);
       }
       assertThat(fixture.engine.acceptsWrites()).isFalse();
@@ -462,7 +473,9 @@ class EngineShapeTest {
         fixture.jobs.runOne(Lane.CLEANUP);
       }
       // One table, ten of the level below that it may meet, and one at each end of them.
-      assertThat(most).isPositive().isLessThanOrEqualTo(16 * TINY.targetFileBytes());
+      assertThat(most)
+          .isPositive()
+          .isLessThanOrEqualTo(16 * TINY.get(EngineOption.TARGET_FILE_BYTES));
       assertThat(bytes(fixture)).isGreaterThan(4 * most);
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.VirtualShards.Shard;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.version.BlobCensus;
 import java.util.HashSet;
@@ -26,7 +27,7 @@ class EngineSpaceTest {
   private static final int BLOB = 5000;
   private static final int KEYS = 600;
   private static final EngineOptions OPTIONS =
-      EngineOptions.DEFAULTS.toBuilder().targetFileBytes(256 << 10).build();
+      EngineOptions.DEFAULTS.toBuilder().set(EngineOption.TARGET_FILE_BYTES, 256 << 10).build();
 
   @RegisterExtension final Seeded seeded = new Seeded();
 

@@ -2,7 +2,6 @@ package io.silkkv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.api.SilkSettings;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.IoCounters;
@@ -10,6 +9,7 @@ import io.silkkv.engine.memtable.SlabPool;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.CpuClock;
 import io.silkkv.engine.scheduler.IoScheduler;
+import io.silkkv.engine.setting.SilkSettings;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;

@@ -6,6 +6,7 @@ import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.EngineStats.Written;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.scheduler.BackgroundJobs;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,9 +14,9 @@ import org.junit.jupiter.api.Test;
 class EngineStatsTest {
   private static final EngineOptions OPTIONS =
       EngineFixture.TINY.toBuilder()
-          .l0CompactionTrigger(1)
-          .levelBaseBytes(1 << 20)
-          .targetFileBytes(1 << 20)
+          .set(EngineOption.L0_COMPACTION_TRIGGER, 1)
+          .set(EngineOption.LEVEL_BASE_BYTES, 1 << 20)
+          .set(EngineOption.TARGET_FILE_BYTES, 1 << 20)
           .build();
 
   private static EngineFixture open() {

@@ -2,6 +2,7 @@ package io.silkkv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
@@ -17,8 +18,8 @@ class EngineTieredTest {
   private static final int VALUE = 400;
   private static final EngineOptions OPTIONS =
       EngineOptions.DEFAULTS.toBuilder()
-          .targetFileBytes(32 << 10)
-          .levelBaseBytes(256 << 10)
+          .set(EngineOption.TARGET_FILE_BYTES, 32 << 10)
+          .set(EngineOption.LEVEL_BASE_BYTES, 256 << 10)
           .build();
 
   @RegisterExtension final Seeded seeded = new Seeded();

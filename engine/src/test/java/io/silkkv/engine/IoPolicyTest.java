@@ -5,39 +5,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
-import io.silkkv.engine.api.SilkSettings;
 import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.setting.SilkSettings;
 import io.silkkv.engine.testkit.MemFileSystem;
-import java.util.List;
+import io.silkkv.engine.testkit.SettingsReference;
+import java.io.IOException;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IoPolicyTest {
-  @Test
-  void everyPolicyIsReadBackFromItsText() {
-    List<IoPolicy> policies =
-        List.of(
-            IoPolicy.none(),
-            new IoPolicy.Fixed(90_000_000),
-            new IoPolicy.AutoTuned(200_000_000),
-            IoPolicy.silk(200_000_000),
-            new IoPolicy.Silk(SilkSettings.DEFAULTS),
-            new IoPolicy.Silk(SilkSettings.DEFAULTS.withPaceSeconds(0)),
-            new IoPolicy.Silk(
-                new SilkSettings(
-                    new DeviceBudget(100_000_000, 200_000_000, 250_000_000),
-                    7L,
-                    0L,
-                    3L,
-                    5,
-                    0.25,
-                    0,
-                    false,
-                    SilkOptions.Parts.PRIORITIES_ONLY)));
-    for (IoPolicy policy : policies) {
-      assertThat(IoPolicy.parse(policy.toString())).isEqualTo(policy);
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "none",
+        "fixed:90000000",
+        "auto-tuned:200000000",
+        "silk",
+        "silk:budget=2000000,iops=300",
+        "silk:floor=7,replication-weight=0.25,learn=off,parts=priorities-only"
+      })
+  void everyPolicyIsWrittenAsItWasRead(String text) {
+    assertThat(IoPolicy.parse(text)).hasToString(text);
   }
 
   @ParameterizedTest
@@ -63,23 +54,34 @@ class IoPolicyTest {
 
   @Test
   void silkTakesTheDefaultsOfItsVolume() {
-    assertThat(IoPolicy.parse("silk:budget=200MB/s")).isEqualTo(IoPolicy.silk(200_000_000));
-    assertThat(IoPolicy.parse("silk:budget=200MB/s, parts=bandwidth-only, floor=20MB/s"))
+    assertThat(silk("silk").on(DeviceBudget.shared(200_000_000)))
         .isEqualTo(
-            new IoPolicy.Silk(
-                new SilkSettings(
-                    DeviceBudget.shared(200_000_000),
-                    20_000_000L,
-                    null,
-                    null,
-                    10,
-                    1,
-                    5,
-                    true,
-                    SilkOptions.Parts.BANDWIDTH_ONLY)));
-    SilkOptions slow = SilkOptions.forDevice(20_000_000);
+            new SilkOptions(
+                DeviceBudget.shared(200_000_000),
+                20_000_000,
+                5_000_000,
+                10_000_000,
+                10,
+                1,
+                true,
+                SilkOptions.Parts.ALL));
+    SilkOptions slow = silk("silk").on(DeviceBudget.shared(20_000_000));
     assertThat(slow.thresholdBytesPerSecond()).isEqualTo(500_000);
     assertThat(slow.floorBytesPerSecond()).isEqualTo(2_000_000);
+  }
+
+  @Test
+  void silkTakesEachOption() {
+    SilkSettings given =
+        silk(
+            "silk:budget=250MB, read=100MB,write=200MB,iops=300,floor=7,threshold=0,epsilon=3,"
+                + "period-millis=5,replication-weight=0.25,learn=off,parts=bandwidth-only");
+    DeviceBudget budget = new DeviceBudget(100_000_000, 200_000_000, 250_000_000, 300);
+
+    assertThat(given.budget()).isEqualTo(budget);
+    assertThat(given.on(budget))
+        .isEqualTo(
+            new SilkOptions(budget, 7, 0, 3, 5, 0.25, false, SilkOptions.Parts.BANDWIDTH_ONLY));
   }
 
   @Test
@@ -95,36 +97,45 @@ class IoPolicyTest {
 
   @Test
   void ratesAndDurationsTakeUnits() {
-    assertThat(IoPolicy.parse("silk:budget=1.5GB/s,pace-seconds=1m,period-millis=0.02s"))
-        .isEqualTo(IoPolicy.parse("silk:budget=1500000000,pace-seconds=60,period-millis=20"));
+    assertThat(IoPolicy.parse("silk:budget=1.5GB/s,period-millis=0.02s"))
+        .isEqualTo(IoPolicy.parse("silk:budget=1500000000,period-millis=20"));
   }
 
   @Test
   void whatIsWrongIsNamed() {
-    refused("", "unknown I/O policy");
-    refused("slik:budget=1GB", "unknown I/O policy 'slik'");
-    refused("none:1MB", "takes no options");
-    refused("fixed", "is not a rate");
+    refused("", "must be none, fixed:RATE");
+    refused("slik:budget=1GB", "'slik:budget=1GB' must be none, fixed:RATE");
+    refused("none:1MB", "must be none, fixed:RATE");
+    refused("fixed", "must be none, fixed:RATE");
     refused("fixed:fast", "'fast' is not a rate");
-    refused("fixed:1", "at least 1048576");
+    refused("fixed:1", "at least 1MiB/s");
     refused("fixed:99999999999999GB", "too large");
-    refused("silk:pace-seconds=5ms", "'5ms' is not a whole number of seconds");
-    refused("silk:pace-seconds=3601", "pace-seconds must be 0 to 3600");
+    refused("silk:pace-seconds=5", "'pace-seconds' has no effect and was removed; delete it");
     refused("silk:read=100MB", "only beside budget");
+    refused("silk:iops=300", "only beside budget");
+    refused("silk:budget=9MB,iops=3", "iops must be 50");
     refused("silk:budget=100MB,read=200MB", "budget must be 200000000 to");
-    refused("silk:budget=1KB", "read must be");
-    refused("silk:200MB/s", "no option '200MB/s'");
-    refused("silk:budget=200MB,budget=100MB", "stands twice");
-    refused("silk:budget=200MB,floor=300MB,period-millis=0", "floor must be 1 to 200000000");
-    refused("silk:budget=200MB,period-millis=99999999999", "period-millis must be");
-    refused("silk:budget=200MB,replication-weight=NaN", "replication-weight must be 0 to 10");
-    refused("silk:budget=200MB,replication-weight=x", "'x' is not a number");
-    refused("silk:learn=yes", "learn 'yes' must be on or off");
-    refused("silk:budget=200MB,parts=some", "parts 'some'");
+    refused("silk:budget=1KB", "budget: '1KB' must be at least 1MiB/s");
+    refused("silk:200MB/s", "unknown option '200MB/s'");
+    refused("silk:budget=200MB,floor=300MB", "must not exceed the budget");
+    refused("silk:period-millis=99999999999", "must be at most 1000ms");
+    refused("silk:replication-weight=NaN", "'NaN' must be a decimal number from 0 to 10");
+    refused("silk:learn=maybe", "learn: 'maybe'");
+    refused("silk:parts=some", "'some' must be all, bandwidth-only or priorities-only");
+  }
+
+  @Test
+  void theOptionsOfSilkAreDocumented() throws IOException {
+    SettingsReference.assertDocumented(
+        SilkSettings.CATALOG, Path.of("../docs/configuration.md"), Path.of("docs/scheduler.md"));
+  }
+
+  private static SilkSettings silk(String text) {
+    return ((IoPolicy.Silk) IoPolicy.parse(text)).settings();
   }
 
   private static void refused(String text, String why) {
-    assertThatThrownBy(() -> IoPolicy.parse(text))
+    assertThatThrownBy(() -> silk(text).budget())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(why);
   }

@@ -12,6 +12,7 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.setting.EngineOption;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.NavigableMap;
@@ -47,11 +48,11 @@ final class KilledWriter {
     EngineOptions options =
         args[2].equals("tiered")
             ? TieredLoad.OPTIONS.toBuilder()
-                .memtableBytes(8 << 10)
-                .targetFileBytes(32 << 10)
-                .levelBaseBytes(256 << 10)
+                .set(EngineOption.MEMTABLE_BYTES, 8 << 10)
+                .set(EngineOption.TARGET_FILE_BYTES, 32 << 10)
+                .set(EngineOption.LEVEL_BASE_BYTES, 256 << 10)
                 .build()
-            : EngineFixture.TINY.toBuilder().levelBaseBytes(64 << 10).build();
+            : EngineFixture.TINY.toBuilder().set(EngineOption.LEVEL_BASE_BYTES, 64 << 10).build();
     StorageEngine engine = LsmEngine.open(directory, options, resources, new Teller());
     long index = engine.flushed().index();
     verify(engine, seed, index);

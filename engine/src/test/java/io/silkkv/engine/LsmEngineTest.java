@@ -12,6 +12,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -277,7 +278,8 @@ class LsmEngineTest {
 
   @Test
   void oldWritesAreAskedToBeFlushedThoughTheMemtableIsNotFull() {
-    EngineOptions options = EngineFixture.TINY.toBuilder().flushAgeSeconds(60).build();
+    EngineOptions options =
+        EngineFixture.TINY.toBuilder().set(EngineOption.FLUSH_AGE_SECONDS, 60).build();
     try (EngineFixture fixture = new EngineFixture(new MemFileSystem(), options)) {
       fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(1000));
       fixture.put("a", "1");

@@ -3,9 +3,13 @@ package io.silkkv.engine;
 import io.silkkv.engine.MetamorphicHistory.Step;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.TestVolumes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
@@ -20,7 +24,7 @@ final class MetamorphicCheck {
   /** Operations of each history. */
   static final int STEPS = 150;
 
-  private static final List<EngineOption> COMPACTION_OPTIONS =
+  private static final List<EngineOption<?>> COMPACTION_OPTIONS =
       List.of(
           EngineOption.TARGET_FILE_BYTES,
           EngineOption.L0_COMPACTION_TRIGGER,
@@ -113,13 +117,15 @@ final class MetamorphicCheck {
   /** The default compaction, with all options drawn that do not decide which tables it merges. */
   private static Setup tieredSetup(SplittableRandom random) {
     Setup drawn = randomSetup(random);
-    EngineOptions.Builder options = drawn.options().toBuilder();
-    for (EngineOption option : COMPACTION_OPTIONS) {
-      option.set(options, option.get(TieredLoad.OPTIONS));
-    }
+    Map<String, String> tiered = new HashMap<>();
+    COMPACTION_OPTIONS.forEach(option -> tiered.put(option.key(), TieredLoad.OPTIONS.text(option)));
+    EngineOptions.Builder options = drawn.options().with(tiered).toBuilder();
     if (random.nextBoolean()) {
       // The tree outgrows its base level, so deletes go to a middle level.
-      options = options.levelBaseBytes(8 << 10).targetFileBytes(2 << 10);
+      options =
+          options
+              .set(EngineOption.LEVEL_BASE_BYTES, 8 << 10)
+              .set(EngineOption.TARGET_FILE_BYTES, 2 << 10);
     }
     return new Setup(options.build(), drawn.cacheBytes());
   }
@@ -132,36 +138,37 @@ final class MetamorphicCheck {
     }
     EngineOptions options =
         EngineOptions.DEFAULTS.toBuilder()
-            .memtableBytes(pick(random, 1 << 10, 4 << 10, 16 << 10, 1 << 20))
-            .maxWaitingMemtables(1 + random.nextInt(4))
-            .blockBytes(pick(random, 64, 256, 4096))
-            .bloomBitsPerKey(pick(random, 0, 4, 10))
-            .bloomBitsPerKeyLast(pick(random, 0, 10))
-            .prefixes(prefixes(random))
-            .compression(
+            .set(EngineOption.MEMTABLE_BYTES, pick(random, 1 << 10, 4 << 10, 16 << 10, 1 << 20))
+            .set(EngineOption.MAX_WAITING_MEMTABLES, 1 + random.nextInt(4))
+            .set(EngineOption.BLOCK_BYTES, pick(random, 64, 256, 4096))
+            .set(EngineOption.BLOOM_BITS_PER_KEY, pick(random, 0, 4, 10))
+            .set(EngineOption.BLOOM_BITS_PER_KEY_LAST, pick(random, 0, 10))
+            .set(EngineOption.PREFIXES, prefixes(random))
+            .set(
+                EngineOption.COMPRESSION,
                 new TierCompression(compression(random), compression(random), compression(random)))
-            .dictionaryBytes(pick(random, 0, 0, 0, 1 << 10))
-            .targetFileBytes(pick(random, 1 << 10, 2 << 10, 8 << 10, 1 << 20))
-            .l0CompactionTrigger(trigger == 4 ? 0 : trigger)
-            .spaceOverheadPercent(pick(random, 0, 10, 30, 30))
-            .l0StopWrites(trigger + 1 + random.nextInt(pick(random, 6, 40)))
-            .l0OverlapPercent(pick(random, 0, 40, 100))
-            .maxAppendedRuns(random.nextInt(5))
-            .levelBaseBytes(pick(random, 1 << 10, 4 << 10, 16 << 10, 1 << 20))
-            .levelMultiplier(2 + random.nextInt(9))
-            .levelMultipliers(multipliers)
-            .maxJobBytes(pick(random, 1 << 10, 16 << 10, 1 << 20))
-            .maxL0Jobs(1 + random.nextInt(3))
-            .maxSubJobs(1 + random.nextInt(5))
-            .maxDeepJobs(1 + random.nextInt(3))
-            .tombstonePercent(pick(random, 0, 1, 100))
-            .fileTtlSeconds(pick(random, 0, 5, 50))
-            .scrubPeriodSeconds(pick(random, 0, 10))
-            .flushAgeSeconds(pick(random, 0, 30))
-            .deleteBytesPerSecond(pick(random, 0, 1 << 10))
-            .blobMinBytes(pick(random, 0, 1, 30, 500))
-            .keyVersions(random.nextBoolean())
-            .manifestRollBytes(pick(random, 1 << 10, 64 << 10))
+            .set(EngineOption.DICTIONARY_BYTES, pick(random, 0, 0, 0, 1 << 10))
+            .set(EngineOption.TARGET_FILE_BYTES, pick(random, 1 << 10, 2 << 10, 8 << 10, 1 << 20))
+            .set(EngineOption.L0_COMPACTION_TRIGGER, trigger == 4 ? 0 : trigger)
+            .set(EngineOption.SPACE_OVERHEAD_PERCENT, pick(random, 0, 10, 30, 30))
+            .set(EngineOption.L0_STOP_WRITES, trigger + 1 + random.nextInt(pick(random, 6, 40)))
+            .set(EngineOption.L0_OVERLAP_PERCENT, pick(random, 0, 40, 100))
+            .set(EngineOption.MAX_APPENDED_RUNS, random.nextInt(5))
+            .set(EngineOption.LEVEL_BASE_BYTES, pick(random, 1 << 10, 4 << 10, 16 << 10, 1 << 20))
+            .set(EngineOption.LEVEL_MULTIPLIER, 2 + random.nextInt(9))
+            .set(EngineOption.LEVEL_MULTIPLIERS, multipliers)
+            .set(EngineOption.MAX_JOB_BYTES, pick(random, 1 << 10, 16 << 10, 1 << 20))
+            .set(EngineOption.MAX_L0_JOBS, 1 + random.nextInt(3))
+            .set(EngineOption.MAX_SUB_JOBS, 1 + random.nextInt(5))
+            .set(EngineOption.MAX_DEEP_JOBS, 1 + random.nextInt(3))
+            .set(EngineOption.TOMBSTONE_PERCENT, pick(random, 0, 1, 100))
+            .set(EngineOption.FILE_TTL_SECONDS, pick(random, 0, 5, 50))
+            .set(EngineOption.SCRUB_PERIOD_SECONDS, pick(random, 0, 10))
+            .set(EngineOption.FLUSH_AGE_SECONDS, pick(random, 0, 30))
+            .set(EngineOption.DELETE_BYTES_PER_SECOND, pick(random, 0, 1 << 10))
+            .set(EngineOption.BLOB_MIN_BYTES, pick(random, 0, 1, 30, 500))
+            .set(EngineOption.KEY_VERSIONS, random.nextBoolean())
+            .set(EngineOption.MANIFEST_ROLL_BYTES, pick(random, 1 << 10, 64 << 10))
             .build();
     return new Setup(options, pick(random, 0, 4 << 10, 1 << 20));
   }

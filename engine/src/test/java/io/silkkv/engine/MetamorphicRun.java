@@ -12,6 +12,7 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -63,7 +64,7 @@ final class MetamorphicRun implements AutoCloseable {
 
   /** What readers of an engine see of a state: one that keeps no versions shows none. */
   private NavigableMap<Slice, VersionedValue> shown(NavigableMap<Slice, VersionedValue> all) {
-    if (!options.keyVersions()) {
+    if (!options.get(EngineOption.KEY_VERSIONS)) {
       all.replaceAll((key, value) -> new VersionedValue(value.value(), 0));
     }
     return all;
@@ -130,9 +131,9 @@ final class MetamorphicRun implements AutoCloseable {
   private void reconfigure(long seed) {
     EngineOptions other = MetamorphicCheck.randomSetup(new SplittableRandom(seed)).options();
     Map<String, String> values = new HashMap<>();
-    for (EngineOption option : EngineOption.values()) {
+    for (EngineOption<?> option : EngineOption.CATALOG.all()) {
       if (option.isLive()) {
-        values.put(option.key(), option.get(other));
+        values.put(option.key(), other.text(option));
       }
     }
     fixture.settings.change(values);

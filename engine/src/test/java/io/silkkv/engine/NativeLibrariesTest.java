@@ -3,6 +3,8 @@ package io.silkkv.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Compression;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +29,8 @@ class NativeLibrariesTest {
         System.out.println("loaded from " + NativeLibraries.load(Path.of(args[1])));
       }
       TierCompression compression = TierCompression.all(Compression.valueOf(args[0]));
-      EngineOptions options = EngineFixture.TINY.toBuilder().compression(compression).build();
+      EngineOptions options =
+          EngineFixture.TINY.toBuilder().set(EngineOption.COMPRESSION, compression).build();
       try (EngineFixture fixture = new EngineFixture(new MemFileSystem(), options)) {
         fixture.put("key", "v".repeat(1000));
         fixture.rotate("").join();

@@ -2,6 +2,7 @@ package io.silkkv.engine;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.setting.EngineOption;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -19,13 +20,13 @@ final class TieredLoad {
   /** The defaults with smaller sizes, and nothing else changed. */
   static final EngineOptions OPTIONS =
       EngineOptions.DEFAULTS.toBuilder()
-          .memtableBytes(16 << 10)
-          .blockBytes(256)
-          .targetFileBytes(8 << 10)
-          .levelBaseBytes(64 << 10)
-          .maxJobBytes(200 << 10)
-          .manifestRollBytes(4 << 10)
-          .blobMinBytes(256)
+          .set(EngineOption.MEMTABLE_BYTES, 16 << 10)
+          .set(EngineOption.BLOCK_BYTES, 256)
+          .set(EngineOption.TARGET_FILE_BYTES, 8 << 10)
+          .set(EngineOption.LEVEL_BASE_BYTES, 64 << 10)
+          .set(EngineOption.MAX_JOB_BYTES, 200 << 10)
+          .set(EngineOption.MANIFEST_ROLL_BYTES, 4 << 10)
+          .set(EngineOption.BLOB_MIN_BYTES, 256)
           .build();
 
   private static final int HOT_KEYS = 6;

@@ -125,6 +125,17 @@ class OpsMainTest {
     assertThat(text(err)).contains(message);
   }
 
+  @Test
+  void upRefusesARemovedSettingBeforeItMakesTheDirectory(@TempDir Path parent) {
+    Path dir = parent.resolve("cluster");
+
+    assertThat(run("up", "--dir", dir.toString(), "--set", "io.turns=true"))
+        .isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(text(err))
+        .contains("'io.turns' has no effect and was removed; delete it from --set");
+    assertThat(dir).doesNotExist();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "status",

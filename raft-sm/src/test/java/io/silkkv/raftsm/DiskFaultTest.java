@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
@@ -25,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 class DiskFaultTest {
   private static final long SHARD = 2;
   private static final EngineOptions SMALL =
-      EngineOptions.DEFAULTS.toBuilder().memtableBytes(1 << 20).scrubPeriodSeconds(0).build();
+      EngineOptions.DEFAULTS.toBuilder()
+          .set(EngineOption.MEMTABLE_BYTES, 1 << 20)
+          .set(EngineOption.SCRUB_PERIOD_SECONDS, 0)
+          .build();
 
   @TempDir Path directory;
 

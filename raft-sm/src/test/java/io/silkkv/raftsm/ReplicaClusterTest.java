@@ -9,6 +9,7 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.ForwardingFileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.WritableFile;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Condition;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 class ReplicaClusterTest {
   private static final EngineOptions SMALL =
-      EngineOptions.DEFAULTS.toBuilder().memtableBytes(1 << 20).build();
+      EngineOptions.DEFAULTS.toBuilder().set(EngineOption.MEMTABLE_BYTES, 1 << 20).build();
 
   @TempDir Path directory;
 
@@ -126,7 +127,7 @@ class ReplicaClusterTest {
   /** Shard 1 is the cluster's own: whatever users' shards do, it compares versions. */
   @Test
   void shardsWithoutVersionsRefuseToCompareThemButTheMetaShardDoesNot() throws Exception {
-    EngineOptions forgets = SMALL.toBuilder().keyVersions(false).build();
+    EngineOptions forgets = SMALL.toBuilder().set(EngineOption.KEY_VERSIONS, false).build();
     try (ReplicaCluster cluster =
         new ReplicaCluster(directory, HostCluster.fast(), forgets, List.of(1L, 2L)).startAll()) {
       Slice key = Slice.utf8("k");

@@ -7,6 +7,7 @@ import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Condition;
@@ -30,9 +31,10 @@ class ReplicaRepairTest {
 
   /** The background verification reads a table soon after the start. */
   private static final EngineOptions SCRUBBING =
-      EngineOptions.DEFAULTS.toBuilder().memtableBytes(1 << 20).build();
+      EngineOptions.DEFAULTS.toBuilder().set(EngineOption.MEMTABLE_BYTES, 1 << 20).build();
 
-  private static final EngineOptions SMALL = SCRUBBING.toBuilder().scrubPeriodSeconds(0).build();
+  private static final EngineOptions SMALL =
+      SCRUBBING.toBuilder().set(EngineOption.SCRUB_PERIOD_SECONDS, 0).build();
 
   @TempDir Path directory;
 

@@ -60,7 +60,7 @@ public record DeviceBudget(
     return new DeviceBudget(readBytesPerSecond, writeBytesPerSecond, totalBytesPerSecond, other);
   }
 
-  static void check(List<String> violations, String name, long value, long min, long max) {
+  private static void check(List<String> violations, String name, long value, long min, long max) {
     if (value < min || value > max) {
       violations.add(name + " must be " + min + " to " + max + ", not " + value);
     }

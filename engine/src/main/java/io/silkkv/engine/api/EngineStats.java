@@ -92,41 +92,6 @@ public record EngineStats(
     stalls = List.copyOf(stalls);
   }
 
-  /** Of an engine without blob files. */
-  @SuppressWarnings("checkstyle:ParameterNumber")
-  public EngineStats(
-      List<Level> levels,
-      long memtableBytes,
-      int waitingMemtables,
-      long flushes,
-      long flushedBytes,
-      int openViews,
-      long obsoleteBytes,
-      int baseLevel,
-      long debtBytes,
-      long idleDebtBytes,
-      int damagedTables,
-      long scrubbedBytes,
-      List<Stall> stalls,
-      Reads reads) {
-    this(
-        levels,
-        memtableBytes,
-        waitingMemtables,
-        flushes,
-        flushedBytes,
-        openViews,
-        obsoleteBytes,
-        baseLevel,
-        debtBytes,
-        idleDebtBytes,
-        damagedTables,
-        scrubbedBytes,
-        stalls,
-        reads,
-        Blobs.NONE);
-  }
-
   /** Compactions completed since the engine was opened. */
   public long compactions() {
     return compacted().jobs();

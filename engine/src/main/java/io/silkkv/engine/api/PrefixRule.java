@@ -1,5 +1,6 @@
 package io.silkkv.engine.api;
 
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,26 @@ public record PrefixRule(Kind kind, int parameter) {
   /** Everything up to the first delimiter, which belongs to the prefix. */
   public static PrefixRule upTo(byte delimiter) {
     return new PrefixRule(Kind.DELIMITER, delimiter & 0xff);
+  }
+
+  /**
+   * Reads {@code none}, {@code length:N} or {@code until:BYTE}.
+   *
+   * @param delimiter reads BYTE
+   * @throws IllegalArgumentException for any other text
+   */
+  public static PrefixRule parse(String text, ToIntFunction<String> delimiter) {
+    String parameter = text.substring(text.indexOf(':') + 1);
+    if (text.startsWith("length:")) {
+      return length(Integer.parseInt(parameter));
+    }
+    if (text.startsWith("until:")) {
+      return new PrefixRule(Kind.DELIMITER, delimiter.applyAsInt(parameter));
+    }
+    if (!text.equals("none")) {
+      throw new IllegalArgumentException(text);
+    }
+    return NONE;
   }
 
   /** The prefix of a key, a view of it; null when it has none. */

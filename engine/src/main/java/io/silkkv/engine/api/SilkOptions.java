@@ -1,8 +1,5 @@
 package io.silkkv.engine.api;
 
-import java.util.ArrayList;
-import java.util.List;
-
 /**
  * How SILK shares the bandwidth of one volume between clients and internal work. All rates are
  * bytes per second; 1 MB is 1,000,000 bytes.
@@ -21,7 +18,6 @@ import java.util.List;
  * @param periodMillis time between two looks at the load; 1 to 1000
  * @param replicationWeight share of the bytes sent to followers that counts as client load: 0 (not
  *     at all) to 10
- * @param paceSeconds has no effect; 0 to 3600
  * @param learns whether T follows what the volume turns out to carry; false: it is a hard bound, as
  *     in the paper
  * @param parts which parts of the algorithm are on
@@ -33,11 +29,8 @@ public record SilkOptions(
     long epsilonBytesPerSecond,
     int periodMillis,
     double replicationWeight,
-    int paceSeconds,
     boolean learns,
     Parts parts) {
-
-  private static final double MAX_REPLICATION_WEIGHT = 10;
 
   /** The parts of SILK, so that each can be measured alone as in the paper's breakdown. */
   public enum Parts {
@@ -55,33 +48,8 @@ public record SilkOptions(
     PRIORITIES_ONLY
   }
 
-  /**
-   * @throws IllegalArgumentException naming every value that is out of range
-   */
-  public SilkOptions {
-    List<String> violations = new ArrayList<>();
-    long most = budget.totalBytesPerSecond();
-    DeviceBudget.check(violations, "floor", floorBytesPerSecond, 1, most);
-    DeviceBudget.check(violations, "threshold", thresholdBytesPerSecond, 0, most);
-    DeviceBudget.check(violations, "epsilon", epsilonBytesPerSecond, 0, most);
-    DeviceBudget.check(violations, "period-millis", periodMillis, 1, 1000);
-    DeviceBudget.check(violations, "pace-seconds", paceSeconds, 0, 3600);
-    // Written so that NaN does not pass.
-    if (!(replicationWeight >= 0 && replicationWeight <= MAX_REPLICATION_WEIGHT)) {
-      violations.add("replication-weight must be 0 to 10, not " + replicationWeight);
-    }
-    if (!violations.isEmpty()) {
-      throw new IllegalArgumentException(String.join("; ", violations));
-    }
-  }
-
   /** T. */
   public long deviceBytesPerSecond() {
     return budget.totalBytesPerSecond();
-  }
-
-  /** The defaults for a volume on which reads and writes share one bandwidth. */
-  public static SilkOptions forDevice(long deviceBytesPerSecond) {
-    return SilkSettings.DEFAULTS.on(DeviceBudget.shared(deviceBytesPerSecond));
   }
 }

@@ -102,7 +102,6 @@ public final class WriteBatch {
   }
 
   private final List<Mutation> mutations = new ArrayList<>();
-  private long sizeBytes;
   private long clock;
 
   public WriteBatch put(Slice key, Slice value) {
@@ -125,8 +124,6 @@ public final class WriteBatch {
   /** Appends one edit. */
   public WriteBatch add(Mutation mutation) {
     mutations.add(mutation);
-    sizeBytes += mutation.key().length();
-    sizeBytes += mutation.match(Put::value, delete -> Slice.EMPTY, DeleteRange::end).length();
     return this;
   }
 
@@ -152,10 +149,5 @@ public final class WriteBatch {
 
   public boolean isEmpty() {
     return mutations.isEmpty();
-  }
-
-  /** Bytes of all keys and values. */
-  public long sizeBytes() {
-    return sizeBytes;
   }
 }

@@ -1,6 +1,5 @@
 package io.silkkv.engine.base;
 
-import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
@@ -16,13 +15,6 @@ public final class Crc32c {
   public static int of(byte[] bytes, int offset, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, offset, length);
-    return (int) crc.getValue();
-  }
-
-  /** Checksum of the remaining bytes of a buffer, whose position does not move. */
-  public static int of(ByteBuffer bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes.duplicate());
     return (int) crc.getValue();
   }
 }

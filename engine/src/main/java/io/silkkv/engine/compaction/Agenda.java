@@ -2,6 +2,7 @@ package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.compaction.Compaction.Reason;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.volume.TableRoom;
 import java.util.ArrayList;
@@ -140,7 +141,8 @@ final class Agenda {
   private List<Candidate> inTheWay(Candidate next, CompactionOptions options) {
     List<Candidate> met = running.stream().filter(job -> job.job().meets(next.job())).toList();
     List<Candidate> ofRuns = running.stream().filter(job -> job.job().level() == 0).toList();
-    boolean full = next.job().level() == 0 && ofRuns.size() >= options.maxL0Jobs();
+    boolean full =
+        next.job().level() == 0 && ofRuns.size() >= options.get(EngineOption.MAX_L0_JOBS);
     return met.isEmpty() && full ? ofRuns : met;
   }
 

@@ -1,6 +1,7 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.compaction.Compaction.Reason;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.BlobShare;
 import io.silkkv.engine.version.Levels;
@@ -108,7 +109,7 @@ final class BlobJobs {
   }
 
   private int mostFiles() {
-    long byBytes = 4 * census.fileBytes() / options.targetFileBytes();
+    long byBytes = 4 * census.fileBytes() / options.get(EngineOption.TARGET_FILE_BYTES);
     return (int) Math.max(FEWEST_FILES, Math.min(MOST_FILES, byBytes));
   }
 
@@ -145,7 +146,7 @@ final class BlobJobs {
 
   private Set<Long> wasteful() {
     // Values that return to the tables free no space, so they must not take the last of it.
-    if (options.blobMinBytes() == 0 && batchBytes() <= room.bytes()) {
+    if (options.get(EngineOption.BLOB_MIN_BYTES) == 0 && batchBytes() <= room.bytes()) {
       return worst(0, room.atMost());
     }
     boolean tidies = now.is(Situation.Load.QUIET) && leavesSavings();

@@ -4,6 +4,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.range.RangeUnion;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.Found;
@@ -172,7 +173,10 @@ final class CompactionJob {
 
   /** The {@link Overlap} of an output that begins at a key; null for the first. */
   Map<Path, Double> overlapFrom(@Nullable Slice key) {
-    long bytes = compaction.outputLevel() == 0 ? Long.MAX_VALUE : options.targetFileBytes();
+    long bytes =
+        compaction.outputLevel() == 0
+            ? Long.MAX_VALUE
+            : options.get(EngineOption.TARGET_FILE_BYTES);
     return Overlap.ofOutput(place.versions.durable().version(), tables.values(), key, bytes);
   }
 
@@ -233,7 +237,10 @@ final class CompactionJob {
             && compaction.level() == 0
             && compaction.outputLevel() > 0
             && end == null;
-    long most = Math.min(options.maxSubJobs(), compaction.bytes() / options.targetFileBytes());
+    long most =
+        Math.min(
+            options.get(EngineOption.MAX_SUB_JOBS),
+            compaction.bytes() / options.get(EngineOption.TARGET_FILE_BYTES));
     if (!cut || most < 2) {
       return List.of();
     }

@@ -1,13 +1,31 @@
 package io.silkkv.engine.compaction;
 
-import java.util.List;
+import io.silkkv.engine.setting.EngineOption;
 
-/** The engine options that compactions read; {@code EngineOption} documents them. Immutable. */
+/** The engine options, and the limits that compactions derive from them. Immutable. */
 public interface CompactionOptions {
-  int l0CompactionTrigger();
+  /** Without a set trigger: the tables from which level 0 may be compacted, and at which it is. */
+  int FEWEST_L0_RUNS = 4;
+
+  int MOST_L0_RUNS = 8;
+
+  int MANY_TOMBSTONES_PERCENT = 50;
+
+  <T> T get(EngineOption<T> option);
+
+  /** The number of tables from which level 0 may be compacted. */
+  default int l0CompactionTrigger() {
+    int trigger = get(EngineOption.L0_COMPACTION_TRIGGER);
+    return trigger == 0 ? FEWEST_L0_RUNS : trigger;
+  }
 
   /** The number of tables at which level 0 is merged, with itself or with a deeper level. */
-  int maxL0Runs();
+  default int maxL0Runs() {
+    // Twice as many gather during a long compaction, and must stay far from a stall.
+    return isTiered()
+        ? Math.max(FEWEST_L0_RUNS, Math.min(MOST_L0_RUNS, get(EngineOption.L0_STOP_WRITES) / 4))
+        : l0CompactionTrigger();
+  }
 
   /** The number of tables at which that merge is urgent, and does not wait for credit. */
   default int urgentL0Runs() {
@@ -18,44 +36,22 @@ public interface CompactionOptions {
 
   /** The number of tables above which a share of the writes is refused. */
   default int l0BrakeWrites() {
-    return 2 * l0StopWrites() / 3;
+    return 2 * get(EngineOption.L0_STOP_WRITES) / 3;
   }
 
-  int spaceOverheadPercent();
-
   /** Whether the engine chooses its own shape: there is a space budget, and no set trigger. */
-  boolean isTiered();
+  default boolean isTiered() {
+    return get(EngineOption.L0_COMPACTION_TRIGGER) == 0
+        && get(EngineOption.SPACE_OVERHEAD_PERCENT) > 0;
+  }
 
-  int l0StopWrites();
-
-  int l0OverlapPercent();
-
-  int maxAppendedRuns();
-
-  long levelBaseBytes();
-
-  int levelMultiplier();
-
-  List<Integer> levelMultipliers();
-
-  long targetFileBytes();
-
-  long maxJobBytes();
-
-  int maxL0Jobs();
-
-  int maxSubJobs();
-
-  int maxDeepJobs();
-
-  int tombstonePercent();
+  /** The share of tombstones at which a table is compacted. */
+  default int tombstonePercent() {
+    return weighsTombstones() ? MANY_TOMBSTONES_PERCENT : get(EngineOption.TOMBSTONE_PERCENT);
+  }
 
   /** Whether tombstones must pay for their compaction too: their share is not set. */
-  boolean weighsTombstones();
-
-  long fileTtlSeconds();
-
-  boolean keyVersions();
-
-  long blobMinBytes();
+  default boolean weighsTombstones() {
+    return get(EngineOption.TOMBSTONE_PERCENT) == 0;
+  }
 }

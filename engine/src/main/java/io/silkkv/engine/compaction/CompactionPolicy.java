@@ -3,6 +3,7 @@ package io.silkkv.engine.compaction;
 import io.silkkv.engine.compaction.Compaction.Reason;
 import io.silkkv.engine.compaction.Situation.Load;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
 import java.util.ArrayList;
@@ -179,7 +180,8 @@ final class CompactionPolicy {
   /** Fewer tables than the trigger wait for more: a job has its fsyncs however little it moves. */
   private double worthForSize(Compaction job) {
     List<TableMetadata> idle = zero.idle();
-    boolean large = idle.size() > 1 && Levels.bytes(idle) >= options.levelBaseBytes();
+    boolean large =
+        idle.size() > 1 && Levels.bytes(idle) >= options.get(EngineOption.LEVEL_BASE_BYTES);
     boolean many = idle.size() >= options.l0CompactionTrigger();
     if (!(many || large) || now.is(Load.PEAK_WITHOUT_OVERLAP)) {
       return 0;
@@ -196,7 +198,7 @@ final class CompactionPolicy {
   private Lane laneOf(Compaction job) {
     if (!options.isTiered()
         || job.rewritten().isEmpty()
-        || job.bytes() <= options.targetFileBytes()) {
+        || job.bytes() <= options.get(EngineOption.TARGET_FILE_BYTES)) {
       return Lane.L0;
     }
     boolean runsOut =
@@ -207,7 +209,10 @@ final class CompactionPolicy {
   /** The size of level 0, in sizes of what it is merged with. A small tree has room to spare. */
   private double backlog() {
     long under = Levels.uncompressedBytes(LevelZeroJobs.mergedWith(levels, options));
-    long least = options.isTiered() ? options.levelBaseBytes() : options.targetFileBytes();
+    long least =
+        options.isTiered()
+            ? options.get(EngineOption.LEVEL_BASE_BYTES)
+            : options.get(EngineOption.TARGET_FILE_BYTES);
     return (double) Levels.uncompressedBytes(levels.tables(0)) / Math.max(under, least);
   }
 
@@ -219,7 +224,8 @@ final class CompactionPolicy {
   private List<Candidate> withRelief(Candidate own) {
     int base = targets.baseLevel();
     double over =
-        levels.bytes(base) / Math.max(targets.bytes(base), (double) options.levelBaseBytes());
+        levels.bytes(base)
+            / Math.max(targets.bytes(base), (double) options.get(EngineOption.LEVEL_BASE_BYTES));
     Optional<Compaction> relief =
         over > RELIEF_AT
             ? deep.shrink(base, Reason.BASE)
@@ -263,7 +269,7 @@ final class CompactionPolicy {
    * worked off, it takes the more tables to start a merge, the more bytes level 0 holds.
    */
   private boolean hidesBacklog() {
-    int stop = options.l0StopWrites();
+    int stop = options.get(EngineOption.L0_STOP_WRITES);
     return isGoingDown()
         && now.damaged().isEmpty()
         && backlog() > 1
@@ -331,8 +337,9 @@ final class CompactionPolicy {
    * A date as far in the future counts too: a clock was wrong, and the table might stay for years.
    */
   private boolean isOld(TableMetadata table) {
-    return options.fileTtlSeconds() > 0
+    return options.get(EngineOption.FILE_TTL_SECONDS) > 0
         && Math.min(table.createdSeconds(), now.nowSeconds()) > 0
-        && Math.abs(now.nowSeconds() - table.createdSeconds()) >= options.fileTtlSeconds();
+        && Math.abs(now.nowSeconds() - table.createdSeconds())
+            >= options.get(EngineOption.FILE_TTL_SECONDS);
   }
 }

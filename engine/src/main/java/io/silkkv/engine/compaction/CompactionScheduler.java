@@ -7,6 +7,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.DamagedTables;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.LiveSequences;
@@ -114,11 +115,11 @@ public final class CompactionScheduler {
     this.agenda = new Agenda(callbacks.room());
     IntStream.range(0, Levels.COUNT).forEach(level -> written.set(level, Written.NONE));
     for (Lane lane : List.of(Lane.L0, Lane.BACKLOG)) {
-      for (int i = 0; i < options.get().maxL0Jobs(); i++) {
+      for (int i = 0; i < options.get().get(EngineOption.MAX_L0_JOBS); i++) {
         slots.add(jobs.slot(lane, () -> runNext(lane), this::urgency));
       }
     }
-    for (int i = 0; i < options.get().maxDeepJobs(); i++) {
+    for (int i = 0; i < options.get().get(EngineOption.MAX_DEEP_JOBS); i++) {
       slots.add(jobs.slot(Lane.DEEP, () -> runNext(Lane.DEEP)));
     }
   }
@@ -172,7 +173,8 @@ public final class CompactionScheduler {
     boolean peakEnded = economy.noteWrites(total, node, clocks.uptimeSeconds());
     budget.report(share, levels(), options.get());
     endTrim();
-    if (peakEnded && (node.isInValley() || options.get().l0OverlapPercent() > 0)) {
+    if (peakEnded
+        && (node.isInValley() || options.get().get(EngineOption.L0_OVERLAP_PERCENT) > 0)) {
       requestIfDue();
     }
   }

@@ -1,5 +1,6 @@
 package io.silkkv.engine.compaction;
 
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
@@ -87,7 +88,9 @@ public final class Debt {
       long bytes = newestFirst.get(i).fileBytes();
       waiting += bytes;
       boolean mayWait =
-          i == 0 || (i < options.l0CompactionTrigger() - 1 && waiting <= options.levelBaseBytes());
+          i == 0
+              || (i < options.l0CompactionTrigger() - 1
+                  && waiting <= options.get(EngineOption.LEVEL_BASE_BYTES));
       excess += mayWait ? 0 : bytes;
     }
     return excess;

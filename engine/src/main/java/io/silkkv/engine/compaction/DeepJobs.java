@@ -1,6 +1,7 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.compaction.Compaction.Reason;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
 import java.util.Comparator;
@@ -90,6 +91,8 @@ final class DeepJobs {
     }
     Compaction larger = Compaction.down(levels, job.level(), near, job.reason());
     boolean free = larger.overlapped().size() == job.overlapped().size();
-    return free && larger.bytes() <= options.maxJobBytes() && now.allows(larger) ? larger : job;
+    return free && larger.bytes() <= options.get(EngineOption.MAX_JOB_BYTES) && now.allows(larger)
+        ? larger
+        : job;
   }
 }

@@ -1,5 +1,6 @@
 package io.silkkv.engine.compaction;
 
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.BlobShare;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
@@ -98,7 +99,7 @@ final class Gain {
     // A range that covers whole tables frees about half of the two at its ends as well.
     double freed =
         table.deletions() * Levels.meanEntryBytes(met)
-            + (covered == 0 ? 0 : covered + options.targetFileBytes());
+            + (covered == 0 ? 0 : covered + options.get(EngineOption.TARGET_FILE_BYTES));
     // Shorter scans free no space, so they must not take the last of it.
     double spare = Math.min(now.terms().credit() / 2, (double) now.room().bytes());
     return !options.weighsTombstones()
@@ -109,7 +110,7 @@ final class Gain {
 
   /** Replaced values count as garbage only when the keys have met, which may cost little. */
   private boolean largeValuesPay(int level, TableMetadata table) {
-    if (level == 0 && options.blobMinBytes() == 0) {
+    if (level == 0 && options.get(EngineOption.BLOB_MIN_BYTES) == 0) {
       // Its values return to the tables, which a drain does only on deeper levels.
       return true;
     }
@@ -121,7 +122,7 @@ final class Gain {
     long rewritten = table.fileBytes() + Levels.bytes(metBelow(level, table));
     return referred
         >= REFERRED_PER_REWRITTEN
-            * Math.max(rewritten, options.targetFileBytes() / LEAST_COST_ONE_IN);
+            * Math.max(rewritten, options.get(EngineOption.TARGET_FILE_BYTES) / LEAST_COST_ONE_IN);
   }
 
   /** What a table meets on the first deeper level where it meets any. */

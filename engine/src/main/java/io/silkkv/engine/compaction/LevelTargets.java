@@ -1,5 +1,6 @@
 package io.silkkv.engine.compaction;
 
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
 import java.util.List;
 
@@ -34,7 +35,7 @@ public final class LevelTargets {
       largest = Math.max(largest, (double) bytes);
       firstNotEmpty = bytes > 0 ? level : firstNotEmpty;
     }
-    double max = options.levelBaseBytes();
+    double max = options.get(EngineOption.LEVEL_BASE_BYTES);
     double[] targets = new double[Levels.COUNT];
     int wanted = Levels.LAST;
     double ideal = largest;
@@ -54,10 +55,10 @@ public final class LevelTargets {
 
   /** How much larger a level may be than the one above it. */
   private static int multiplier(CompactionOptions options, int level) {
-    List<Integer> exceptions = options.levelMultipliers();
+    List<Integer> exceptions = options.get(EngineOption.LEVEL_MULTIPLIERS);
     int at = level - 2;
     int exception = at >= 0 && at < exceptions.size() ? exceptions.get(at) : 0;
-    return exception == 0 ? options.levelMultiplier() : exception;
+    return exception == 0 ? options.get(EngineOption.LEVEL_MULTIPLIER) : exception;
   }
 
   /** The level that level 0 is merged into: 1 to the last one. No level above it has tables. */

@@ -2,6 +2,7 @@ package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.compaction.Compaction.Reason;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
 import java.util.ArrayList;
@@ -42,7 +43,8 @@ final class LevelZeroJobs {
   /** In a small tree, a level between level 0 and the last would cost space and save nothing. */
   static boolean isSmall(Levels levels, CompactionOptions options) {
     return options.isTiered()
-        && (levels.tableBytes() - levels.bytes(0)) / SMALL_TREE_BASES <= options.levelBaseBytes();
+        && (levels.tableBytes() - levels.bytes(0)) / SMALL_TREE_BASES
+            <= options.get(EngineOption.LEVEL_BASE_BYTES);
   }
 
   /** The tables that level 0 is merged with, if its keys are spread over the whole tree. */
@@ -83,7 +85,8 @@ final class LevelZeroJobs {
    */
   private List<TableMetadata> oldest(boolean olderThanDamage) {
     List<TableMetadata> newestFirst = levels.tables(0);
-    long most = isSmall(levels, options) ? Long.MAX_VALUE : options.levelBaseBytes();
+    long most =
+        isSmall(levels, options) ? Long.MAX_VALUE : options.get(EngineOption.LEVEL_BASE_BYTES);
     int newestBegun = (int) newestFirst.stream().takeWhile(run -> !isBegun(run)).count();
     boolean goesOn =
         newestBegun < newestFirst.size()

@@ -1,6 +1,7 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
 import java.util.List;
@@ -31,7 +32,7 @@ final class OutputCuts {
     this.single = compaction.outputLevel() == 0 || compaction.reason() == Compaction.Reason.FILES;
     boolean cut = !single && compaction.outputLevel() < Levels.LAST;
     this.below = cut ? compaction.shape().tables(compaction.outputLevel() + 1) : List.of();
-    this.targetBytes = single ? Long.MAX_VALUE : options.targetFileBytes();
+    this.targetBytes = single ? Long.MAX_VALUE : options.get(EngineOption.TARGET_FILE_BYTES);
     this.maxBelowBytes = maxGrandparentBytes(options);
     this.next = Levels.firstEndingAtOrAfter(below, from == null ? compaction.smallest() : from);
   }
@@ -80,6 +81,6 @@ final class OutputCuts {
 
   /** Bytes of the level below its own that an output table should not exceed in its range. */
   static long maxGrandparentBytes(CompactionOptions options) {
-    return MAX_GRANDPARENT_TABLES * options.targetFileBytes();
+    return MAX_GRANDPARENT_TABLES * options.get(EngineOption.TARGET_FILE_BYTES);
   }
 }

@@ -1,5 +1,6 @@
 package io.silkkv.engine.compaction;
 
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.sstable.KeySketch;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableFile;
@@ -38,13 +39,15 @@ final class OverlapWait {
     long bytes = Levels.bytes(tables);
     int base = LevelTargets.of(levels, options).baseLevel();
     int trigger = options.l0CompactionTrigger();
-    return options.l0OverlapPercent() > 0
+    return options.get(EngineOption.L0_OVERLAP_PERCENT) > 0
         && tables.size() >= trigger
-        && tables.size() < Math.min(MAX_TRIGGERS * trigger, options.l0StopWrites() / STOP_ONE_IN)
-        && bytes + bytes / tables.size() <= options.levelBaseBytes()
+        && tables.size()
+            < Math.min(
+                MAX_TRIGGERS * trigger, options.get(EngineOption.L0_STOP_WRITES) / STOP_ONE_IN)
+        && bytes + bytes / tables.size() <= options.get(EngineOption.LEVEL_BASE_BYTES)
         && sketches.size() == tables.size()
         && Levels.bytes(KeyRange.met(levels, base, tables)) > bytes
-        && overlapPercent(sketches) < options.l0OverlapPercent();
+        && overlapPercent(sketches) < options.get(EngineOption.L0_OVERLAP_PERCENT);
   }
 
   /** The part of all entries whose key a newer table has too. */

@@ -6,6 +6,7 @@ import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.iterator.MergingIterator;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.version.LevelIterator;
@@ -104,7 +105,9 @@ final class RangeMerge {
     this.cuts = new OutputCuts(compaction, from, job.options());
     this.rangesFrom = from;
     this.zeroes =
-        !job.options().keyVersions() && job.tier() == Tier.LAST && compaction.outputLevel() > 0;
+        !job.options().get(EngineOption.KEY_VERSIONS)
+            && job.tier() == Tier.LAST
+            && compaction.outputLevel() > 0;
   }
 
   /** What it has finished so far; each with a reference of the caller. */

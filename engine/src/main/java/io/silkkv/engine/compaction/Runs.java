@@ -2,6 +2,7 @@ package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.compaction.Compaction.Reason;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class Runs {
 
   /** The level down to which runs are merged at once; the base level when there are none. */
   static int bottom(LevelTargets targets, CompactionOptions options) {
-    return options.maxAppendedRuns() == 0 || targets.firstNeeded() == Levels.LAST
+    return options.get(EngineOption.MAX_APPENDED_RUNS) == 0 || targets.firstNeeded() == Levels.LAST
         ? targets.baseLevel()
         : targets.firstNeeded();
   }
@@ -53,7 +54,9 @@ final class Runs {
     long rewritten = Levels.bytes(KeyRange.met(levels, top, inputs));
     long piled = IntStream.rangeClosed(top, bottom).mapToLong(levels::bytes).sum();
     boolean appends =
-        hasRoom() && piled > targets.bytes(bottom) && rewritten >= options.levelBaseBytes() / 2;
+        hasRoom()
+            && piled > targets.bytes(bottom)
+            && rewritten >= options.get(EngineOption.LEVEL_BASE_BYTES) / 2;
     return appends ? top - 1 : top;
   }
 
@@ -61,7 +64,7 @@ final class Runs {
     return top > 1
         && bottom == targets.firstNeeded()
         && bottom < Levels.LAST
-        && bottom - top < options.maxAppendedRuns()
+        && bottom - top < options.get(EngineOption.MAX_APPENDED_RUNS)
         && now.is(Situation.Load.PEAK)
         && now.damaged().isEmpty();
   }

@@ -2,6 +2,7 @@ package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.compaction.Compaction.Reason;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
@@ -64,7 +65,7 @@ final class SmallFiles {
     this.options = options;
     this.busy = now.busy();
     this.census = BlobCensus.of(levels);
-    this.smallBytes = options.targetFileBytes() / SMALL_ONE_IN;
+    this.smallBytes = options.get(EngineOption.TARGET_FILE_BYTES) / SMALL_ONE_IN;
   }
 
   /** The job with the small files that it should take along, if the disk has room for them. */
@@ -109,7 +110,9 @@ final class SmallFiles {
     List<TableMetadata> newestFirst = levels.tables(0);
     int from = newestFirst.size();
     long bytes = 0;
-    while (from > 0 && isSmall(newestFirst.get(from - 1)) && bytes < options.targetFileBytes()) {
+    while (from > 0
+        && isSmall(newestFirst.get(from - 1))
+        && bytes < options.get(EngineOption.TARGET_FILE_BYTES)) {
       from--;
       bytes += newestFirst.get(from).uncompressedBytes();
     }
@@ -133,7 +136,8 @@ final class SmallFiles {
     int from = Levels.firstEndingAtOrAfter(tables, job.smallest());
     int to = from + job.overlapped().size();
     Compaction wider = job;
-    while (to - from < MOST_TABLES && size(wider.tables()) < options.targetFileBytes() / 2) {
+    while (to - from < MOST_TABLES
+        && size(wider.tables()) < options.get(EngineOption.TARGET_FILE_BYTES) / 2) {
       if (from > 0
           && takes(wider, tables.get(from - 1))
           && maySpan(level, tables.get(from - 1).largest(), wider.smallest())) {
@@ -158,12 +162,14 @@ final class SmallFiles {
   /** Drains the smallest blob files, as long as each is comparable to one that the job writes. */
   private Compaction withBlobFiles(Compaction job) {
     List<Values> smallestFirst = smallBlobFiles(job);
-    long outputs = 1 + size(job.tables()) / options.targetFileBytes();
+    long outputs = 1 + size(job.tables()) / options.get(EngineOption.TARGET_FILE_BYTES);
     long separated =
         Levels.uncompressedBytes(job.inputs().stream().filter(this::holdsLargeValues).toList());
     long bytes = separated;
     int count = 0;
-    for (int i = 0; i < smallestFirst.size() && bytes < options.targetFileBytes(); i++) {
+    for (int i = 0;
+        i < smallestFirst.size() && bytes < options.get(EngineOption.TARGET_FILE_BYTES);
+        i++) {
       long next = smallestFirst.get(i).rawBytes;
       count = pays(bytes / outputs, next) ? i + 1 : count;
       bytes += next;
@@ -199,7 +205,8 @@ final class SmallFiles {
     for (int at = first; at < limit && isSmall(tables.get(at)); at++) {
       TableMetadata next = tables.get(at);
       size += Math.max(size(next), smallShares(next).stream().mapToLong(Values::rawBytes).sum());
-      if (at > first && (size > options.targetFileBytes() || !mayExtend(level, first, at))) {
+      if (at > first
+          && (size > options.get(EngineOption.TARGET_FILE_BYTES) || !mayExtend(level, first, at))) {
         break;
       }
       bytes += next.uncompressedBytes();
@@ -230,7 +237,9 @@ final class SmallFiles {
   /** Whether a job that writes some bytes anyway should rewrite more to save a file. */
   private boolean pays(long bytes, long more) {
     return more
-        <= Math.max(REWRITTEN_PER_BYTE * bytes, options.targetFileBytes() / NEGLIGIBLE_ONE_IN);
+        <= Math.max(
+            REWRITTEN_PER_BYTE * bytes,
+            options.get(EngineOption.TARGET_FILE_BYTES) / NEGLIGIBLE_ONE_IN);
   }
 
   /** False for a table that no job may take, or that was cut for its range tombstones. */
@@ -243,10 +252,10 @@ final class SmallFiles {
 
   /** Whether most of a table goes to a blob file when it is rewritten, as after a small flush. */
   private boolean holdsLargeValues(TableMetadata table) {
-    return options.blobMinBytes() > 0
+    return options.get(EngineOption.BLOB_MIN_BYTES) > 0
         && table.blobs().isEmpty()
         && table.rawBytes() / Math.max(1, table.entries() - table.deletions())
-            >= options.blobMinBytes();
+            >= options.get(EngineOption.BLOB_MIN_BYTES);
   }
 
   /** Its shares of small blob files. A large file with few live values is the collector's. */

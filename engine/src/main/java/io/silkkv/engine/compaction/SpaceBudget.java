@@ -1,5 +1,6 @@
 package io.silkkv.engine.compaction;
 
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
@@ -95,7 +96,7 @@ public final class SpaceBudget {
   private double allowed;
 
   private static double budget(CompactionOptions options) {
-    return options.spaceOverheadPercent() / 100.0;
+    return options.get(EngineOption.SPACE_OVERHEAD_PERCENT) / 100.0;
   }
 
   /** Each engine calls this once between two calls of {@link #allot}. */

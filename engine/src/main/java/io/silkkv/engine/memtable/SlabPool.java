@@ -52,7 +52,6 @@ public final class SlabPool implements AutoCloseable {
 
   // Written under the lock, read without it for metrics and admission.
   private final AtomicLong usedSlabs = new AtomicLong();
-  private final AtomicLong overcommits = new AtomicLong();
   private final AtomicLong waits = new AtomicLong();
 
   /**
@@ -101,9 +100,7 @@ public final class SlabPool implements AutoCloseable {
       if (closed) {
         throw new EngineClosedException("memtable memory");
       }
-      if (usedSlabs.incrementAndGet() * slabBytes > budgetBytes) {
-        overcommits.incrementAndGet();
-      }
+      usedSlabs.incrementAndGet();
       ByteBuffer reused = idle.pollFirst();
       if (reused != null) {
         return reused;
@@ -240,11 +237,6 @@ public final class SlabPool implements AutoCloseable {
     return budgetBytes;
   }
 
-  /** Whether more than the budget is in use: leaders should admit no new writes. */
-  public boolean overBudget() {
-    return usedBytes() > budgetBytes;
-  }
-
   /** Whether twice the budget is in use, so that writes have to wait. */
   public boolean isFull() {
     return usedSlabs.get() >= hardLimitSlabs;
@@ -263,11 +255,6 @@ public final class SlabPool implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-  }
-
-  /** How many slabs were handed out beyond the budget since the start. */
-  public long overcommits() {
-    return overcommits.get();
   }
 
   /** How many times a writer had to wait since the start. */

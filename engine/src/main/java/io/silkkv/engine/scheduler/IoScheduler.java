@@ -4,12 +4,12 @@ import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.engine.api.SilkOptions;
-import io.silkkv.engine.api.SilkSettings;
 import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
+import io.silkkv.engine.setting.SilkSettings;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
@@ -104,7 +104,8 @@ public final class IoScheduler implements AutoCloseable {
       LongSupplier nanoTime) {
     PriorityLedger ledger =
         new PriorityLedger(
-            settings.parts() != SilkOptions.Parts.BANDWIDTH_ONLY, nanoTime.getAsLong());
+            settings.given().get(SilkSettings.PARTS) != SilkOptions.Parts.BANDWIDTH_ONLY,
+            nanoTime.getAsLong());
     IoLimiter<PriorityLedger> limiter = new IoLimiter<>(ledger, nanoTime, LOOK_NANOS);
     SilkControl control = new SilkControl(settings, counters, cpu, processors, limiter, nanoTime);
     control.start();

@@ -4,10 +4,10 @@ import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.engine.api.SilkOptions;
-import io.silkkv.engine.api.SilkSettings;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
+import io.silkkv.engine.setting.SilkSettings;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -294,8 +294,8 @@ final class SilkControl implements AutoCloseable {
   private boolean estimatesIops() {
     SilkControl first = leader;
     return (first == null ? this : first).correctsIops
-        && settings.budget() == null
-        && settings.learns()
+        && settings.given().find(SilkSettings.BUDGET).isEmpty()
+        && controlled.learns()
         && controlled.budget().iops() > 0;
   }
 

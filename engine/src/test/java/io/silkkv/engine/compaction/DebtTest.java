@@ -3,6 +3,7 @@ package io.silkkv.engine.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
 import org.junit.jupiter.api.Test;
 
@@ -76,7 +77,7 @@ class DebtTest {
       long step = next.bytes(6) - levels.bytes(6);
       assertThat(Math.abs(now - before))
           .as("from %s to %s bytes, base %s to %s", before, now, base(levels), base(next))
-          .isLessThanOrEqualTo(12 * step + Tree.OPTIONS.levelBaseBytes() / 2);
+          .isLessThanOrEqualTo(12 * step + Tree.OPTIONS.get(EngineOption.LEVEL_BASE_BYTES) / 2);
       levels = next;
       before = now;
     }

@@ -3,6 +3,7 @@ package io.silkkv.engine.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -45,8 +46,7 @@ class LevelTargetsTest {
   @Test
   void factorOfASingleLevelCanDiffer() {
     CompactionOptions options =
-        new Tree.Options(
-            4, 36, 0, 0, 1000, 10, List.of(0, 0, 0, 0, 4), 100, 2500, 2, 2, 2, 50, 0, true);
+        Tree.OPTIONS.with(EngineOption.LEVEL_MULTIPLIERS, List.of(0, 0, 0, 0, 4));
     LevelTargets targets = LevelTargets.of(withSizes(0, 0, 20_000), options);
     assertThat(targets.bytes(5)).isEqualTo(5000);
     assertThat(targets.bytes(4)).isEqualTo(1000);

@@ -1,6 +1,7 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.BlobShare;
 import io.silkkv.engine.version.Levels;
@@ -68,7 +69,9 @@ final class ModelTree {
   /** A tree with everything on its last level. */
   ModelTree(CompactionOptions options, Collection<Cell> cells) {
     this.options = options;
-    apply(List.of(), added(Levels.LAST, write(cells, options.targetFileBytes(), 0)));
+    apply(
+        List.of(),
+        added(Levels.LAST, write(cells, options.get(EngineOption.TARGET_FILE_BYTES), 0)));
   }
 
   Levels levels() {
@@ -135,7 +138,9 @@ final class ModelTree {
     boolean single = job.outputLevel() == 0 || job.reason() == Compaction.Reason.FILES;
     long sequence = job.inputs().get(0).largestSequence();
     return new Merged(
-        read, write(kept, single ? Long.MAX_VALUE : options.targetFileBytes(), sequence));
+        read,
+        write(
+            kept, single ? Long.MAX_VALUE : options.get(EngineOption.TARGET_FILE_BYTES), sequence));
   }
 
   /**

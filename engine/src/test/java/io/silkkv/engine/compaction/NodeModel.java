@@ -7,6 +7,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.scheduler.EngineLoad;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.scheduler.VirtualVolume;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.TableMetadata;
 import io.silkkv.engine.volume.Space;
 import io.silkkv.engine.volume.TableRoom;
@@ -333,7 +334,8 @@ final class NodeModel {
           || (seconds() + shard.number) % 10 == 0) {
         shard.request();
       }
-      if (shard.activeBytes > 0 && seconds() - shard.firstWrite >= options.flushAgeSeconds()) {
+      if (shard.activeBytes > 0
+          && seconds() - shard.firstWrite >= options.get(EngineOption.FLUSH_AGE_SECONDS)) {
         shard.rotate();
       }
       result.runs.accept(shard.runs());
@@ -383,12 +385,14 @@ final class NodeModel {
 
     boolean admits() {
       int brake = options.l0BrakeWrites();
-      double near = Math.max(0, (double) (runs() - brake) / (options.l0StopWrites() - brake));
+      double near =
+          Math.max(
+              0, (double) (runs() - brake) / (options.get(EngineOption.L0_STOP_WRITES) - brake));
       near = Math.max(near, 3 * picker.crowding() - 2);
       boolean full = reserveBytes > 0 && freeBytes() - memoryUsed <= reserveBytes;
       result.refusedForRoom += full ? 1 : 0;
       return memoryUsed < setup.memoryBytes
-          && waiting.size() < options.maxWaitingMemtables()
+          && waiting.size() < options.get(EngineOption.MAX_WAITING_MEMTABLES)
           && (near == 0 || random.nextDouble() >= near * near)
           && !full;
     }
@@ -403,7 +407,7 @@ final class NodeModel {
       memoryUsed += bytes;
       result.putBytes += bytes;
       result.deletedBytes += cell.kind() == ModelTree.Kind.DELETE ? cell.bytes() : 0;
-      if (activeBytes >= options.memtableBytes()) {
+      if (activeBytes >= options.get(EngineOption.MEMTABLE_BYTES)) {
         rotate();
       }
       return bytes;
@@ -451,9 +455,10 @@ final class NodeModel {
           new EngineLoad(
               writtenBytes,
               waitingBytes,
-              Math.max(0, options.memtableBytes() - activeBytes),
+              Math.max(0, options.get(EngineOption.MEMTABLE_BYTES) - activeBytes),
               Math.max(
-                  (double) picker.pressingTables() / options.l0StopWrites(), picker.crowding()),
+                  (double) picker.pressingTables() / options.get(EngineOption.L0_STOP_WRITES),
+                  picker.crowding()),
               0,
               false,
               1);

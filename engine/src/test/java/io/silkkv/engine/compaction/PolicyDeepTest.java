@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.compaction.Compaction.Reason;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.TableMetadata;
@@ -127,7 +128,10 @@ class PolicyDeepTest {
 
   private List<TableMetadata> inputsOfAJobOfAtMost(long bytes) {
     EngineOptions options =
-        EngineOptions.DEFAULTS.toBuilder().levelBaseBytes(1 << 10).maxJobBytes(bytes).build();
+        EngineOptions.DEFAULTS.toBuilder()
+            .set(EngineOption.LEVEL_BASE_BYTES, 1 << 10)
+            .set(EngineOption.MAX_JOB_BYTES, bytes)
+            .build();
     return Tree.due(now(), options).get(0).inputs();
   }
 
@@ -139,7 +143,7 @@ class PolicyDeepTest {
     tree.table(6, "a", "k", 900);
     Compaction picked = pick(now());
     assertThat(picked.inputs()).hasSize(3);
-    assertThat(picked.bytes()).isLessThanOrEqualTo(Tree.OPTIONS.maxJobBytes());
+    assertThat(picked.bytes()).isLessThanOrEqualTo(Tree.OPTIONS.get(EngineOption.MAX_JOB_BYTES));
     Tree large = new Tree();
     large.table(5, "b", "c", 500);
     large.table(5, "d", "e", 500);

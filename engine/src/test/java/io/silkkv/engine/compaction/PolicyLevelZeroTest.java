@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.compaction.Compaction.Reason;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.TableMetadata;
 import io.silkkv.engine.volume.TableRoom;
@@ -323,7 +324,8 @@ class PolicyLevelZeroTest {
       tree.table(6, key + "0", key + "9", 10 << 20);
     }
     tree.table(0, "a", "z", 1_000, 6, 0);
-    EngineOptions set = EngineOptions.DEFAULTS.toBuilder().tombstonePercent(50).build();
+    EngineOptions set =
+        EngineOptions.DEFAULTS.toBuilder().set(EngineOption.TOMBSTONE_PERCENT, 50).build();
     Situation now = withCredit(0);
 
     assertThat(Tree.due(now, EngineOptions.DEFAULTS)).isEmpty();
@@ -334,7 +336,10 @@ class PolicyLevelZeroTest {
   @ValueSource(ints = {1, 2})
   void noMoreJobsOfLevelZeroRunThanIsSet(int most) {
     EngineOptions set =
-        EngineOptions.DEFAULTS.toBuilder().l0CompactionTrigger(2).maxL0Jobs(most).build();
+        EngineOptions.DEFAULTS.toBuilder()
+            .set(EngineOption.L0_COMPACTION_TRIGGER, 2)
+            .set(EngineOption.MAX_L0_JOBS, most)
+            .build();
     for (String key : List.of("a", "b", "c", "d")) {
       tree.table(0, key, key + "z", 10 << 20);
     }

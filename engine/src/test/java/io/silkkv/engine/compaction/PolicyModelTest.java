@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.compaction.ModelLoad.Keys;
 import io.silkkv.engine.compaction.NodeModel.Result;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.ArrayList;
@@ -28,11 +29,12 @@ class PolicyModelTest {
   private static final long MIB = 1 << 20;
   private static final EngineOptions TIERED =
       EngineOptions.DEFAULTS.toBuilder()
-          .memtableBytes(4 * MIB)
-          .targetFileBytes(2 * MIB)
-          .levelBaseBytes(16 * MIB)
+          .set(EngineOption.MEMTABLE_BYTES, 4 * MIB)
+          .set(EngineOption.TARGET_FILE_BYTES, 2 * MIB)
+          .set(EngineOption.LEVEL_BASE_BYTES, 16 * MIB)
           .build();
-  private static final EngineOptions LEVELED = TIERED.toBuilder().spaceOverheadPercent(0).build();
+  private static final EngineOptions LEVELED =
+      TIERED.toBuilder().set(EngineOption.SPACE_OVERHEAD_PERCENT, 0).build();
   private static final long FAST = 100_000_000;
 
   @RegisterExtension final Seeded seeded = new Seeded();
@@ -49,7 +51,7 @@ class PolicyModelTest {
   private Result steady(EngineOptions options) {
     NodeModel node =
         node(
-            options.toBuilder().memtableBytes(80 << 10).build(),
+            options.toBuilder().set(EngineOption.MEMTABLE_BYTES, 80 << 10).build(),
             Keys.UNIFORM,
             1,
             8 * MIB,
@@ -108,7 +110,7 @@ class PolicyModelTest {
       double meanwhile = 3 * rate * 10 / (10 + rest) / volume;
       assertThat(result.space.getAverage()).as(load).isLessThan(1.35 + meanwhile);
       node.rest(0);
-      node.rest(TIERED.flushAgeSeconds());
+      node.rest(TIERED.get(EngineOption.FLUSH_AGE_SECONDS));
       node.rest(3_600);
       assertThat(node.space()).as(load).isLessThan(1.115);
     }
@@ -121,9 +123,9 @@ class PolicyModelTest {
       int stop = seeded.random().nextInt(8, 37);
       EngineOptions options =
           TIERED.toBuilder()
-              .levelBaseBytes(2 * MIB)
-              .targetFileBytes(MIB / 4)
-              .l0StopWrites(stop)
+              .set(EngineOption.LEVEL_BASE_BYTES, 2 * MIB)
+              .set(EngineOption.TARGET_FILE_BYTES, MIB / 4)
+              .set(EngineOption.L0_STOP_WRITES, stop)
               .build();
       NodeModel node = node(options, keys, 3, 4 * MIB, MIB / 2, MIB);
 
@@ -165,7 +167,8 @@ class PolicyModelTest {
   @Test
   void triggerThatWasSetBoundsTheRuns() {
     for (int trigger : List.of(2, 12)) {
-      Result result = steady(TIERED.toBuilder().l0CompactionTrigger(trigger).build());
+      Result result =
+          steady(TIERED.toBuilder().set(EngineOption.L0_COMPACTION_TRIGGER, trigger).build());
 
       assertThat(result.runs.getMax()).isBetween(trigger - 1, trigger);
     }
@@ -183,7 +186,13 @@ class PolicyModelTest {
   @Test
   void releasedLockRewritesNoShard() {
     NodeModel node =
-        node(TIERED.toBuilder().flushAgeSeconds(3).build(), Keys.LOCKS, 1, 2 * MIB, MIB, FAST);
+        node(
+            TIERED.toBuilder().set(EngineOption.FLUSH_AGE_SECONDS, 3).build(),
+            Keys.LOCKS,
+            1,
+            2 * MIB,
+            MIB,
+            FAST);
 
     node.run(300, 130);
 
@@ -232,7 +241,7 @@ class PolicyModelTest {
   void compactionsLeaveHalfOfTheReserveOfAFullDisk() {
     NodeModel node =
         node(
-            TIERED.toBuilder().flushAgeSeconds(3).build(),
+            TIERED.toBuilder().set(EngineOption.FLUSH_AGE_SECONDS, 3).build(),
             Keys.GROWING,
             24,
             16 * MIB,
@@ -302,8 +311,8 @@ class PolicyModelTest {
   private Result real(int overheadPercent, int shards, long shardMib, long flushMib) {
     EngineOptions options =
         EngineOptions.DEFAULTS.toBuilder()
-            .spaceOverheadPercent(overheadPercent)
-            .memtableBytes(flushMib * MIB)
+            .set(EngineOption.SPACE_OVERHEAD_PERCENT, overheadPercent)
+            .set(EngineOption.MEMTABLE_BYTES, flushMib * MIB)
             .build();
     int keys = (int) Math.max(1_000, 8 * shardMib / flushMib);
     var setup =

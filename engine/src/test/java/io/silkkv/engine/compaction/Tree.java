@@ -2,6 +2,8 @@ package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.Values;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.TableMetadata;
@@ -16,55 +18,29 @@ import java.util.Set;
 /** A described tree: tables by level, with sizes and key ranges. */
 final class Tree {
   /** Sizes may be smaller than an engine allows. */
-  record Options(
-      int l0CompactionTrigger,
-      int l0StopWrites,
-      int l0OverlapPercent,
-      int maxAppendedRuns,
-      long levelBaseBytes,
-      int levelMultiplier,
-      List<Integer> levelMultipliers,
-      long targetFileBytes,
-      long maxJobBytes,
-      int maxL0Jobs,
-      int maxSubJobs,
-      int maxDeepJobs,
-      int tombstonePercent,
-      long fileTtlSeconds,
-      boolean keyVersions)
-      implements CompactionOptions {
+  record Options(Values values) implements CompactionOptions {
     @Override
-    public int maxL0Runs() {
-      return l0CompactionTrigger;
+    public <T> T get(EngineOption<T> option) {
+      return values.get(option);
     }
 
-    @Override
-    public int spaceOverheadPercent() {
-      return 0;
-    }
-
-    @Override
-    public boolean isTiered() {
-      return false;
-    }
-
-    @Override
-    public boolean weighsTombstones() {
-      return true;
-    }
-
-    @Override
-    public long blobMinBytes() {
-      return 4096;
+    <T> Options with(EngineOption<T> option, T value) {
+      return new Options(values.with(option, value));
     }
   }
 
   /** Base size 1000, factor 10, tables of 100, 4 tables start a merge of level 0. */
-  static final CompactionOptions OPTIONS = options(0, 0);
+  static final Options OPTIONS = options(0, 0);
 
-  static CompactionOptions options(int overlap, int runs) {
-    return new Options(
-        4, 36, overlap, runs, 1000, 10, List.of(), 100, 2500, 2, 2, 2, 50, 1000, true);
+  static Options options(int overlap, int runs) {
+    return new Options(Values.NONE)
+        .with(EngineOption.SPACE_OVERHEAD_PERCENT, 0)
+        .with(EngineOption.L0_OVERLAP_PERCENT, overlap)
+        .with(EngineOption.MAX_APPENDED_RUNS, runs)
+        .with(EngineOption.LEVEL_BASE_BYTES, 1000L)
+        .with(EngineOption.TARGET_FILE_BYTES, 100L)
+        .with(EngineOption.MAX_JOB_BYTES, 2500L)
+        .with(EngineOption.FILE_TTL_SECONDS, 1000L);
   }
 
   private final List<VersionEdit.Added> added = new ArrayList<>();

@@ -93,13 +93,8 @@ class SlabPoolTest {
   }
 
   @Test
-  void handsOutTwiceTheBudgetAndCountsWhatIsBeyondIt() {
-    acquire(2);
-    assertThat(pool.overBudget()).isFalse();
-    assertThat(pool.overcommits()).isZero();
-    acquire(2);
-    assertThat(pool.overBudget()).isTrue();
-    assertThat(pool.overcommits()).isEqualTo(2);
+  void handsOutTwiceTheBudget() {
+    acquire(4);
     assertThat(pool.usedBytes()).isEqualTo(2 * pool.budgetBytes());
     assertThat(pool.waits()).isZero();
   }

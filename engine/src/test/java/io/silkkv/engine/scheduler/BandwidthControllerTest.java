@@ -22,7 +22,7 @@ class BandwidthControllerTest {
   private static final long T = 200 * MB;
   private static final SilkOptions OPTIONS =
       new SilkOptions(
-          DeviceBudget.shared(T), 20 * MB, 10 * MB, 5 * MB, 10, 1, 5, true, SilkOptions.Parts.ALL);
+          DeviceBudget.shared(T), 20 * MB, 10 * MB, 5 * MB, 10, 1, true, SilkOptions.Parts.ALL);
 
   private BandwidthController controller = new BandwidthController(OPTIONS, 2);
   private long time = Long.MAX_VALUE / 2;
@@ -39,7 +39,7 @@ class BandwidthControllerTest {
 
   private static SilkOptions with(double replicationWeight, SilkOptions.Parts parts) {
     return new SilkOptions(
-        DeviceBudget.shared(T), 20 * MB, 10 * MB, 5 * MB, 10, replicationWeight, 5, true, parts);
+        DeviceBudget.shared(T), 20 * MB, 10 * MB, 5 * MB, 10, replicationWeight, true, parts);
   }
 
   /** Goes through some looks at a client rate in bytes per second. */
@@ -252,7 +252,6 @@ class BandwidthControllerTest {
             20 * MB,
             10,
             1,
-            5,
             true,
             SilkOptions.Parts.ALL);
     controller = new BandwidthController(options, 2);
@@ -345,7 +344,6 @@ class BandwidthControllerTest {
                 5 * MB,
                 10,
                 1,
-                5,
                 true,
                 SilkOptions.Parts.ALL),
             2);
@@ -403,7 +401,6 @@ class BandwidthControllerTest {
                 5 * MB,
                 10,
                 1,
-                5,
                 false,
                 SilkOptions.Parts.ALL),
             2);

@@ -2,11 +2,10 @@ package io.silkkv.engine.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
-import io.silkkv.engine.api.SilkSettings;
 import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.setting.SilkSettings;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +22,7 @@ class BurstTest {
   private long logSyncs;
   private final SilkControl control =
       new SilkControl(
-          SilkSettings.DEFAULTS.withBudget(DeviceBudget.shared(140 * MB)),
+          SilkSettings.DEFAULTS.with(SilkSettings.BUDGET, 140 * MB),
           new IoCounters(),
           new CpuClock(() -> 0, () -> 0),
           2,

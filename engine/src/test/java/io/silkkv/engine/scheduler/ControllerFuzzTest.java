@@ -10,6 +10,7 @@ import io.silkkv.engine.scheduler.BandwidthController.Needs;
 import io.silkkv.engine.scheduler.BandwidthController.Sample;
 import io.silkkv.engine.scheduler.BandwidthController.Verdicts;
 import io.silkkv.engine.scheduler.VolumeShare.Verdict;
+import io.silkkv.engine.setting.SilkSettings;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -57,7 +58,7 @@ class ControllerFuzzTest {
 
   private static SilkOptions options(RandomGenerator random, boolean learns) {
     long device = DeviceBudget.MIN_RATE + (random.nextLong() >>> (15 + random.nextInt(40)));
-    SilkOptions base = SilkOptions.forDevice(device);
+    SilkOptions base = SilkSettings.DEFAULTS.on(DeviceBudget.shared(device));
     return new SilkOptions(
         budget(device, random),
         1 + (long) (random.nextDouble() * (device - 1)),
@@ -65,7 +66,6 @@ class ControllerFuzzTest {
         base.epsilonBytesPerSecond(),
         10,
         random.nextDouble() * 10,
-        random.nextInt(10),
         learns,
         List.of(SilkOptions.Parts.values()).get(random.nextInt(3)));
   }

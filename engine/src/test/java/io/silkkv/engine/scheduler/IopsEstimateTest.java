@@ -3,11 +3,11 @@ package io.silkkv.engine.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.DeviceBudget;
-import io.silkkv.engine.api.SilkSettings;
 import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
+import io.silkkv.engine.setting.SilkSettings;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -206,8 +206,10 @@ class IopsEstimateTest {
       control =
           control(
               how.equals("policy")
-                  ? usual.withBudget(set)
-                  : new SilkSettings(null, null, null, null, 10, 1, 5, false, usual.parts()));
+                  ? usual
+                      .with(SilkSettings.BUDGET, set.totalBytesPerSecond())
+                      .with(SilkSettings.IOPS, 200)
+                  : usual.with(SilkSettings.LEARN, false));
       measured(200);
     }
     settle(60);

@@ -15,6 +15,7 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.memtable.SlabPool;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Waiting;
 import java.nio.file.Path;
@@ -28,13 +29,13 @@ import org.junit.jupiter.api.Test;
 class PreemptionTest {
   private static final EngineOptions TINY =
       EngineOptions.DEFAULTS.toBuilder()
-          .memtableBytes(16 << 10)
-          .blockBytes(256)
-          .targetFileBytes(2 << 10)
-          .l0CompactionTrigger(2)
-          .l0StopWrites(8)
-          .levelBaseBytes(4 << 10)
-          .levelMultiplier(3)
+          .set(EngineOption.MEMTABLE_BYTES, 16 << 10)
+          .set(EngineOption.BLOCK_BYTES, 256)
+          .set(EngineOption.TARGET_FILE_BYTES, 2 << 10)
+          .set(EngineOption.L0_COMPACTION_TRIGGER, 2)
+          .set(EngineOption.L0_STOP_WRITES, 8)
+          .set(EngineOption.LEVEL_BASE_BYTES, 4 << 10)
+          .set(EngineOption.LEVEL_MULTIPLIER, 3)
           .build();
 
   private final AtomicLong time = new AtomicLong();

@@ -2,11 +2,10 @@ package io.silkkv.engine.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.api.DeviceBudget;
-import io.silkkv.engine.api.SilkSettings;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
+import io.silkkv.engine.setting.SilkSettings;
 import org.junit.jupiter.api.Test;
 
 /** One compaction on a volume of 80 MB/s, in virtual time. */
@@ -20,7 +19,10 @@ class ProcessorWaitsTest {
   private final IoCounters counters = new IoCounters();
   private final SilkControl control =
       new SilkControl(
-          SilkSettings.DEFAULTS.withBudget(new DeviceBudget(VOLUME / 2, VOLUME / 2, VOLUME)),
+          SilkSettings.DEFAULTS
+              .with(SilkSettings.BUDGET, VOLUME)
+              .with(SilkSettings.READ, VOLUME / 2)
+              .with(SilkSettings.WRITE, VOLUME / 2),
           counters,
           new CpuClock(() -> -1, () -> 0, this::ask, () -> -1, () -> 0),
           2,

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
-import io.silkkv.engine.api.SilkSettings;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
+import io.silkkv.engine.setting.SilkSettings;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 class PrototypeFaultsTest {
   private static final long MB = 1_000_000;
   private static final long TICK = 10_000_000;
-  private static final SilkOptions OPTIONS = SilkOptions.forDevice(200 * MB);
+  private static final SilkOptions OPTIONS =
+      SilkSettings.DEFAULTS.on(DeviceBudget.shared(200 * MB));
 
   private final AtomicLong now = new AtomicLong();
   private final AtomicLong processCpu = new AtomicLong();
@@ -33,7 +34,7 @@ class PrototypeFaultsTest {
       new IoLimiter<>(new PriorityLedger(true, 0), now::get, Long.MAX_VALUE);
   private final SilkControl control =
       new SilkControl(
-          SilkSettings.DEFAULTS.withBudget(DeviceBudget.shared(200 * MB)),
+          SilkSettings.DEFAULTS.with(SilkSettings.BUDGET, 200 * MB),
           counters,
           new CpuClock(processCpu::get, threadCpu::get),
           2,
@@ -118,7 +119,8 @@ class PrototypeFaultsTest {
   @Test
   void fault5NothingAssumesACertainDevice() {
     for (long device : new long[] {2 * MB, 20 * MB, 200 * MB, 5_000 * MB}) {
-      BandwidthController other = new BandwidthController(SilkOptions.forDevice(device), 2);
+      BandwidthController other =
+          new BandwidthController(SilkSettings.DEFAULTS.on(DeviceBudget.shared(device)), 2);
       long bytes = 0;
       for (int i = 0; i < 30; i++) {
         bytes += device / 2 / 100;

@@ -1,15 +1,13 @@
 package io.silkkv.engine.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.api.DeviceBudget;
-import io.silkkv.engine.api.SilkSettings;
 import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
+import io.silkkv.engine.setting.SilkSettings;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +23,9 @@ class RequestShareTest {
   private final PriorityLedger ledger = new PriorityLedger(true, 0);
   private final SilkControl control =
       new SilkControl(
-          SilkSettings.DEFAULTS.withBudget(VOLUME),
+          SilkSettings.DEFAULTS
+              .with(SilkSettings.BUDGET, VOLUME.totalBytesPerSecond())
+              .with(SilkSettings.IOPS, (int) VOLUME.iops()),
           counters,
           new CpuClock(() -> 0, () -> 0),
           2,
@@ -119,15 +119,5 @@ class RequestShareTest {
 
     assertThat(control.iops().countedRequests()).isEqualTo(10 + 2 + 1 + 2);
     assertThat(control.iops().countedBytes()).isEqualTo(1_000 + 2 * 20_000);
-  }
-
-  @Test
-  void aPolicyKeepsItsIopsAsText() {
-    assertThat(IoPolicy.parse("silk:budget=2000000,iops=300"))
-        .hasToString("silk:budget=2000000,iops=300");
-    assertThatThrownBy(() -> IoPolicy.parse("silk:iops=300"))
-        .hasMessageContaining("only beside budget");
-    assertThatThrownBy(() -> IoPolicy.parse("silk:budget=9MB,iops=3"))
-        .hasMessageContaining("iops must be 50");
   }
 }

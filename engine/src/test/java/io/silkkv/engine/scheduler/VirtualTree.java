@@ -1,11 +1,12 @@
 package io.silkkv.engine.scheduler;
 
-import io.silkkv.engine.api.SilkOptions;
+import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.scheduler.BandwidthController.Moved;
 import io.silkkv.engine.scheduler.BandwidthController.Needs;
 import io.silkkv.engine.scheduler.BandwidthController.Sample;
+import io.silkkv.engine.setting.SilkSettings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,7 +40,7 @@ final class VirtualTree {
   private long now;
   private final PriorityLedger ledger = new PriorityLedger(true, 0);
   private final BandwidthController controller =
-      new BandwidthController(SilkOptions.forDevice(DEVICE), 2);
+      new BandwidthController(SilkSettings.DEFAULTS.on(DeviceBudget.shared(DEVICE)), 2);
   private final EngineDemand demand = new EngineDemand();
 
   private double readRate;

@@ -1,11 +1,12 @@
 package io.silkkv.engine.scheduler;
 
-import io.silkkv.engine.api.SilkOptions;
+import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.scheduler.BandwidthController.Moved;
 import io.silkkv.engine.scheduler.BandwidthController.Needs;
 import io.silkkv.engine.scheduler.BandwidthController.Sample;
+import io.silkkv.engine.setting.SilkSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -85,7 +86,8 @@ public final class VirtualVolume {
   public record Engine(int number, EngineLoad load, long flushedBytes) {}
 
   public VirtualVolume(long bytesPerSecond) {
-    this.controller = new BandwidthController(SilkOptions.forDevice(bytesPerSecond), 2);
+    this.controller =
+        new BandwidthController(SilkSettings.DEFAULTS.on(DeviceBudget.shared(bytesPerSecond)), 2);
   }
 
   public long now() {

@@ -3,10 +3,9 @@ package io.silkkv.node.api;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.silkkv.engine.EngineOption;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineSettings;
-import io.silkkv.engine.FixedOptionException;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.node.backup.LastBackups;
 import io.silkkv.node.cluster.Peers;
 import io.silkkv.node.health.Successors;
@@ -244,10 +243,6 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     EngineOptions now;
     try {
       now = engine.change(request.getValuesMap());
-    } catch (FixedOptionException e) {
-      out.onError(
-          KvErrors.toStatus(Failures.badField(e.option().key(), String.valueOf(e.getMessage()))));
-      return;
     } catch (IllegalArgumentException e) {
       out.onError(KvErrors.toStatus(Failures.badField("values", String.valueOf(e.getMessage()))));
       return;
@@ -256,16 +251,16 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
       LOG.info("engine options changed until this node ends: {}", request.getValuesMap());
     }
     ChangeEngineOptionsResponse.Builder answer = ChangeEngineOptionsResponse.newBuilder();
-    for (EngineOption option : EngineOption.values()) {
+    for (EngineOption<?> option : EngineOption.CATALOG.all()) {
       answer.addOptions(
           EngineOptionStatus.newBuilder()
               .setName(option.key())
-              .setValue(option.get(now))
-              .setDefaultValue(option.get(EngineOptions.DEFAULTS))
-              .setUnit(option.unit())
-              .setRange(option.range())
+              .setValue(now.text(option))
+              .setDefaultValue(EngineOptions.DEFAULTS.text(option))
+              .setUnit(option.type().unit())
+              .setRange(option.type().description())
               .setLive(option.isLive())
-              .setEffect(option.effect()));
+              .setEffect(option.meaning()));
     }
     out.onNext(answer.build());
     out.onCompleted();

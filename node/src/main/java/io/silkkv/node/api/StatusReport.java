@@ -1,11 +1,11 @@
 package io.silkkv.node.api;
 
-import io.silkkv.engine.EngineOption;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.api.IopsFigures;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.volume.VolumeFigures;
 import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.admission.Overload;
@@ -121,8 +121,8 @@ public final class StatusReport {
   public NodeStatus now() {
     NodeStatus.Builder status = withIo().toBuilder();
     EngineOptions options = facts.engine().now();
-    for (EngineOption option : EngineOption.values()) {
-      status.putEngineOptions(option.key(), option.get(options));
+    for (EngineOption<?> option : EngineOption.CATALOG.all()) {
+      status.putEngineOptions(option.key(), options.text(option));
     }
     health.volumes().forEach(volume -> status.addVolumes(volumeStatus(volume)));
     requests.get().forEach(figures -> status.addRequests(requestStatus(figures)));

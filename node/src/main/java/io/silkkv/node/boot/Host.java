@@ -1,6 +1,7 @@
 package io.silkkv.node.boot;
 
 import io.silkkv.engine.NativeLibraries;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
@@ -61,7 +62,7 @@ public final class Host {
             .orElse("none"),
         config.get(Setting.ENGINE_BLOCK_CACHE_BYTES) >> 20,
         config.get(Setting.ENGINE_MEMTABLE_BUDGET_BYTES) >> 20,
-        config.engineOptions().memtableBytes() >> 20,
+        config.engineOptions().get(EngineOption.MEMTABLE_BYTES) >> 20,
         config.get(Setting.REQUESTS_DISK_READ_WORKERS),
         config.get(Setting.CLIENTS_MAX_CONNECTIONS));
     config.warnings().forEach(LOG::warn);

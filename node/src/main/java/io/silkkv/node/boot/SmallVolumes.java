@@ -1,6 +1,7 @@
 package io.silkkv.node.boot;
 
 import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.raftsm.ReplicaOptions;
@@ -30,25 +31,27 @@ public final class SmallVolumes {
 
   public EngineOptions engineOptions() {
     EngineOptions given = config.engineOptions();
-    EngineOptions defaults = EngineOptions.DEFAULTS;
+    long usualTable = EngineOptions.DEFAULTS.get(EngineOption.TARGET_FILE_BYTES);
+    long usualBase = EngineOptions.DEFAULTS.get(EngineOption.LEVEL_BASE_BYTES);
     long table =
         config.dataDirectories().stream()
             .mapToLong(directory -> part(directory, TABLES_PER_VOLUME))
             .max()
             .orElseThrow();
-    if (table >= defaults.targetFileBytes()) {
+    if (table >= usualTable) {
       return given;
     }
     EngineOptions.Builder fitted = given.toBuilder();
+    long memtable = given.get(EngineOption.MEMTABLE_BYTES);
     if (config.isAuto(Setting.ENGINE_MEMTABLE_BYTES)
-        && given.memtableBytes() == config.get(Setting.ENGINE_MEMTABLE_BYTES)) {
-      fitted.memtableBytes(Math.min(table, given.memtableBytes()));
+        && memtable == config.get(Setting.ENGINE_MEMTABLE_BYTES)) {
+      fitted.set(EngineOption.MEMTABLE_BYTES, Math.min(table, memtable));
     }
-    if (given.targetFileBytes() == defaults.targetFileBytes()) {
-      fitted.targetFileBytes(table);
+    if (given.get(EngineOption.TARGET_FILE_BYTES) == usualTable) {
+      fitted.set(EngineOption.TARGET_FILE_BYTES, table);
     }
-    if (given.levelBaseBytes() == defaults.levelBaseBytes()) {
-      fitted.levelBaseBytes(defaults.levelBaseBytes() / defaults.targetFileBytes() * table);
+    if (given.get(EngineOption.LEVEL_BASE_BYTES) == usualBase) {
+      fitted.set(EngineOption.LEVEL_BASE_BYTES, usualBase / usualTable * table);
     }
     return fitted.build();
   }

@@ -45,13 +45,13 @@ public record ClusterSettings(Map<String, String> texts) {
 
   /** The value in force. */
   public <T> T get(Setting<T> setting) {
-    return given(setting).orElseGet(setting::defaultValue);
+    return given(setting).or(setting::defaultValue).orElseThrow();
   }
 
   /** A text that this release cannot read, because a newer one wrote it, counts as not given. */
   private <T> Optional<T> given(Setting<T> setting) {
     try {
-      return Optional.ofNullable(texts.get(setting.key())).map(setting::parse);
+      return Optional.ofNullable(texts.get(setting.key())).map(setting.type()::parse);
     } catch (IllegalArgumentException unknown) {
       return Optional.empty();
     }

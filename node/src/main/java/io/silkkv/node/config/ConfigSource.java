@@ -1,5 +1,6 @@
 package io.silkkv.node.config;
 
+import io.silkkv.engine.setting.Values;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,11 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -27,6 +29,8 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * wins. Problems are collected, so that a user sees all of them at once.
  */
 final class ConfigSource {
+  private static final String VARIABLE_PREFIX = "SILKKV_";
+
   /** Variables of the launcher, which share the prefix but are no settings. */
   private static final Set<String> LAUNCHER_VARIABLES =
       Set.of(
@@ -52,19 +56,17 @@ final class ConfigSource {
   /** Edit distance up to which an unknown variable is taken for a typo. */
   private static final int TYPO_DISTANCE = 3;
 
-  private final Map<String, Setting<?>> byKey = new TreeMap<>();
-  private final Map<String, Setting<?>> byVariable = new TreeMap<>();
-  private final Map<Setting<?>, Object> values = new HashMap<>();
+  private final Map<Setting<?>, Object> given = new LinkedHashMap<>();
+
+  /** Where each given value was written, for messages. */
+  private final Map<Setting<?>, String> sources = new HashMap<>();
+
   private final List<String> violations;
   private final List<String> warnings;
 
   ConfigSource(List<String> violations, List<String> warnings) {
     this.violations = violations;
     this.warnings = warnings;
-    for (Setting<?> setting : Setting.values()) {
-      byKey.put(setting.key(), setting);
-      byVariable.put(setting.variable(), setting);
-    }
   }
 
   /** Takes UTF-8, and UTF-16 or UTF-32 with a byte order mark. */
@@ -101,17 +103,17 @@ final class ConfigSource {
     map.forEach(
         (name, value) -> {
           String key = prefix + name;
-          if (!byKey.containsKey(key) && value instanceof Map<?, ?> section) {
+          if (!Setting.CATALOG.knows(key) && value instanceof Map<?, ?> section) {
             flatten(file, key + ".", section);
           } else if (value != null || !isSection(key)) {
-            put(key, value == null ? "" : value, "in " + file);
+            put(key, value == null ? "" : value, file.toString());
           }
         });
   }
 
   /** A section is empty when all its settings are commented out. */
   private boolean isSection(String name) {
-    return byKey.keySet().stream().anyMatch(key -> key.startsWith(name + "."));
+    return Setting.CATALOG.all().stream().anyMatch(setting -> setting.key().startsWith(name + "."));
   }
 
   /** Other programs set variables too, so unknown ones only warn. Their values may be secrets. */
@@ -119,17 +121,17 @@ final class ConfigSource {
     List<String> links = new ArrayList<>();
     for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
       String name = variable.getKey();
-      if (!name.startsWith(Setting.VARIABLE_PREFIX) || LAUNCHER_VARIABLES.contains(name)) {
+      if (!name.startsWith(VARIABLE_PREFIX) || LAUNCHER_VARIABLES.contains(name)) {
         continue;
       }
-      Setting<?> setting = byVariable.get(name);
+      String key = key(name);
       if (SERVICE_LINK.matcher(name).matches()) {
         links.add(name);
-      } else if (setting != null) {
-        values.put(setting, variable.getValue());
+      } else if (Setting.CATALOG.knows(key) && variable(key).equals(name)) {
+        put(key, variable.getValue(), "the environment, as " + name);
       } else {
-        String nearest = nearest(name, byVariable.keySet());
-        String hint = distance(name, nearest) <= TYPO_DISTANCE ? suggest(nearest) : "";
+        Optional<String> meant = Setting.CATALOG.nearest(key, TYPO_DISTANCE);
+        String hint = meant.map(near -> "; did you mean '" + variable(near) + "'?").orElse("");
         warnings.add("unknown environment variable " + name + " is ignored" + hint);
       }
     }
@@ -138,53 +140,52 @@ final class ConfigSource {
     }
   }
 
+  /** The environment variable of a key. */
+  static String variable(String key) {
+    return VARIABLE_PREFIX + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
+  }
+
+  /** The other way round: a key has one dot, behind its first word. */
+  private static String key(String variable) {
+    String words = variable.substring(VARIABLE_PREFIX.length()).toLowerCase(Locale.ROOT);
+    return words.replaceFirst("_", ".").replace('_', '-');
+  }
+
   /** Takes {@code key=value}. */
   void readOverride(String override) {
     int equals = override.indexOf('=');
     if (equals <= 0) {
       violations.add("--set " + override + " is not key=value, e.g. --set raft.pipeline-entries=2");
     } else {
-      put(override.substring(0, equals), override.substring(equals + 1), "in --set");
+      put(override.substring(0, equals), override.substring(equals + 1), "--set");
     }
   }
 
-  private void put(String key, Object value, String where) {
-    Setting<?> setting = byKey.get(key);
-    if (setting == null) {
-      violations.add(
-          "unknown setting '" + key + "' " + where + suggest(nearest(key, byKey.keySet())));
-    } else {
-      values.put(setting, value);
+  private void put(String key, Object value, String source) {
+    try {
+      Setting<?> setting = Setting.CATALOG.find(key, source);
+      given.put(setting, value);
+      sources.put(setting, source);
+    } catch (IllegalArgumentException e) {
+      violations.add(String.valueOf(e.getMessage()));
     }
   }
 
-  Map<Setting<?>, Object> values() {
-    return values;
+  /** What was gathered, as it was written. */
+  Map<Setting<?>, Object> given() {
+    return given;
   }
 
-  private static String nearest(String typed, Set<String> known) {
-    return Collections.min(known, Comparator.comparingInt(name -> distance(typed, name)));
-  }
-
-  private static String suggest(String name) {
-    return "; did you mean '" + name + "'?";
-  }
-
-  /** Levenshtein distance, one row at a time. */
-  private static int distance(String a, String b) {
-    int[] row = new int[b.length() + 1];
-    for (int j = 0; j <= b.length(); j++) {
-      row[j] = j;
-    }
-    for (int i = 1; i <= a.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= b.length(); j++) {
-        int substitute = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(substitute, Math.min(row[j], row[j - 1]) + 1);
+  /** The same parsed, without what is wrong. */
+  Values parse() {
+    Values values = Values.NONE;
+    for (Map.Entry<Setting<?>, Object> each : given.entrySet()) {
+      try {
+        values = values.read(each.getKey(), each.getValue());
+      } catch (IllegalArgumentException e) {
+        violations.add(e.getMessage() + " (in " + sources.get(each.getKey()) + ")");
       }
     }
-    return row[b.length()];
+    return values;
   }
 }

@@ -1,24 +1,22 @@
 package io.silkkv.node.config;
 
 import io.silkkv.engine.EngineOptions;
-import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.IoPolicy;
-import io.silkkv.engine.TierCompression;
 import io.silkkv.engine.api.DeviceBudget;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.SilkSettings;
+import io.silkkv.engine.setting.TierCompression;
+import io.silkkv.engine.setting.Values;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.TlsMode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The checked configuration of one node: a value for each {@link Setting}. Immutable. */
@@ -26,40 +24,33 @@ public final class NodeConfig {
   /** One founding node and where it listens. */
   public record Member(String id, NodeAddress address, NodeAddress raft, NodeAddress http) {}
 
-  private final Map<Setting<?>, Function<NodeConfig, ?>> values;
+  private final Values values;
   private final Map<Setting<?>, Object> given;
   private final Capacity capacity;
   private final List<String> warnings;
 
   NodeConfig(
-      Map<Setting<?>, Function<NodeConfig, ?>> values,
-      Map<Setting<?>, Object> given,
-      Capacity capacity,
-      List<String> warnings) {
+      Values values, Map<Setting<?>, Object> given, Capacity capacity, List<String> warnings) {
     this.given = new HashMap<>(given);
-    this.values = Map.copyOf(values);
+    this.values = values;
     this.capacity = capacity;
     this.warnings = List.copyOf(warnings);
   }
 
   /** What was given, or else the default. */
-  @SuppressWarnings("unchecked") // Each value was read by the setting that is its key.
   public <T> T get(Setting<T> setting) {
-    return (T) Objects.requireNonNull(values.get(setting)).apply(this);
+    return values.find(setting).orElseGet(() -> setting.defaultIn(this));
   }
 
   /** All values as text, by key. None is a secret: keys and tokens are named by their files. */
   public Map<String, String> describe() {
     Map<String, String> texts = new TreeMap<>();
-    for (Setting<?> setting : Setting.values()) {
-      Object value = get(setting);
-      texts.put(
-          setting.key(),
-          value instanceof Optional<?> optional
-              ? optional.map(Object::toString).orElse("")
-              : value.toString());
-    }
+    Setting.CATALOG.all().forEach(setting -> texts.put(setting.key(), text(setting)));
     return texts;
+  }
+
+  private <T> String text(Setting<T> setting) {
+    return setting.type().write(get(setting));
   }
 
   /** The text of a single value, if the user gave one. */
@@ -69,7 +60,7 @@ public final class NodeConfig {
 
   /** Whether a setting was left to the node. */
   public boolean isAuto(Setting<?> setting) {
-    return setting.isAuto(values.get(setting));
+    return setting.defaultValue().isEmpty() && values.find(setting).isEmpty();
   }
 
   /** What the settings were sized for. */
@@ -141,17 +132,14 @@ public final class NodeConfig {
     List<Member> nodes =
         Stream.concat(members.stream().filter(one -> !one.id().equals(self.id())), Stream.of(self))
             .toList();
-    Map<Setting<?>, Function<NodeConfig, ?>> all = new HashMap<>(values);
-    all.put(Setting.NODE_ID, config -> self.id());
-    all.put(Setting.CLUSTER_NODES, config -> nodes);
+    Values all = values.with(Setting.NODE_ID, self.id()).with(Setting.CLUSTER_NODES, nodes);
     if (isAuto(Setting.CLUSTER_ID)) {
-      all.put(Setting.CLUSTER_ID, config -> clusterId);
+      all = all.with(Setting.CLUSTER_ID, clusterId);
     }
     if (!seeds().isEmpty()) {
-      all.put(Setting.CLUSTER_SEEDS, config -> List.of());
-      all.put(Setting.CLUSTER_JOIN, config -> true);
+      all = all.with(Setting.CLUSTER_SEEDS, List.of()).with(Setting.CLUSTER_JOIN, true);
       // It may share its settings with the founders, as pods do.
-      all.put(Setting.CLUSTER_BOOTSTRAP, config -> false);
+      all = all.with(Setting.CLUSTER_BOOTSTRAP, false);
     }
     return new NodeConfig(all, given, capacity, warnings);
   }
@@ -191,66 +179,45 @@ public final class NodeConfig {
    * leaves open.
    */
   public IoPolicy ioPolicy() {
-    String policy = get(Setting.IO_POLICY).strip();
-    String rate = get(Setting.IO_DEVICE_RATE).strip();
-    boolean known = !rate.equals("measured");
-    if (policy.equals("auto") || policy.equals("silk")) {
-      policy = known ? "silk:budget=" + rate : "silk";
-    } else if (known && policy.startsWith("silk:") && !policy.contains("budget=")) {
-      policy = "silk:budget=" + rate + "," + policy.substring("silk:".length());
+    IoPolicy policy = get(Setting.IO_POLICY);
+    if (!(policy instanceof IoPolicy.Silk silk)) {
+      return policy;
     }
-    IoPolicy parsed = IoPolicy.parse(policy);
-    long iops = deviceIops().orElse(0);
-    if (parsed instanceof IoPolicy.Silk silk) {
-      DeviceBudget budget = silk.settings().budget();
-      if (budget != null && budget.iops() == 0) {
-        return new IoPolicy.Silk(silk.settings().withBudget(budget.withIops(iops)));
-      }
+    SilkSettings settings = silk.settings();
+    Optional<Long> rate =
+        settings.given().find(SilkSettings.BUDGET).or(() -> get(Setting.IO_DEVICE_RATE));
+    if (rate.isPresent()) {
+      settings = settings.with(SilkSettings.BUDGET, rate.get());
     }
-    return parsed;
+    DeviceBudget budget = settings.budget();
+    int iops = get(Setting.IO_DEVICE_IOPS).orElse(0);
+    if (budget != null && budget.iops() == 0 && iops > 0) {
+      settings = settings.with(SilkSettings.IOPS, iops);
+    }
+    return new IoPolicy.Silk(settings);
   }
 
   /** {@code io.device-iops}: 0 for no limit, and empty if they are to be measured. */
-  public OptionalLong deviceIops() {
-    String text = get(Setting.IO_DEVICE_IOPS).strip();
-    if (text.equals("measured")) {
-      return OptionalLong.empty();
-    }
-    if (text.equals("unlimited")) {
-      return OptionalLong.of(0);
-    }
-    if (!text.matches("[0-9]{1,9}") || Long.parseLong(text) < DeviceBudget.MIN_IOPS) {
-      throw new IllegalArgumentException(
-          "io.device-iops must be measured, unlimited, or a number from "
-              + DeviceBudget.MIN_IOPS
-              + " on, such as 3000, not '"
-              + text
-              + "'");
-    }
-    return OptionalLong.of(Long.parseLong(text));
+  public Optional<Long> deviceIops() {
+    return get(Setting.IO_DEVICE_IOPS).map(Integer::longValue);
   }
 
   /** What engines start with: the settings for them, overridden by {@code engine.options}. */
   public EngineOptions engineOptions() {
-    Map<String, String> overrides = new LinkedHashMap<>();
-    for (String option : get(Setting.ENGINE_OPTIONS)) {
-      String[] parts = option.split("=", 2);
-      overrides.put(parts[0].strip(), parts.length == 1 ? "" : parts[1]);
-    }
-    return EngineSettings.with(
-        EngineOptions.DEFAULTS.toBuilder()
-            .memtableBytes(get(Setting.ENGINE_MEMTABLE_BYTES))
-            .compression(
-                new TierCompression(
-                    get(Setting.ENGINE_COMPRESSION_UPPER),
-                    get(Setting.ENGINE_COMPRESSION_MIDDLE),
-                    get(Setting.ENGINE_COMPRESSION_LAST)))
-            .dictionaryBytes(get(Setting.ENGINE_DICTIONARY_BYTES))
-            .bloomBitsPerKey(get(Setting.ENGINE_BLOOM_BITS))
-            .bloomBitsPerKeyLast(get(Setting.ENGINE_BLOOM_BITS_LAST))
-            .prefixes(get(Setting.ENGINE_KEY_PREFIX))
-            .keyVersions(get(Setting.ENGINE_KEY_VERSIONS))
-            .build(),
-        overrides);
+    return EngineOptions.DEFAULTS.toBuilder()
+        .set(EngineOption.MEMTABLE_BYTES, get(Setting.ENGINE_MEMTABLE_BYTES))
+        .set(
+            EngineOption.COMPRESSION,
+            new TierCompression(
+                get(Setting.ENGINE_COMPRESSION_UPPER),
+                get(Setting.ENGINE_COMPRESSION_MIDDLE),
+                get(Setting.ENGINE_COMPRESSION_LAST)))
+        .set(EngineOption.DICTIONARY_BYTES, get(Setting.ENGINE_DICTIONARY_BYTES))
+        .set(EngineOption.BLOOM_BITS_PER_KEY, get(Setting.ENGINE_BLOOM_BITS))
+        .set(EngineOption.BLOOM_BITS_PER_KEY_LAST, get(Setting.ENGINE_BLOOM_BITS_LAST))
+        .set(EngineOption.PREFIXES, get(Setting.ENGINE_KEY_PREFIX))
+        .set(EngineOption.KEY_VERSIONS, get(Setting.ENGINE_KEY_VERSIONS))
+        .build()
+        .with(get(Setting.ENGINE_OPTIONS));
   }
 }

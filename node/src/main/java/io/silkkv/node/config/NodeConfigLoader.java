@@ -1,18 +1,17 @@
 package io.silkkv.node.config;
 
+import io.silkkv.engine.setting.Values;
 import io.silkkv.engine.volume.Volumes;
 import io.silkkv.router.Plural;
 import io.silkkv.router.SplitPoints;
 import io.silkkv.router.tls.TlsMode;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeConfigLoader {
   private final List<String> violations = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
+  private final ConfigSource source = new ConfigSource(violations, warnings);
 
   private NodeConfigLoader() {}
 
@@ -41,15 +41,8 @@ public final class NodeConfigLoader {
       List<String> overrides,
       Capacity capacity) {
     NodeConfigLoader loader = new NodeConfigLoader();
-    ConfigSource source = new ConfigSource(loader.violations, loader.warnings);
-    if (file != null) {
-      source.readFile(file);
-    }
-    source.readEnvironment(environment);
-    overrides.forEach(source::readOverride);
-    loader.refuseViolations();
-    NodeConfig config = loader.read(source.values(), capacity);
-    loader.refuseViolations();
+    Values values = loader.read(file, environment, overrides);
+    NodeConfig config = new NodeConfig(values, loader.source.given(), capacity, loader.warnings);
     loader.check(config);
     loader.refuseViolations();
     return config;
@@ -66,6 +59,16 @@ public final class NodeConfigLoader {
         new Capacity(own.heapBytes(), directBytes, own.processors(), own.openFiles()));
   }
 
+  /**
+   * Checks names and single values, for a command that prepares nodes before they read their own
+   * files.
+   *
+   * @throws ConfigException as {@link #load}
+   */
+  public static void checkEach(Map<String, String> environment, List<String> overrides) {
+    var unused = new NodeConfigLoader().read(null, environment, overrides);
+  }
+
   private void refuseViolations() {
     if (!violations.isEmpty()) {
       // A misspelled variable may be why a setting is missing.
@@ -73,25 +76,23 @@ public final class NodeConfigLoader {
     }
   }
 
-  private NodeConfig read(Map<Setting<?>, Object> given, Capacity capacity) {
-    Map<Setting<?>, Function<NodeConfig, ?>> values = new HashMap<>();
-    for (Setting<?> setting : Setting.values()) {
-      try {
-        values.put(setting, setting.read(given.get(setting)));
-      } catch (IllegalArgumentException e) {
-        violations.add(String.valueOf(e.getMessage()));
-      }
+  private Values read(
+      @Nullable Path file, Map<String, String> environment, List<String> overrides) {
+    if (file != null) {
+      source.readFile(file);
     }
-    NodeConfig config = new NodeConfig(values, given, capacity, warnings);
-    if (config.isAuto(Setting.NODE_DATA_DIR)
-        && values.containsKey(Setting.NODE_DATA_DIRS)
-        && config.get(Setting.NODE_DATA_DIRS).isEmpty()) {
-      violations.add("node.data-dir must be given, or node.data-dirs: where this node's data is");
-    }
-    return config;
+    source.readEnvironment(environment);
+    overrides.forEach(source::readOverride);
+    Values values = source.parse();
+    refuseViolations();
+    return values;
   }
 
   private void check(NodeConfig config) {
+    if (config.isAuto(Setting.NODE_DATA_DIR) && config.get(Setting.NODE_DATA_DIRS).isEmpty()) {
+      violations.add("node.data-dir must be given, or node.data-dirs: where this node's data is");
+      return;
+    }
     checkSelf(config);
     checkCluster(config);
     checkTls(config);

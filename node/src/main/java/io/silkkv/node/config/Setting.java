@@ -1,29 +1,28 @@
 package io.silkkv.node.config;
 
-import static io.silkkv.node.config.ValueType.addresses;
-import static io.silkkv.node.config.ValueType.clientAuth;
-import static io.silkkv.node.config.ValueType.compression;
-import static io.silkkv.node.config.ValueType.count;
-import static io.silkkv.node.config.ValueType.directory;
-import static io.silkkv.node.config.ValueType.flag;
-import static io.silkkv.node.config.ValueType.micros;
-import static io.silkkv.node.config.ValueType.millis;
-import static io.silkkv.node.config.ValueType.nodes;
-import static io.silkkv.node.config.ValueType.optionalAddress;
-import static io.silkkv.node.config.ValueType.optionalFile;
-import static io.silkkv.node.config.ValueType.prefixRule;
-import static io.silkkv.node.config.ValueType.rate;
-import static io.silkkv.node.config.ValueType.size;
-import static io.silkkv.node.config.ValueType.text;
-import static io.silkkv.node.config.ValueType.texts;
-import static io.silkkv.node.config.ValueType.tlsMode;
-import static io.silkkv.node.config.ValueType.uuid;
+import static io.silkkv.engine.setting.ValueType.choice;
+import static io.silkkv.engine.setting.ValueType.count;
+import static io.silkkv.engine.setting.ValueType.flag;
+import static io.silkkv.engine.setting.ValueType.micros;
+import static io.silkkv.engine.setting.ValueType.millis;
+import static io.silkkv.engine.setting.ValueType.rate;
+import static io.silkkv.engine.setting.ValueType.size;
+import static io.silkkv.engine.setting.ValueType.text;
+import static io.silkkv.node.config.NodeTypes.ADDRESS;
+import static io.silkkv.node.config.NodeTypes.PATH;
 
-import com.google.common.base.Suppliers;
 import io.silkkv.engine.EngineResources;
+import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.api.Compression;
+import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.io.DirectIo;
+import io.silkkv.engine.setting.Catalog;
+import io.silkkv.engine.setting.Declaration;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.SilkSettings;
+import io.silkkv.engine.setting.ValueType;
+import io.silkkv.engine.setting.Values;
 import io.silkkv.engine.volume.TablePlacement;
 import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.raftsm.RaftSettings;
@@ -34,13 +33,10 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.TlsMode;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,20 +47,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> type of the value; sizes are in bytes, times in the unit that the key names
  */
-public final class Setting<T> {
-  static final String VARIABLE_PREFIX = "SILKKV_";
+public final class Setting<T> extends Declaration<T> {
+  public static final Catalog<Setting<?>> CATALOG = new Catalog<>("setting", "io.turns");
 
-  private static final String AUTO = "auto";
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
-
-  /** Filled by the declarations below, and never changed afterwards. */
-  private static final List<Setting<?>> ALL = new ArrayList<>();
 
   public static final Setting<UUID> CLUSTER_ID =
       auto(
           "cluster.id",
-          uuid(),
+          NodeTypes.ID,
           config -> new UUID(0, 0),
           "UUID of the cluster. Set the same value on all nodes in cluster.nodes; a"
               + " node that joins later learns it.");
@@ -86,7 +78,7 @@ public final class Setting<T> {
   public static final Setting<List<NodeAddress>> CLUSTER_SEEDS =
       of(
           "cluster.seeds",
-          addresses(),
+          ADDRESS.list("list of host:port"),
           "",
           "Addresses of running nodes that a new node contacts to join. Empty: the"
               + " nodes in cluster.nodes.");
@@ -108,14 +100,14 @@ public final class Setting<T> {
   public static final Setting<List<String>> CLUSTER_SPLIT_AT =
       of(
           "cluster.split-at",
-          texts(),
+          ValueType.of("list of texts", ValueType::items),
           "",
           "Keys at which a new cluster is split, in order; \\xNN is a byte. Empty: evenly"
               + " over 0-9 and a-z.");
   public static final Setting<KeepTogether> CLUSTER_KEEP_TOGETHER =
       of(
           "cluster.keep-together",
-          ValueType.keepTogether(),
+          NodeTypes.KEEP_TOGETHER,
           "unset",
           "Rule for which keys an automatic split must keep in one shard. `unset`: no"
               + " automatic splits.");
@@ -126,7 +118,7 @@ public final class Setting<T> {
   public static final Setting<List<NodeConfig.Member>> CLUSTER_NODES =
       of(
           "cluster.nodes",
-          nodes(),
+          NodeTypes.MEMBERS,
           "",
           "The initial nodes, each with id, address, raft-address and http-address.");
 
@@ -140,27 +132,27 @@ public final class Setting<T> {
   public static final Setting<Optional<NodeAddress>> NODE_ADDRESS =
       of(
           "node.address",
-          optionalAddress(),
+          ADDRESS.optional(""),
           "",
           "Where clients and nodes reach this node. Empty: its entry in cluster.nodes.");
 
   public static final Setting<Optional<NodeAddress>> NODE_RAFT_ADDRESS =
       of(
           "node.raft-address",
-          optionalAddress(),
+          ADDRESS.optional(""),
           "",
           "Address for Raft. Empty: the port after node.address.");
 
   public static final Setting<Optional<NodeAddress>> NODE_HTTP_ADDRESS =
       of(
           "node.http-address",
-          optionalAddress(),
+          ADDRESS.optional(""),
           "",
           "Address for HTTP. Empty: two ports after node.address.");
   public static final Setting<String> NODE_ZONE =
       of(
           "node.zone",
-          ValueType.optionalText(),
+          text().or("", ""),
           "",
           "Rack or availability zone of this node. A shard's replicas are placed in"
               + " different zones.");
@@ -168,26 +160,26 @@ public final class Setting<T> {
   public static final Setting<Path> NODE_DATA_DIR =
       auto(
           "node.data-dir",
-          directory(),
+          PATH,
           NodeConfig::firstOfDataDirs,
           "The data directory. `auto`: the first of node.data-dirs.");
   public static final Setting<List<Path>> NODE_DATA_DIRS =
       of(
           "node.data-dirs",
-          ValueType.directories(),
+          PATH.list("list of paths"),
           "",
           "Directories for SST files, on up to 16 volumes.");
   public static final Setting<List<Path>> NODE_DRAIN_DIRS =
       of(
           "node.drain-dirs",
-          ValueType.directories(),
+          PATH.list("list of paths"),
           "",
           "Directories of node.data-dirs whose files are moved away, so that you can"
               + " remove their volumes.");
   public static final Setting<TablePlacement> NODE_TABLE_PLACEMENT =
-      of(
+      experiment(
           "node.table-placement",
-          ValueType.placement(),
+          choice(TablePlacement.class),
           "overlap",
           "How the volume of a new SST file is chosen. `overlap` puts files with"
               + " overlapping key ranges on different volumes.");
@@ -200,7 +192,7 @@ public final class Setting<T> {
   public static final Setting<Optional<Path>> NODE_LOG_DIR =
       of(
           "node.log-dir",
-          optionalFile(),
+          PATH.optional(""),
           "",
           "Existing directory for the Raft logs. Empty: node.data-dir.");
 
@@ -209,13 +201,13 @@ public final class Setting<T> {
   public static final Setting<Optional<NodeAddress>> NODE_LISTEN_ADDRESS =
       of(
           "node.listen-address",
-          optionalAddress(),
+          ADDRESS.optional(""),
           "",
           "Address to bind for clients, if a proxy has node.address.");
   public static final Setting<List<String>> NODE_HTTP_HOSTS =
       of(
           "node.http-hosts",
-          ValueType.hostNames(),
+          NodeTypes.HOST_NAME.list("list of host names"),
           "",
           "Further names under which an HTTP port on loopback answers, such as that of a reverse"
               + " proxy.");
@@ -389,76 +381,59 @@ public final class Setting<T> {
   public static final Setting<Compression> ENGINE_COMPRESSION_LAST =
       of(
           "engine.compression-last",
-          compression(),
+          choice(Compression.class),
           "zstd",
           "Compression of the last level, which holds most of the data, and of blob files.");
   public static final Setting<Compression> ENGINE_COMPRESSION_MIDDLE =
       auto(
           "engine.compression-middle",
-          compression(),
+          choice(Compression.class),
           config -> config.get(ENGINE_COMPRESSION_LAST),
           "Compression of the middle levels. `auto`: that of the last level.");
   public static final Setting<Compression> ENGINE_COMPRESSION_UPPER =
       auto(
           "engine.compression-upper",
-          compression(),
+          choice(Compression.class),
           config -> config.get(ENGINE_COMPRESSION_MIDDLE),
           "Compression of level 0 and of compactions out of it. `auto`: that of the middle levels.");
   public static final Setting<Integer> ENGINE_DICTIONARY_BYTES =
-      of(
-          "engine.dictionary-bytes",
-          size(0, MIB),
-          "0",
-          "Size of the zstd dictionary in each SST file of the last level. A dictionary"
-              + " of 4KiB or more helps to compress small, similar values.");
+      like("engine.dictionary-bytes", EngineOption.DICTIONARY_BYTES);
   public static final Setting<Integer> ENGINE_BLOOM_BITS =
-      of(
-          "engine.bloom-bits",
-          count(0, 64),
-          "10",
-          "Bloom filter bits per key; 10 give about 1% false positives.");
+      like("engine.bloom-bits", EngineOption.BLOOM_BITS_PER_KEY);
   public static final Setting<Integer> ENGINE_BLOOM_BITS_LAST =
-      of(
-          "engine.bloom-bits-last",
-          count(0, 64),
-          "10",
-          "Bloom filter bits per key in the last level. 0 saves memory, and suits reads"
-              + " of keys that exist.");
+      like("engine.bloom-bits-last", EngineOption.BLOOM_BITS_PER_KEY_LAST);
   public static final Setting<PrefixRule> ENGINE_KEY_PREFIX =
       of(
           "engine.key-prefix",
-          prefixRule(),
+          NodeTypes.KEY_PREFIX,
           "none",
           "Rule for a key prefix that is also added to the Bloom filters, so that a"
               + " scan within one prefix can skip SST files.");
   public static final Setting<Boolean> ENGINE_KEY_VERSIONS =
-      of(
-          "engine.key-versions",
-          flag(),
-          "true",
-          "Whether the version of each key is stored. `false` saves space, but reads"
-              + " return version 0 and conditions on versions are refused. Set the same value"
-              + " on all nodes; `false` cannot be undone.");
-  public static final Setting<List<String>> ENGINE_OPTIONS =
+      like("engine.key-versions", EngineOption.KEY_VERSIONS);
+  public static final Setting<Values> ENGINE_OPTIONS =
       of(
           "engine.options",
-          texts(),
+          ValueType.of("list of texts", raw -> EngineOption.CATALOG.read(ValueType.items(raw))),
           "",
           "Engine options as `name=value`; they override the other engine settings.");
 
-  public static final Setting<String> IO_DEVICE_RATE =
+  public static final Setting<Optional<Long>> IO_DEVICE_RATE =
       of(
           "io.device-rate",
-          text(),
+          rate(DeviceBudget.MIN_RATE).optional("measured"),
           "measured",
           "Sustained bandwidth of the data volume, reads plus writes, e.g. `200MB/s`.");
-  public static final Setting<String> IO_DEVICE_IOPS =
+
+  /** 0 stands for {@code unlimited}. */
+  public static final Setting<Optional<Integer>> IO_DEVICE_IOPS =
       of(
           "io.device-iops",
-          text(),
+          count((int) DeviceBudget.MIN_IOPS).or("unlimited", 0).optional("measured"),
           "measured",
-          "Sustained IOPS of the data volume, reads plus writes, e.g. `3000`, or `unlimited`."
+          "Sustained IOPS of the data volume, reads plus writes, e.g. `3000`."
               + " `measured`: measured with the bandwidth; unlimited if that is configured.");
+
   public static final Setting<Integer> IO_PROBE_MILLIS =
       of(
           "io.probe-millis",
@@ -466,17 +441,15 @@ public final class Setting<T> {
           "500ms",
           "Duration of each disk measurement: writes, reads, both, and IOPS. 0: no"
               + " measurement, and so no throttling.");
-  public static final Setting<String> IO_POLICY =
-      of(
+  public static final Setting<IoPolicy> IO_POLICY =
+      auto(
           "io.policy",
-          text(),
-          "auto",
-          "I/O scheduler: `none`, `fixed:RATE`, `auto-tuned:RATE` or `silk:OPTIONS`. `auto`:"
-              + " `silk`.");
+          ValueType.scalar("text", IoPolicy::parse),
+          config -> new IoPolicy.Silk(SilkSettings.DEFAULTS),
+          "I/O scheduler: `silk`, `silk:OPTIONS`, or `none` for no limit. `auto`: `silk`.");
 
-  public static final Setting<Boolean> IO_TURNS = of("io.turns", flag(), "true", "Has no effect.");
   public static final Setting<Boolean> IO_COUNT_LOG =
-      of(
+      experiment(
           "io.count-log",
           flag(),
           "true",
@@ -531,7 +504,7 @@ public final class Setting<T> {
           "4",
           "Maximum number of log entries in flight per group.");
   public static final Setting<Integer> RAFT_LARGE_ENTRIES =
-      of(
+      experiment(
           "raft.large-entries",
           count(1, 4),
           "1",
@@ -545,7 +518,7 @@ public final class Setting<T> {
           "Whether a leader compresses log entries of 4 KiB to 2 MiB with zstd."
               + " That saves disk and network bandwidth, and costs CPU time.");
   public static final Setting<Integer> RAFT_RETURN_WAIT_MICROS =
-      of(
+      experiment(
           "raft.return-wait-micros",
           micros(1, 10_000),
           "8ms",
@@ -582,7 +555,7 @@ public final class Setting<T> {
               + " quarter of the heap, at most 128MiB.");
 
   public static final Setting<Boolean> REQUESTS_SEPARATION =
-      of(
+      experiment(
           "requests.separation",
           flag(),
           "true",
@@ -624,15 +597,15 @@ public final class Setting<T> {
           "16MiB",
           "Maximum size of the requests in the queue of each worker thread.");
   public static final Setting<Integer> REQUESTS_SCAN_BYTES =
-      of(
+      experiment(
           "requests.scan-bytes",
           size(1, 2 * MIB),
           "64KiB",
           "A scan yields to other requests after reading this much.");
   public static final Setting<Integer> REQUESTS_SCAN_MICROS =
-      of(
+      experiment(
           "requests.scan-micros",
-          micros(1),
+          micros(1, Integer.MAX_VALUE),
           "1ms",
           "A scan yields to other requests after running for this long.");
 
@@ -693,27 +666,27 @@ public final class Setting<T> {
           "Enforces users and roles from the first start. Needs TLS.");
 
   public static final Setting<Optional<Path>> TLS_CERT =
-      of("tls.cert", optionalFile(), "", "PEM certificate of this node.");
+      of("tls.cert", PATH.optional(""), "", "PEM certificate of this node.");
   public static final Setting<Optional<Path>> TLS_KEY =
-      of("tls.key", optionalFile(), "", "Unencrypted PEM private key for tls.cert.");
+      of("tls.key", PATH.optional(""), "", "Unencrypted PEM private key for tls.cert.");
   public static final Setting<Optional<Path>> TLS_CA =
       of(
           "tls.ca",
-          optionalFile(),
+          PATH.optional(""),
           "",
           "PEM file with the CAs for node certificates. Anyone with a certificate from"
               + " these CAs is trusted as a node.");
   public static final Setting<Optional<Path>> TLS_CLIENT_CA =
       of(
           "tls.client-ca",
-          optionalFile(),
+          PATH.optional(""),
           "",
           "PEM file with the CAs for client certificates. They must be unrelated to"
               + " those in tls.ca.");
   public static final Setting<TlsMode> TLS_MODE =
       auto(
           "tls.mode",
-          tlsMode(),
+          choice(TlsMode.class),
           config ->
               Stream.of(TLS_CERT, TLS_KEY, TLS_CA, TLS_CLIENT_CA)
                       .anyMatch(file -> config.get(file).isPresent())
@@ -725,7 +698,7 @@ public final class Setting<T> {
   public static final Setting<ClientAuth> TLS_CLIENT_AUTH =
       auto(
           "tls.client-auth",
-          clientAuth(),
+          choice(ClientAuth.class),
           config -> config.get(ACCESS_ENFORCE) ? ClientAuth.OPTIONAL : ClientAuth.REQUIRED,
           "Whether clients need a certificate. `optional` also admits clients with a"
               + " token, and any client while access control is off. `auto`: `optional` with"
@@ -733,102 +706,50 @@ public final class Setting<T> {
   public static final Setting<Integer> TLS_RELOAD_MILLIS =
       of("tls.reload-millis", millis(10), "2s", "How often the TLS files are checked for changes.");
 
-  private final String key;
-  private final ValueType<T> type;
-  private final String defaultText;
-  private final Supplier<T> defaultValue;
+  /** Null unless the default is {@code auto}. */
   private final @Nullable Function<NodeConfig, T> auto;
-  private final String meaning;
 
   private Setting(
       String key,
       ValueType<T> type,
       String defaultText,
       @Nullable Function<NodeConfig, T> auto,
-      String meaning) {
-    this.key = key;
-    this.type = type;
-    this.defaultText = defaultText;
-    this.defaultValue = Suppliers.memoize(() -> type.parser().apply(defaultText));
+      String meaning,
+      Audience audience) {
+    super(key, type, defaultText, meaning, audience);
     this.auto = auto;
-    this.meaning = meaning;
-    ALL.add(this);
   }
 
-  /** The default is written as in the file; empty for a list, and when a value is required. */
+  /** The default is written as in the file; empty for a list, and for what is optional. */
   private static <T> Setting<T> of(
       String key, ValueType<T> type, String defaultText, String meaning) {
-    return new Setting<>(key, type, defaultText, null, meaning);
+    return CATALOG.add(new Setting<>(key, type, defaultText, null, meaning, Audience.USERS));
+  }
+
+  /** The same for a switch that only experiments and benchmarks need. */
+  private static <T> Setting<T> experiment(
+      String key, ValueType<T> type, String defaultText, String meaning) {
+    return CATALOG.add(new Setting<>(key, type, defaultText, null, meaning, Audience.CONTRIBUTORS));
   }
 
   /** The default follows from the machine and from other settings. */
   private static <T> Setting<T> auto(
       String key, ValueType<T> type, Function<NodeConfig, T> auto, String meaning) {
-    return new Setting<>(key, type, AUTO, auto, meaning);
+    return CATALOG.add(new Setting<>(key, type, AUTO, auto, meaning, Audience.USERS));
+  }
+
+  /** An engine option that has a key of its own. */
+  private static <T> Setting<T> like(String key, EngineOption<T> option) {
+    return of(key, option.type(), option.defaultText(), option.meaning());
   }
 
   /** All settings, in the order of their declaration. */
   public static Setting<?>[] values() {
-    return ALL.toArray(Setting<?>[]::new);
+    return CATALOG.all().toArray(Setting<?>[]::new);
   }
 
-  /** The key in the file and for {@code --set}. */
-  public String key() {
-    return key;
-  }
-
-  /** The environment variable that overrides the file. */
-  String variable() {
-    return VARIABLE_PREFIX + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
-  }
-
-  /**
-   * Checks what a user gave, or null for the default.
-   *
-   * @return the value, which for {@code auto} depends on the whole configuration
-   * @throws IllegalArgumentException naming the setting and what it takes
-   */
-  Function<NodeConfig, T> read(@Nullable Object given) {
-    Object raw = given == null ? defaultText : given;
-    if (auto != null && raw.toString().strip().equals(AUTO)) {
-      return auto;
-    }
-    try {
-      T value = type.parser().apply(raw);
-      return config -> value;
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(
-          key + (raw.equals("") ? " must be given: " + meaning : ": " + e.getMessage()), e);
-    }
-  }
-
-  /** The value of a text that is not {@code auto}. */
-  T parse(String text) {
-    return type.parser().apply(text);
-  }
-
-  String defaultText() {
-    return defaultText;
-  }
-
-  /** Not for a setting whose default is derived. */
-  T defaultValue() {
-    return defaultValue.get();
-  }
-
-  /** Whether a result of {@link #read} is derived from other settings. */
-  boolean isAuto(@Nullable Function<NodeConfig, ?> value) {
-    return auto != null && auto.equals(value);
-  }
-
-  /** One row of the table in the manual. */
-  String toMarkdown() {
-    String shown = defaultText.isEmpty() ? "" : "`" + defaultText + "`";
-    return "| `" + key + "` | " + type.description() + " | " + shown + " | " + meaning + " |";
-  }
-
-  @Override
-  public String toString() {
-    return key;
+  /** The value if none is given. */
+  T defaultIn(NodeConfig config) {
+    return auto == null ? defaultValue().orElseThrow() : auto.apply(config);
   }
 }

@@ -1,6 +1,6 @@
 package io.silkkv.node.config;
 
-import static io.silkkv.node.config.ValueType.sizeText;
+import static io.silkkv.engine.setting.ValueType.sizeText;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.silkkv.engine.EngineResources;

@@ -2,6 +2,7 @@ package io.silkkv.node.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;
@@ -24,8 +25,8 @@ class SmallVolumesTest {
   void aMemtableAndItsTableFitIntoTheReserveOfASmallVolume() throws IOException {
     SmallVolumes small = new SmallVolumes(config(), directory -> 256 * MIB);
 
-    assertThat(small.engineOptions().memtableBytes()).isEqualTo(2 * MIB);
-    assertThat(small.engineOptions().targetFileBytes()).isEqualTo(2 * MIB);
+    assertThat(small.engineOptions().get(EngineOption.MEMTABLE_BYTES)).isEqualTo(2 * MIB);
+    assertThat(small.engineOptions().get(EngineOption.TARGET_FILE_BYTES)).isEqualTo(2 * MIB);
     assertThat(small.unflushedLogBytes(dir)).isEqualTo(16 * MIB);
   }
 
@@ -34,7 +35,7 @@ class SmallVolumesTest {
     NodeConfig chosen = config("engine.memtable-bytes=8MiB", "raft.unflushed-log-bytes=100MiB");
     SmallVolumes small = new SmallVolumes(chosen, directory -> 256 * MIB);
 
-    assertThat(small.engineOptions().memtableBytes()).isEqualTo(8 * MIB);
+    assertThat(small.engineOptions().get(EngineOption.MEMTABLE_BYTES)).isEqualTo(8 * MIB);
     assertThat(small.unflushedLogBytes(dir)).isEqualTo(100 * MIB);
   }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class VolumeTest {
   private static final Instant NOON = Instant.parse("2026-12-01T12:00:00Z");
   private static final VolumeProbe.Result FOUND =
-      new VolumeProbe.Result(100_000_000, 300_000_000, 350_000_000);
+      new VolumeProbe.Result(100_000_000, 300_000_000, 350_000_000, 0);
 
   private final IoCounters counters = new IoCounters();
   private final LocalFileSystem files = new LocalFileSystem(counters);
@@ -78,7 +78,7 @@ class VolumeTest {
   void whatIsStoredIsWhatWasFoundAlsoWithFractions() throws IOException {
     try (DataDirectory directory = open()) {
       VolumeFacts found =
-          new VolumeFacts("device", NOON, new VolumeProbe.Result(100.5, 300.4, 350.9));
+          new VolumeFacts("device", NOON, new VolumeProbe.Result(100.5, 300.4, 350.9, 0));
       directory.writeVolume(found);
       assertThat(directory.readVolume()).isEqualTo(found);
     }

@@ -1,10 +1,9 @@
 package io.silkkv.node.config;
 
+import io.silkkv.engine.setting.Values;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Makes a configuration without a file, and without resolving its host names. */
 public final class Configs {
@@ -15,12 +14,7 @@ public final class Configs {
     Map<Setting<?>, Object> given = new HashMap<>();
     for (String text : settings) {
       String key = text.substring(0, text.indexOf('='));
-      Setting<?> setting =
-          Stream.of(Setting.values())
-              .filter(each -> each.key().equals(key))
-              .findAny()
-              .orElseThrow(() -> new IllegalArgumentException("no setting is named " + key));
-      given.put(setting, text.substring(key.length() + 1));
+      given.put(Setting.CATALOG.find(key, null), text.substring(key.length() + 1));
     }
     return given;
   }
@@ -36,9 +30,9 @@ public final class Configs {
    * @param given values as YAML would give them
    */
   public static NodeConfig of(Map<Setting<?>, Object> given) {
-    Map<Setting<?>, Function<NodeConfig, ?>> values = new HashMap<>();
-    for (Setting<?> setting : Setting.values()) {
-      values.put(setting, setting.read(given.get(setting)));
+    Values values = Values.NONE;
+    for (Map.Entry<Setting<?>, Object> each : given.entrySet()) {
+      values = values.read(each.getKey(), each.getValue());
     }
     return new NodeConfig(values, given, Capacity.SMALL, List.of());
   }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.IoPolicy;
+import io.silkkv.engine.api.PrefixRule;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.testkit.SettingsReference;
 import io.silkkv.router.Limits;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.TlsMode;
@@ -12,9 +15,9 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -215,14 +218,21 @@ class NodeConfigLoaderTest {
     assertThat(load().ioPolicy()).isEqualTo(IoPolicy.parse("silk"));
     assertThat(load("io.policy=silk:learn=off").ioPolicy())
         .isEqualTo(IoPolicy.parse("silk:learn=off"));
-    assertThat(load("io.device-rate=200MB/s").ioPolicy()).isEqualTo(IoPolicy.silk(200_000_000));
+    assertThat(load("io.device-rate=200MB/s").ioPolicy())
+        .isEqualTo(IoPolicy.parse("silk:budget=200MB/s"));
     assertThat(load("io.device-rate=200MB/s", "io.policy=silk:parts=priorities-only").ioPolicy())
         .isEqualTo(IoPolicy.parse("silk:budget=200MB/s,parts=priorities-only"));
     assertThat(load("io.device-rate=200MB/s", "io.policy=none").ioPolicy())
         .isEqualTo(IoPolicy.none());
     assertThat(load("io.policy=fixed:90MB/s").ioPolicy()).isEqualTo(new IoPolicy.Fixed(90_000_000));
     assertThat(load("io.policy=silk:budget=100MB/s").ioPolicy())
-        .isEqualTo(IoPolicy.silk(100_000_000));
+        .isEqualTo(IoPolicy.parse("silk:budget=100MB/s"));
+    assertThat(load("io.device-rate=200MB/s", "io.policy=silk:read=150MB/s").ioPolicy())
+        .isEqualTo(IoPolicy.parse("silk:budget=200MB/s,read=150MB/s"));
+    assertThat(load("io.device-rate=200MB/s", "io.policy=silk:budget=90MB/s").ioPolicy())
+        .isEqualTo(IoPolicy.parse("silk:budget=90MB/s"));
+    assertThatThrownBy(() -> load("io.policy=silk:read=150MB/s"))
+        .hasMessageContaining("only beside budget");
     assertThat(load("io.probe-millis=0").get(Setting.IO_PROBE_MILLIS)).isZero();
     assertThatThrownBy(() -> load("io.probe-millis=60001"))
         .hasMessageContaining("io.probe-millis: '60001' must be at most 60000ms");
@@ -232,11 +242,11 @@ class NodeConfigLoaderTest {
   @Test
   void iopsAreMeasuredUnlessTheyAreGiven() {
     assertThat(load().deviceIops()).isEmpty();
-    assertThat(load("io.device-iops=unlimited").deviceIops()).hasValue(0);
+    assertThat(load("io.device-iops=unlimited").deviceIops()).hasValue(0L);
     assertThat(load("io.device-rate=200MB/s", "io.device-iops=3000").ioPolicy())
         .isEqualTo(IoPolicy.parse("silk:budget=200MB/s,iops=3000"));
     assertThatThrownBy(() -> load("io.device-iops=3k"))
-        .hasMessageContainingAll("io.device-iops", "such as 3000", "'3k'");
+        .hasMessageContainingAll("io.device-iops: '3k'", "a whole number");
   }
 
   @Test
@@ -295,9 +305,60 @@ class NodeConfigLoaderTest {
   @Test
   void noSettingCanCollideWithAServiceLinkOrAnotherSetting() {
     assertThat(Setting.values())
-        .extracting(Setting::variable)
+        .extracting(setting -> ConfigSource.variable(setting.key()))
         .doesNotHaveDuplicates()
         .noneMatch(ConfigSource.SERVICE_LINK.asMatchPredicate());
+  }
+
+  @Test
+  void everySettingIsTakenFromItsVariable() {
+    List<String> complaints = new ArrayList<>();
+    ConfigSource source = new ConfigSource(complaints, complaints);
+    for (Setting<?> setting : Setting.values()) {
+      source.readEnvironment(Map.of(ConfigSource.variable(setting.key()), "x"));
+    }
+    assertThat(complaints).isEmpty();
+    assertThat(source.given()).containsOnlyKeys(Setting.values());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"io.turns, false, io.turns", "io.policy, silk:pace-seconds=5, pace-seconds"})
+  void aRemovedSettingIsRefusedFromEverySource(String key, String value, String name)
+      throws IOException {
+    String remedy = "'" + name + "' has no effect and was removed; delete it";
+    String variable = ConfigSource.variable(key);
+
+    assertThatThrownBy(() -> load(key + "=" + value))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContainingAll(remedy, "--set");
+    assertThatThrownBy(
+            () -> NodeConfigLoader.load(file, Map.of(variable, value), List.of(), Capacity.SMALL))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContainingAll(remedy, variable);
+    Files.writeString(file, GOOD + key.replace(".", ":\n  ") + ": " + value);
+    assertThatThrownBy(this::load)
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContainingAll(remedy, file.toString());
+  }
+
+  @Test
+  void aSwitchForExperimentsIsTakenButNotSuggested() {
+    assertThat(load("io.count-log=false").get(Setting.IO_COUNT_LOG)).isFalse();
+    assertThatThrownBy(() -> load("io.count-logs=false")).hasMessageNotContaining("'io.count-log'");
+  }
+
+  @Test
+  void theKeyPrefixEndsAtACharacterAndTheEngineOptionAtAByte() {
+    assertThat(load("engine.key-prefix=until:7").engineOptions().get(EngineOption.PREFIXES))
+        .isEqualTo(PrefixRule.upTo((byte) '7'));
+    assertThat(load("engine.options=prefixes=until:7").engineOptions().get(EngineOption.PREFIXES))
+        .isEqualTo(PrefixRule.upTo((byte) 7));
+  }
+
+  @Test
+  void anEngineOptionOverridesItsSettingAlsoWithTheDefault() {
+    NodeConfig config = load("engine.bloom-bits=5", "engine.options=bloom-bits-per-key=10");
+    assertThat(config.engineOptions().get(EngineOption.BLOOM_BITS_PER_KEY)).isEqualTo(10);
   }
 
   @Test
@@ -375,10 +436,11 @@ class NodeConfigLoaderTest {
   void moreOptionsOfTheEnginesAreCheckedByTheirNames() {
     assertThat(load("engine.options=l0-compaction-trigger=8,block-bytes=8KiB").engineOptions())
         .returns(8, EngineOptions::l0CompactionTrigger)
-        .returns(8 << 10, EngineOptions::blockBytes);
+        .returns(8 << 10, options -> options.get(EngineOption.BLOCK_BYTES));
     assertThatThrownBy(() -> load("engine.options=block-bytes=1,trigger=2"))
-        .hasMessageContaining("block-bytes must be 64 to 16777216, not '1'")
-        .hasMessageContaining("there is no engine option 'trigger'");
+        .hasMessageContaining("block-bytes: '1' must be at least 64")
+        .hasMessageContaining(
+            "unknown engine option 'trigger'; did you mean 'l0-compaction-trigger'?");
   }
 
   @Test
@@ -405,11 +467,7 @@ class NodeConfigLoaderTest {
 
   @Test
   void theManualListsEverySetting() throws IOException {
-    List<String> rows = Stream.of(Setting.values()).map(Setting::toMarkdown).toList();
-    Path table = Files.write(Path.of("target/settings.md"), rows);
-    List<String> manual = Files.readAllLines(Path.of("../docs/configuration.md"));
-    assertThat(rows.stream().filter(row -> !manual.contains(row)).findFirst())
-        .as("first row that docs/configuration.md lacks; copy them from %s", table.toAbsolutePath())
-        .isEmpty();
+    SettingsReference.assertDocumented(
+        Setting.CATALOG, Path.of("../docs/configuration.md"), Path.of("docs/experiments.md"));
   }
 }

@@ -8,6 +8,7 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.router.MapChanges;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
@@ -137,7 +138,7 @@ class AdminServiceTest {
               assertThat(option.getDefaultValue()).isEqualTo("4096");
               assertThat(option.getLive()).isTrue();
             });
-    assertThat(cluster.node(1).engine.now().fileTtlSeconds()).isEqualTo(60);
+    assertThat(cluster.node(1).engine.now().get(EngineOption.FILE_TTL_SECONDS)).isEqualTo(60);
     assertThat(
             cluster
                 .node(1)
@@ -164,7 +165,7 @@ class AdminServiceTest {
 
     assertThat(refused.getReason()).isEqualTo(Reason.INVALID_ARGUMENT);
     assertThat(refused.getMessage()).contains("key-versions");
-    assertThat(cluster.node(1).engine.now().blockBytes()).isEqualTo(4096);
+    assertThat(cluster.node(1).engine.now().get(EngineOption.BLOCK_BYTES)).isEqualTo(4096);
   }
 
   @Test

@@ -158,7 +158,8 @@ public final class MemoryEngine implements StorageEngine {
         0,
         0,
         List.of(),
-        EngineStats.Reads.NONE);
+        EngineStats.Reads.NONE,
+        EngineStats.Blobs.NONE);
   }
 
   @Override

@@ -3,8 +3,8 @@ package io.silkkv.node.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.EngineOption;
 import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;

@@ -8,13 +8,14 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.silkkv.engine.EngineOptions;
-import io.silkkv.engine.TierCompression;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.ShardReplica;
@@ -75,11 +76,11 @@ class CorruptionTest {
     log = new ProductLog(world, true);
     EngineOptions engine =
         EngineOptions.DEFAULTS.toBuilder()
-            .blockBytes(256)
-            .targetFileBytes(256 << 10)
-            .compression(TierCompression.all(Compression.NONE))
-            .blobMinBytes(blobs ? Layout.BLOB_BYTES : 0)
-            .scrubPeriodSeconds(0)
+            .set(EngineOption.BLOCK_BYTES, 256)
+            .set(EngineOption.TARGET_FILE_BYTES, 256 << 10)
+            .set(EngineOption.COMPRESSION, TierCompression.all(Compression.NONE))
+            .set(EngineOption.BLOB_MIN_BYTES, blobs ? Layout.BLOB_BYTES : 0)
+            .set(EngineOption.SCRUB_PERIOD_SECONDS, 0)
             .build();
     cluster = new SimulatedCluster(world, Layout.manual(nodes, List.of("m"), 1, engine));
     await(() -> isReady());

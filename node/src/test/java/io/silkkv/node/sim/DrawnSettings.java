@@ -1,6 +1,6 @@
 package io.silkkv.node.sim;
 
-import io.silkkv.engine.EngineOption;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.node.config.Setting;
 import io.silkkv.raftsm.sim.World;
 import java.util.List;
@@ -38,7 +38,6 @@ final class DrawnSettings {
     draw(Setting.NODE_SLOW_MILLIS, "0");
     draw(Setting.ACCESS_ENFORCE, "true");
     draw(Setting.ENGINE_BLOCK_CACHE_BYTES, "1", "64KiB");
-    draw(Setting.IO_TURNS, "false");
     draw(Setting.RAFT_PIPELINE_ENTRIES, "1", "16");
     draw(Setting.RAFT_LARGE_ENTRIES, "4");
     draw(Setting.RAFT_RETURN_WAIT_MICROS, "1");
@@ -75,7 +74,7 @@ final class DrawnSettings {
     choose(setting.toString(), values).ifPresent(value -> layout = layout.with(setting, value));
   }
 
-  private void draw(EngineOption option, String... values) {
+  private void draw(EngineOption<?> option, String... values) {
     choose(option.key(), values).ifPresent(value -> layout = layout.with(option, value));
   }
 

@@ -1,8 +1,7 @@
 package io.silkkv.node.sim;
 
-import io.silkkv.engine.EngineOption;
 import io.silkkv.engine.EngineOptions;
-import io.silkkv.engine.EngineSettings;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.node.config.Configs;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
@@ -14,7 +13,6 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The configuration of a simulated cluster.
@@ -51,11 +49,11 @@ record Layout(
     List<String> splits = List.of("g", "m", "t").subList(0, random.nextInt(1, 4));
     EngineOptions engine =
         EngineOptions.DEFAULTS.toBuilder()
-            .memtableBytes(world.any(List.of(4 << 10, 1 << 20)))
-            .targetFileBytes(8 << 10)
-            .levelBaseBytes(16 << 10)
-            .blobMinBytes(BLOB_BYTES)
-            .scrubPeriodSeconds(60)
+            .set(EngineOption.MEMTABLE_BYTES, world.any(List.of(4 << 10, 1 << 20)))
+            .set(EngineOption.TARGET_FILE_BYTES, 8 << 10)
+            .set(EngineOption.LEVEL_BASE_BYTES, 16 << 10)
+            .set(EngineOption.BLOB_MIN_BYTES, BLOB_BYTES)
+            .set(EngineOption.SCRUB_PERIOD_SECONDS, 60)
             .build();
     int groups = wantedGroups.orElse(random.nextInt(4));
     return new Layout(names(nodes), founders, splits, groups, engine, Map.of())
@@ -78,8 +76,8 @@ record Layout(
     return new Layout(nodes, founders, splits, groups, engine, more);
   }
 
-  Layout with(EngineOption option, String value) {
-    EngineOptions changed = EngineSettings.with(engine, Map.of(option.key(), value));
+  Layout with(EngineOption<?> option, String value) {
+    EngineOptions changed = engine.with(Map.of(option.key(), value));
     return new Layout(nodes, founders, splits, groups, changed, settings);
   }
 
@@ -115,8 +113,8 @@ record Layout(
     given.put(Setting.ENGINE_BLOCK_CACHE_BYTES, "1MiB");
     given.put(
         Setting.ENGINE_OPTIONS,
-        Stream.of(EngineOption.values())
-            .map(option -> option.key() + "=" + option.get(engine))
+        EngineOption.CATALOG.all().stream()
+            .map(option -> option.key() + "=" + engine.text(option))
             .toList());
     given.putAll(settings);
     return Configs.of(given);

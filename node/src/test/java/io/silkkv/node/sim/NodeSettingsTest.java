@@ -165,10 +165,4 @@ class NodeSettingsTest extends SettingsFixture {
     world.run(Duration.ofSeconds(30));
     return up().core().volumes().data().mount().exists(SimulatedMount.DATA.resolve("diagnostics"));
   }
-
-  @Test
-  void ioTurnsIsAccepted() {
-    startOne("io.turns=false");
-    succeed(putOf("key", "value"));
-  }
 }

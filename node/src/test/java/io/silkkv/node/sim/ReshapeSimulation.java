@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.node.config.Setting;
@@ -43,7 +44,9 @@ public final class ReshapeSimulation {
   private ReshapeSimulation(World world, int nodes) {
     this.world = world;
     EngineOptions engine =
-        EngineOptions.DEFAULTS.toBuilder().blobMinBytes(Layout.BLOB_BYTES).build();
+        EngineOptions.DEFAULTS.toBuilder()
+            .set(EngineOption.BLOB_MIN_BYTES, Layout.BLOB_BYTES)
+            .build();
     this.cluster =
         new SimulatedCluster(
             world,

@@ -173,6 +173,7 @@ class ArchitectureTest {
                               "io.silkkv.engine.api",
                               "io.silkkv.engine.ingest",
                               "io.silkkv.engine.rebuild",
+                              "io.silkkv.engine.setting",
                               "io.silkkv.engine.volume",
                               "io.silkkv.engine.io"))))
           .allowEmptyShould(true);

@@ -1,5 +1,7 @@
 package io.silkkv.ops.local;
 
+import io.silkkv.node.config.ConfigException;
+import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -109,6 +111,11 @@ public final class UpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ClusterWish.checkSettings(settings);
+    try {
+      NodeConfigLoader.checkEach(console.environment(), settings);
+    } catch (ConfigException e) {
+      throw new OpsException(ExitCode.BAD_INPUT, String.valueOf(e.getMessage()), e);
+    }
     if (respPort != null) {
       checkRespPort(respPort);
     }

@@ -14,6 +14,7 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.VersionsLostException;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.apply.ShardState;
 import io.silkkv.raftsm.command.RosterChange;
@@ -254,13 +255,13 @@ public final class Salvage {
     try {
       return LsmEngine.open(
           directory,
-          EngineOptions.DEFAULTS.toBuilder().keyVersions(true).build(),
+          EngineOptions.DEFAULTS.toBuilder().set(EngineOption.KEY_VERSIONS, true).build(),
           resources,
           listener);
     } catch (VersionsLostException none) {
       return LsmEngine.open(
           directory,
-          EngineOptions.DEFAULTS.toBuilder().keyVersions(false).build(),
+          EngineOptions.DEFAULTS.toBuilder().set(EngineOption.KEY_VERSIONS, false).build(),
           resources,
           listener);
     }

@@ -169,7 +169,21 @@ public class FakeEngine implements StorageEngine {
   @Override
   public EngineStats stats() {
     return new EngineStats(
-        List.of(), 0, flushes.size(), 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of(), EngineStats.Reads.NONE);
+        List.of(),
+        0,
+        flushes.size(),
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        List.of(),
+        EngineStats.Reads.NONE,
+        EngineStats.Blobs.NONE);
   }
 
   @Override

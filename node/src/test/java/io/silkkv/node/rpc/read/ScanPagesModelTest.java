@@ -12,6 +12,7 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.node.rpc.Requests;
@@ -57,7 +58,10 @@ class ScanPagesModelTest {
   void pagesPutTogetherAreTheRange() throws Exception {
     RandomGenerator random = seeded.random();
     EngineOptions options =
-        EngineOptions.DEFAULTS.toBuilder().memtableBytes(64 << 10).blockBytes(512).build();
+        EngineOptions.DEFAULTS.toBuilder()
+            .set(EngineOption.MEMTABLE_BYTES, 64 << 10)
+            .set(EngineOption.BLOCK_BYTES, 512)
+            .build();
     try (EngineResources resources =
             EngineResources.create(new MemFileSystem(), 8 << 20, 1 << 20, () -> 0, seeded.seed());
         StorageEngine engine =

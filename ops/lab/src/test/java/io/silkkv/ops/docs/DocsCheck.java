@@ -1,6 +1,6 @@
 package io.silkkv.ops.docs;
 
-import io.silkkv.engine.EngineOption;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.node.config.Setting;
 import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.base.Console;
@@ -140,7 +140,7 @@ final class DocsCheck {
       // The variants of the engine's benchmark name engine options.
       boolean option =
           setting.group().startsWith("--variant")
-              && Arrays.stream(EngineOption.values())
+              && EngineOption.CATALOG.all().stream()
                   .anyMatch(known -> known.key().equals(setting.group(1)));
       if (!option && !settings.contains(setting.group(1))) {
         report(file, "no setting " + setting.group(1));

@@ -40,7 +40,7 @@ record EngineEnvironment(
   private static final double PROBE_TOLERANCE = 0.25;
 
   private static final VolumeProbe.Result NO_PROBE =
-      new VolumeProbe.Result(Double.NaN, Double.NaN, Double.NaN);
+      new VolumeProbe.Result(Double.NaN, Double.NaN, Double.NaN, 0);
 
   /**
    * A warm engine.

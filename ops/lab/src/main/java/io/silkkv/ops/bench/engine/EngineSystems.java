@@ -1,9 +1,8 @@
 package io.silkkv.ops.bench.engine;
 
 import io.silkkv.engine.IoPolicy;
-import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
-import io.silkkv.engine.api.SilkSettings;
+import io.silkkv.engine.setting.SilkSettings;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.ExitCode;
@@ -101,17 +100,16 @@ final class EngineSystems {
         Needs.DEVICE_RATE,
         (settings, context) -> new IoPolicy.AutoTuned(settings.deviceBytesPerSecond()));
     silk(all, "silk", "SILK's I/O scheduler", SilkSettings.DEFAULTS);
-    silk(all, "silk-unpaced", "another name of silkkv-silk", SilkSettings.DEFAULTS);
     silk(
         all,
         "silk-bandwidth",
         "only its control of bandwidth",
-        SilkSettings.DEFAULTS.withParts(SilkOptions.Parts.BANDWIDTH_ONLY));
+        SilkSettings.DEFAULTS.with(SilkSettings.PARTS, SilkOptions.Parts.BANDWIDTH_ONLY));
     silk(
         all,
         "silk-priorities",
         "only its priorities and preemption",
-        SilkSettings.DEFAULTS.withParts(SilkOptions.Parts.PRIORITIES_ONLY));
+        SilkSettings.DEFAULTS.with(SilkSettings.PARTS, SilkOptions.Parts.PRIORITIES_ONLY));
     all.put(
         "silkkv-nocompact",
         new Definition(
@@ -167,7 +165,7 @@ final class EngineSystems {
             new IoPolicy.Silk(
                 settings.silkBytesPerSecond() == 0
                     ? base
-                    : base.withBudget(DeviceBudget.shared(settings.silkBytesPerSecond()))));
+                    : base.with(SilkSettings.BUDGET, settings.silkBytesPerSecond())));
   }
 
   private static void rocksdb(

@@ -66,7 +66,7 @@ final class EngineVariants {
 
   private static EngineSystems.Chosen checked(EngineSystems.Chosen system) {
     try {
-      var unused = io.silkkv.engine.EngineSettings.with(EngineOptions.DEFAULTS, system.options());
+      var unused = EngineOptions.DEFAULTS.with(system.options());
       return system;
     } catch (IllegalArgumentException e) {
       throw new OpsException(ExitCode.BAD_INPUT, system.label() + ": " + e.getMessage());

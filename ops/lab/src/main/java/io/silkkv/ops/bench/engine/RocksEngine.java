@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.engine;
 
 import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.ops.bench.load.EntrySink;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -194,7 +195,7 @@ final class RocksEngine implements MeasuredEngine {
     return options
         .setCreateIfMissing(true)
         .setEnableBlobFiles(true)
-        .setMinBlobSize(EngineOptions.DEFAULTS.blobMinBytes())
+        .setMinBlobSize(EngineOptions.DEFAULTS.get(EngineOption.BLOB_MIN_BYTES))
         .setEnableBlobGarbageCollection(true)
         .setTableFormatConfig(table)
         .setWriteBufferSize(settings.memtableBytes())

@@ -5,7 +5,6 @@ import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.LsmEngine;
-import io.silkkv.engine.TierCompression;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.DeviceBudget;
@@ -24,6 +23,8 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.ops.bench.load.EntrySink;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,7 +111,7 @@ final class SilkEngine implements MeasuredEngine {
     this.nanoClock = context.nanoClock();
     this.quietWork = new QuietWork(nanoClock);
     this.counters = new IoCounters();
-    this.options = io.silkkv.engine.EngineSettings.with(options(settings), context.options());
+    this.options = options(settings).with(context.options());
     this.resources =
         EngineResources.create(
             new LocalFileSystem(counters, settings.directIo() ? DirectIo.ON : DirectIo.OFF),
@@ -141,21 +142,21 @@ final class SilkEngine implements MeasuredEngine {
   private static EngineOptions options(EngineSettings settings) {
     EngineOptions.Builder builder =
         EngineOptions.DEFAULTS.toBuilder()
-            .memtableBytes(settings.memtableBytes())
-            .maxWaitingMemtables(settings.memtables())
-            .bloomBitsPerKey(EngineSettings.FILTER_BITS)
-            .bloomBitsPerKeyLast(EngineSettings.FILTER_BITS)
-            .dictionaryBytes(settings.dictionaryBytes())
-            .keyVersions(settings.keyVersions())
-            .compression(compression(settings.compression()));
+            .set(EngineOption.MEMTABLE_BYTES, settings.memtableBytes())
+            .set(EngineOption.MAX_WAITING_MEMTABLES, settings.memtables())
+            .set(EngineOption.BLOOM_BITS_PER_KEY, EngineSettings.FILTER_BITS)
+            .set(EngineOption.BLOOM_BITS_PER_KEY_LAST, EngineSettings.FILTER_BITS)
+            .set(EngineOption.DICTIONARY_BYTES, settings.dictionaryBytes())
+            .set(EngineOption.KEY_VERSIONS, settings.keyVersions())
+            .set(EngineOption.COMPRESSION, compression(settings.compression()));
     if (settings.restartInterval() > 0) {
-      builder.restartInterval(settings.restartInterval());
+      builder.set(EngineOption.RESTART_INTERVAL, settings.restartInterval());
     }
     if (settings.levelZeroFiles() > 0) {
-      builder.l0CompactionTrigger(settings.levelZeroFiles());
+      builder.set(EngineOption.L0_COMPACTION_TRIGGER, settings.levelZeroFiles());
     }
     if (settings.blockBytes() > 0) {
-      builder.blockBytes(settings.blockBytes());
+      builder.set(EngineOption.BLOCK_BYTES, settings.blockBytes());
     }
     return builder.build();
   }
@@ -167,7 +168,7 @@ final class SilkEngine implements MeasuredEngine {
       case ZSTD -> TierCompression.all(Compression.ZSTD);
       case LZ4_ZSTD -> new TierCompression(Compression.LZ4, Compression.LZ4, Compression.ZSTD);
       case TIERS -> new TierCompression(Compression.NONE, Compression.LZ4, Compression.ZSTD);
-      case OWN -> EngineOptions.DEFAULTS.compression();
+      case OWN -> EngineOptions.DEFAULTS.get(EngineOption.COMPRESSION);
     };
   }
 
@@ -353,7 +354,7 @@ final class SilkEngine implements MeasuredEngine {
   @Override
   public long debtBytes() {
     EngineStats stats = engine.stats();
-    return stats.waitingMemtables() * options.memtableBytes() + stats.debtBytes();
+    return stats.waitingMemtables() * options.get(EngineOption.MEMTABLE_BYTES) + stats.debtBytes();
   }
 
   @Override
@@ -385,23 +386,24 @@ final class SilkEngine implements MeasuredEngine {
     all.put("log", "none");
     all.put("block_cache", Long.toString(settings.cacheBytes()));
     all.put("memtable_budget", Long.toString(settings.memtableBudgetBytes()));
-    all.put("memtable_bytes", Long.toString(options.memtableBytes()));
-    all.put("max_waiting_memtables", Integer.toString(options.maxWaitingMemtables()));
-    all.put("block_bytes", Integer.toString(options.blockBytes()));
-    all.put("filter_bits_per_key", Integer.toString(options.bloomBitsPerKey()));
-    all.put("target_file_bytes", Long.toString(options.targetFileBytes()));
-    all.put("key_versions", Boolean.toString(options.keyVersions()));
-    all.put("restart_interval", Integer.toString(options.restartInterval()));
+    all.put("memtable_bytes", Long.toString(options.get(EngineOption.MEMTABLE_BYTES)));
+    all.put(
+        "max_waiting_memtables", Integer.toString(options.get(EngineOption.MAX_WAITING_MEMTABLES)));
+    all.put("block_bytes", Integer.toString(options.get(EngineOption.BLOCK_BYTES)));
+    all.put("filter_bits_per_key", Integer.toString(options.get(EngineOption.BLOOM_BITS_PER_KEY)));
+    all.put("target_file_bytes", Long.toString(options.get(EngineOption.TARGET_FILE_BYTES)));
+    all.put("key_versions", Boolean.toString(options.get(EngineOption.KEY_VERSIONS)));
+    all.put("restart_interval", Integer.toString(options.get(EngineOption.RESTART_INTERVAL)));
     all.put("l0_compaction_trigger", Integer.toString(options.l0CompactionTrigger()));
-    all.put("l0_stop_writes", Integer.toString(options.l0StopWrites()));
-    all.put("l0_overlap_percent", Integer.toString(options.l0OverlapPercent()));
-    all.put("max_appended_runs", Integer.toString(options.maxAppendedRuns()));
-    all.put("level_base_bytes", Long.toString(options.levelBaseBytes()));
-    all.put("level_multiplier", Integer.toString(options.levelMultiplier()));
-    all.put("max_job_bytes", Long.toString(options.maxJobBytes()));
+    all.put("l0_stop_writes", Integer.toString(options.get(EngineOption.L0_STOP_WRITES)));
+    all.put("l0_overlap_percent", Integer.toString(options.get(EngineOption.L0_OVERLAP_PERCENT)));
+    all.put("max_appended_runs", Integer.toString(options.get(EngineOption.MAX_APPENDED_RUNS)));
+    all.put("level_base_bytes", Long.toString(options.get(EngineOption.LEVEL_BASE_BYTES)));
+    all.put("level_multiplier", Integer.toString(options.get(EngineOption.LEVEL_MULTIPLIER)));
+    all.put("max_job_bytes", Long.toString(options.get(EngineOption.MAX_JOB_BYTES)));
     all.put("background_threads", "1 flush, 1 level 0, 1 deeper");
     all.put("compression", settings.compression().name().toLowerCase(Locale.ROOT));
-    all.put("dictionary_bytes", Integer.toString(options.dictionaryBytes()));
+    all.put("dictionary_bytes", Integer.toString(options.get(EngineOption.DICTIONARY_BYTES)));
     all.put("direct_io", settings.directIo() ? "on" : "off");
     return all;
   }

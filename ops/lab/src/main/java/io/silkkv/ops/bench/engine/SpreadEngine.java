@@ -5,7 +5,6 @@ import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.LsmEngine;
 import io.silkkv.engine.SeveralVolumes;
-import io.silkkv.engine.TierCompression;
 import io.silkkv.engine.VolumeProbe;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.DeviceBudget;
@@ -23,6 +22,8 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.volume.Pool;
 import io.silkkv.engine.volume.Space;
 import io.silkkv.engine.volume.TableVolume;
@@ -85,10 +86,10 @@ final class SpreadEngine implements EngineListener {
                 .all();
     EngineOptions options =
         EngineOptions.DEFAULTS.toBuilder()
-            .memtableBytes(TABLE_BYTES)
-            .targetFileBytes(TABLE_BYTES)
-            .levelBaseBytes(4 * TABLE_BYTES)
-            .compression(TierCompression.all(Compression.NONE))
+            .set(EngineOption.MEMTABLE_BYTES, TABLE_BYTES)
+            .set(EngineOption.TARGET_FILE_BYTES, TABLE_BYTES)
+            .set(EngineOption.LEVEL_BASE_BYTES, 4 * TABLE_BYTES)
+            .set(EngineOption.COMPRESSION, TierCompression.all(Compression.NONE))
             .build();
     engine = LsmEngine.open(first.path().resolve("engine"), options, resources, this);
   }
@@ -150,7 +151,7 @@ final class SpreadEngine implements EngineListener {
   /** Tells the schedulers of the limit. */
   void calibrate() {
     double limit = (double) task.limit();
-    DeviceBudget budget = new VolumeProbe.Result(limit, limit, 2 * limit).budget();
+    DeviceBudget budget = new VolumeProbe.Result(limit, limit, 2 * limit, 0).budget();
     resources.calibrate(budget);
     volumes.forEach(volume -> volume.calibrate(budget));
   }

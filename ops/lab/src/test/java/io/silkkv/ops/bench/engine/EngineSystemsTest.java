@@ -17,7 +17,6 @@ class EngineSystemsTest {
             "silkkv-fixed",
             "silkkv-auto",
             "silkkv-silk",
-            "silkkv-silk-unpaced",
             "silkkv-silk-bandwidth",
             "silkkv-silk-priorities",
             "silkkv-nocompact",

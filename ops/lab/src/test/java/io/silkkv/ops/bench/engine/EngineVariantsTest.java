@@ -39,9 +39,9 @@ class EngineVariantsTest {
   @CsvSource({
     "silkkv-silk, --variant=block-bytes=1KiB, NAME:KEY=VALUE",
     "silkkv-silk, --variant=silk:block-bytes=1KiB, a name of its own",
-    "silkkv-silk, --variant=a:blocks=1, no engine option 'blocks'",
+    "silkkv-silk, --variant=a:blocks=1, unknown engine option 'blocks'",
     "silkkv-silk, --engine-option=block-bytes, KEY=VALUE",
-    "silkkv-silk, --engine-option=block-bytes=1, block-bytes must be",
+    "silkkv-silk, --engine-option=block-bytes=1, must be at least 64",
     "rocksdb, --variant=a:block-bytes=1KiB, the first of --systems"
   })
   void badInputIsRefusedBeforeAnythingRuns(String system, String argument, String message) {

@@ -1,6 +1,7 @@
 package io.silkkv.engine;
 
 import io.silkkv.engine.api.DeviceBudget;
+import io.silkkv.engine.api.Quantities;
 import io.silkkv.engine.setting.SilkSettings;
 import io.silkkv.engine.setting.ValueType;
 import io.silkkv.engine.setting.Values;
@@ -17,8 +18,8 @@ import io.silkkv.engine.setting.Values;
  * option = name "=" value
  * </pre>
  *
- * <p>Rates are those of {@link io.silkkv.engine.api.Quantities}, and {@link SilkSettings} declares
- * the options. Without a budget the volume has to be measured ({@link VolumeProbe}).
+ * <p>Rates are those of {@link Quantities}, and {@link SilkSettings} declares the options. Without
+ * a budget the volume has to be measured ({@link VolumeProbe}).
  */
 public sealed interface IoPolicy {
   /** No limit: internal work takes what the volume gives. The lanes still keep flushes apart. */
@@ -36,6 +37,10 @@ public sealed interface IoPolicy {
    * @param bytesPerSecond the rate; {@link DeviceBudget#MIN_RATE} or more
    */
   record Fixed(long bytesPerSecond) implements IoPolicy {
+    public Fixed {
+      checkRate("fixed", bytesPerSecond);
+    }
+
     @Override
     public String toString() {
       return "fixed:" + bytesPerSecond;
@@ -51,6 +56,10 @@ public sealed interface IoPolicy {
    *     is a twentieth of it
    */
   record AutoTuned(long maxBytesPerSecond) implements IoPolicy {
+    public AutoTuned {
+      checkRate("auto-tuned", maxBytesPerSecond);
+    }
+
     @Override
     public String toString() {
       return "auto-tuned:" + maxBytesPerSecond;
@@ -84,15 +93,21 @@ public sealed interface IoPolicy {
   static IoPolicy parse(String text) {
     String[] parts = text.strip().split(":", 2);
     String rest = parts.length < 2 ? "" : parts[1];
-    ValueType<Long> rate = ValueType.rate(DeviceBudget.MIN_RATE);
     return switch (parts.length < 2 ? parts[0] : parts[0] + ":") {
       case "none" -> none();
-      case "fixed:" -> new Fixed(rate.parse(rest));
-      case "auto-tuned:" -> new AutoTuned(rate.parse(rest));
+      case "fixed:" -> new Fixed(Quantities.bytesPerSecond(rest));
+      case "auto-tuned:" -> new AutoTuned(Quantities.bytesPerSecond(rest));
       case "silk", "silk:" ->
           new Silk(new SilkSettings(SilkSettings.CATALOG.read(ValueType.items(rest))));
       default ->
           throw ValueType.mustBe(text, "none, fixed:RATE, auto-tuned:RATE, silk or silk:OPTIONS");
     };
+  }
+
+  private static void checkRate(String name, long bytesPerSecond) {
+    if (bytesPerSecond < DeviceBudget.MIN_RATE) {
+      throw new IllegalArgumentException(
+          name + " rate must be at least " + DeviceBudget.MIN_RATE + ", not " + bytesPerSecond);
+    }
   }
 }

@@ -108,7 +108,7 @@ class IoPolicyTest {
     refused("none:1MB", "must be none, fixed:RATE");
     refused("fixed", "must be none, fixed:RATE");
     refused("fixed:fast", "'fast' is not a rate");
-    refused("fixed:1", "at least 1MiB/s");
+    refused("fixed:1", "at least 1048576");
     refused("fixed:99999999999999GB", "too large");
     refused("silk:pace-seconds=5", "'pace-seconds' has no effect and was removed; delete it");
     refused("silk:read=100MB", "only beside budget");

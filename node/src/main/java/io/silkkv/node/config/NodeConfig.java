@@ -183,12 +183,11 @@ public final class NodeConfig {
     if (!(policy instanceof IoPolicy.Silk silk)) {
       return policy;
     }
-    SilkSettings settings = silk.settings();
-    Optional<Long> rate =
-        settings.given().find(SilkSettings.BUDGET).or(() -> get(Setting.IO_DEVICE_RATE));
-    if (rate.isPresent()) {
-      settings = settings.with(SilkSettings.BUDGET, rate.get());
-    }
+    Values device =
+        get(Setting.IO_DEVICE_RATE)
+            .map(rate -> Values.NONE.with(SilkSettings.BUDGET, rate))
+            .orElse(Values.NONE);
+    SilkSettings settings = new SilkSettings(device.with(silk.settings().given()));
     DeviceBudget budget = settings.budget();
     int iops = get(Setting.IO_DEVICE_IOPS).orElse(0);
     if (budget != null && budget.iops() == 0 && iops > 0) {

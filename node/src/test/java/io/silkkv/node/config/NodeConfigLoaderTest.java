@@ -228,7 +228,7 @@ class NodeConfigLoaderTest {
     assertThat(load("io.policy=silk:budget=100MB/s").ioPolicy())
         .isEqualTo(IoPolicy.parse("silk:budget=100MB/s"));
     assertThat(load("io.device-rate=200MB/s", "io.policy=silk:read=150MB/s").ioPolicy())
-        .isEqualTo(IoPolicy.parse("silk:budget=200MB/s,read=150MB/s"));
+        .hasToString("silk:budget=200000000,read=150000000");
     assertThat(load("io.device-rate=200MB/s", "io.policy=silk:budget=90MB/s").ioPolicy())
         .isEqualTo(IoPolicy.parse("silk:budget=90MB/s"));
     assertThatThrownBy(() -> load("io.policy=silk:read=150MB/s"))

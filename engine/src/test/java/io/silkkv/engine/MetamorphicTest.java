@@ -38,6 +38,6 @@ class MetamorphicTest {
     long seed = seeded.seed();
     assertThat(MetamorphicCheck.failure(steps, TINY, seed)).isInstanceOf(AssertionError.class);
     assertThat(MetamorphicCheck.shrink(steps, TINY, seed)).hasSize(1);
-    assertThat(MetamorphicCheck.report(steps, TINY, seed)).contains("LostWrite", "memtableBytes");
+    assertThat(MetamorphicCheck.report(steps, TINY, seed)).contains("LostWrite", "memtable-bytes");
   }
 }

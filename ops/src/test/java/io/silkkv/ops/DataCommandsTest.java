@@ -372,6 +372,20 @@ class DataCommandsTest {
   }
 
   @Test
+  void theOffsetOfAStateInFormatOneIsNotTrusted() throws IOException {
+    Path file = Files.writeString(dir.resolve("a.tsv"), "a\t1\nbbb\t2\n");
+    Files.writeString(
+        LoadState.fileFor(file),
+        "format=1\ncluster="
+            + CLUSTER_ID
+            + "\nfingerprint="
+            + "0".repeat(64)
+            + "\noffset=5\nlines=1\nloaded=1\nskipped=0\n");
+    assertThat(run("load", file).err()).contains("from line 1");
+    assertThat(stored()).isEqualTo(Files.readString(file));
+  }
+
+  @Test
   void aStateThatCannotBeWrittenIsOnlyAWarning() throws IOException {
     // Its name would be too long; permissions do not stop root.
     Result result = run("load", Files.writeString(dir.resolve("a".repeat(250)), "a\t1\n"));

@@ -333,12 +333,6 @@ public final class GroupReplica implements Group {
             });
   }
 
-  /** Bytes of entries that were written to the log here since the start, and applied. */
-  @Override
-  public long loggedBytes() {
-    return hosted().replayed().loggedBytes();
-  }
-
   /** At the leader: lets the others know how far the log is committed, if they do not. */
   public void tellCommitted() {
     gate.tellCommitted();

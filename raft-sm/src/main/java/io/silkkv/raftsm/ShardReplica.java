@@ -24,7 +24,6 @@ import io.silkkv.raftsm.transaction.Locks;
 import io.silkkv.raftsm.transaction.PinnedShard;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -331,11 +330,6 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return store.pin();
   }
 
-  /** See {@link GroupReplica#lanes}. */
-  public WriteLanes lanes() {
-    return group.lanes();
-  }
-
   /** What the replica knows of itself. Indexes are those of its group's log. */
   @Override
   public ReplicaState state() {
@@ -365,19 +359,9 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return group.transferLeadership(peerId);
   }
 
-  /** See {@link GroupReplica#successors}. */
-  public List<String> successors() {
-    return group.successors();
-  }
-
   /** See {@link GroupReplica#members}. */
   public GroupMembers members() {
     return group.members();
-  }
-
-  /** See {@link GroupReplica#changeMembers}. */
-  public CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters) {
-    return group.changeMembers(expected, voters);
   }
 
   /** See {@link GroupReplica#caughtUp}. */

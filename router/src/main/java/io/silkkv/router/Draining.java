@@ -24,18 +24,11 @@ public final class Draining {
   /**
    * The map with the next step; empty when none is possible or one is under way.
    *
-   * @param able nodes that can take a replica
    * @param gone nodes that have not answered for a while
    * @param canFinish whether the pending change of a shard's group can be made now and leaves it a
    *     quorum
    */
   public static Optional<ShardMap> next(
-      ShardMap map, Set<String> able, Set<String> gone, Predicate<Shard> canFinish) {
-    return toTargets(map, (shard, from) -> emptiest(map, shard, able), gone, canFinish);
-  }
-
-  /** As {@link #next}, with the caller's choice of nodes. */
-  public static Optional<ShardMap> toTargets(
       ShardMap map, Targets targets, Set<String> gone, Predicate<Shard> canFinish) {
     // The first shard of a group stands for all of them.
     List<Shard> left =

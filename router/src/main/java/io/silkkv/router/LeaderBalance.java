@@ -23,10 +23,8 @@ public final class LeaderBalance {
    * @param leaders node that leads each shard; only a group's first shard is looked up, and is
    *     missing when the group has no known leader
    * @param able nodes that may lead: they answer, have caught up, and are not damaged
-   * @param leaving nodes that should not lead, besides those that are emptied
    */
-  public static @Nullable Move next(
-      ShardMap map, Map<Long, String> leaders, Set<String> able, Set<String> leaving) {
+  public static @Nullable Move next(ShardMap map, Map<Long, String> leaders, Set<String> able) {
     Map<String, Integer> loads = new HashMap<>();
     List<Shard> firsts =
         map.groups().stream()
@@ -46,7 +44,7 @@ public final class LeaderBalance {
       if (from == null) {
         continue;
       }
-      boolean mustLeave = isDraining(map, from) || leaving.contains(from);
+      boolean mustLeave = isDraining(map, from);
       if (weight(shard) == 0 && !mustLeave) {
         continue;
       }
@@ -60,7 +58,6 @@ public final class LeaderBalance {
         if (to.equals(from)
             || replica.role() != ReplicaRef.Role.VOTER
             || !able.contains(to)
-            || leaving.contains(to)
             || isDraining(map, to)) {
           continue;
         }

@@ -4,7 +4,6 @@ import io.silkkv.router.ReplicaRef.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -364,16 +363,6 @@ public final class Membership {
   /** Peer ids that are to be the voters of a shard. */
   public static Set<String> wanted(Shard shard) {
     return shard.wanted();
-  }
-
-  /**
-   * The next step to empty the nodes that are being drained: one replica moves to the node that has
-   * fewest. Nothing when no step is possible or one is under way.
-   *
-   * @param alive nodes that answer
-   */
-  public static Optional<ShardMap> nextDrainStep(ShardMap map, Set<String> alive) {
-    return Draining.next(map, alive, Set.of(), shard -> true);
   }
 
   private static void checkCanTake(ShardMap map, Shard shard, String nodeId) {

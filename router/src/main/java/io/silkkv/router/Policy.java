@@ -5,8 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What automatic placement needs to be the same on all nodes. The map stores it from {@link
- * Feature#PLACEMENT} on.
+ * What automatic placement needs to be the same on all nodes. The map stores it.
  *
  * @param replicas copies of each shard, from 1 to {@link #MAX_REPLICAS}
  * @param keepTogether which keys no automatic split separates

@@ -59,7 +59,7 @@ class MapHistoryTest {
 
   @Test
   void aChangeOfALargeMapIsSmall() {
-    map = TestMaps.grouped(3, 256, 1);
+    map = Holds.releaseAll(TestMaps.grouped(3, 256, 1));
     history = MapHistory.NONE.with(map);
     split("middle");
 

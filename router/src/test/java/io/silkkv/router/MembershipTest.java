@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -157,14 +158,14 @@ class MembershipTest {
   void aDrainedNodeGivesItsReplicasAwayOneByOne() {
     ShardMap map = Membership.drain(map(), "n1", true);
     Set<String> alive = Set.of("n1", "n2", "n3", "n4");
-    assertThat(Membership.nextDrainStep(map, Set.of("n1", "n2", "n3"))).isEmpty();
+    assertThat(nextDrainStep(map, Set.of("n1", "n2", "n3"))).isEmpty();
     for (long shard : new long[] {ShardMap.META_SHARD_ID, DATA}) {
-      map = Membership.nextDrainStep(map, alive).orElseThrow();
+      map = nextDrainStep(map, alive).orElseThrow();
       assertThat(replicas(map, shard)).contains("n1 n1 LEAVING", "n4 n4-a LEARNER");
-      assertThat(Membership.nextDrainStep(map, alive)).isEmpty();
+      assertThat(nextDrainStep(map, alive)).isEmpty();
       map = Membership.settled(map, shard, Set.of("n2", "n3", "n4-a"));
     }
-    assertThat(Membership.nextDrainStep(map, alive)).isEmpty();
+    assertThat(nextDrainStep(map, alive)).isEmpty();
     assertThat(Membership.forget(map, "n1").findNode("n1")).isNull();
     // A node that comes back is not drained for ever.
     assertThat(Membership.drain(map, "n1", false).node("n1").draining()).isFalse();
@@ -181,13 +182,13 @@ class MembershipTest {
     map.all().forEach(shard -> leaders.put(shard.shardId(), "n2"));
     Set<String> able = Set.of("n1", "n2", "n3");
     int moves = 0;
-    for (LeaderBalance.Move move = LeaderBalance.next(map, leaders, able, Set.of());
+    for (LeaderBalance.Move move = LeaderBalance.next(map, leaders, able);
         move != null;
-        move = LeaderBalance.next(map, leaders, able, Set.of())) {
+        move = LeaderBalance.next(map, leaders, able)) {
       assertThat(move.fromNode()).isEqualTo(leaders.put(move.shardId(), move.toNode()));
       assertThat(++moves).isLessThan(10);
     }
-    assertThat(moves).isEqualTo(3);
+    assertThat(moves).isEqualTo(2);
     assertThat(leaders.values()).contains("n1", "n2", "n3");
   }
 
@@ -195,27 +196,18 @@ class MembershipTest {
   void aDrainedNodeLeadsNothingAndOnesThatCannotLeadAreLeftAlone() {
     ShardMap map = Membership.drain(map(), "n1", true);
     Map<Long, String> leaders = Map.of(ShardMap.META_SHARD_ID, "n1", DATA, "n2");
-    assertThat(LeaderBalance.next(map, leaders, Set.of("n1", "n2"), Set.of()))
+    assertThat(LeaderBalance.next(map, leaders, Set.of("n1", "n2")))
         .isEqualTo(new LeaderBalance.Move(ShardMap.META_SHARD_ID, "n1", "n2"));
-    assertThat(LeaderBalance.next(map, leaders, Set.of("n1"), Set.of())).isNull();
+    assertThat(LeaderBalance.next(map, leaders, Set.of("n1"))).isNull();
     assertThat(
             LeaderBalance.next(
-                map,
-                Map.of(ShardMap.META_SHARD_ID, "n2", DATA, "n2"),
-                Set.of("n1", "n2"),
-                Set.of()))
+                map, Map.of(ShardMap.META_SHARD_ID, "n2", DATA, "n2"), Set.of("n1", "n2")))
         .isNull();
   }
 
-  @Test
-  void aNodeThatShouldNotLeadIsLeftAndNotChosen() {
-    Map<Long, String> leaders = Map.of(ShardMap.META_SHARD_ID, "n1", DATA, "n2");
-    Set<String> able = Set.of("n1", "n2", "n3");
-    assertThat(LeaderBalance.next(map(), leaders, able, Set.of("n1", "n2")))
-        .isIn(
-            new LeaderBalance.Move(ShardMap.META_SHARD_ID, "n1", "n3"),
-            new LeaderBalance.Move(DATA, "n2", "n3"));
-    assertThat(LeaderBalance.next(map(), leaders, able, able)).isNull();
+  private static Optional<ShardMap> nextDrainStep(ShardMap map, Set<String> alive) {
+    return Draining.next(
+        map, (shard, from) -> Draining.emptiest(map, shard, alive), Set.of(), shard -> true);
   }
 
   @Test
@@ -240,8 +232,7 @@ class MembershipTest {
   @Test
   void aDrainWithdrawsWhatADeadNodeWasToGet() {
     ShardMap map = Membership.drain(Membership.add(map(), DATA, "n4"), "n4", true);
-    Set<String> up = Set.of("n1", "n2", "n3");
-    assertThat(Draining.next(map, up, Set.of("n4"), shard -> false))
+    assertThat(Draining.next(map, (shard, from) -> null, Set.of("n4"), shard -> false))
         .contains(Membership.withdraw(map, DATA));
   }
 

@@ -102,7 +102,7 @@ class SharedGroupsTest {
     ShardMap next =
         Draining.next(
                 Membership.drain(map, "n1", true),
-                Set.of("n4"),
+                (shard, from) -> "n4",
                 Set.of(),
                 shard -> shard.shardId() > 1)
             .orElseThrow();
@@ -113,7 +113,7 @@ class SharedGroupsTest {
   @Test
   void leadersAreBalancedByDataGroups() {
     Map<Long, String> leaders = Map.of(1L, "n3", 2L, "n1", 4L, "n1", 6L, "n2");
-    assertThat(LeaderBalance.next(grouped(3, 6, 3), leaders, Set.of("n1", "n2", "n3"), Set.of()))
+    assertThat(LeaderBalance.next(grouped(3, 6, 3), leaders, Set.of("n1", "n2", "n3")))
         .isEqualTo(new LeaderBalance.Move(2, "n1", "n3"));
   }
 
@@ -121,8 +121,9 @@ class SharedGroupsTest {
   void theMetaGroupCausesNoElectionUnlessItsLeaderMustLeave() {
     Set<String> all = Set.of("n1", "n2", "n3");
     ShardMap map = grouped(3, 1, 1);
-    assertThat(LeaderBalance.next(map, Map.of(1L, "n1", 2L, "n1"), all, Set.of())).isNull();
-    assertThat(LeaderBalance.next(map, Map.of(1L, "n1", 2L, "n2"), all, Set.of("n1")))
+    assertThat(LeaderBalance.next(map, Map.of(1L, "n1", 2L, "n1"), all)).isNull();
+    assertThat(
+            LeaderBalance.next(Membership.drain(map, "n1", true), Map.of(1L, "n1", 2L, "n2"), all))
         .isEqualTo(new LeaderBalance.Move(1, "n1", "n3"));
   }
 

@@ -3,7 +3,6 @@ package io.silkkv.node.diagnosis;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -30,12 +29,5 @@ public record Members(
             .distinct()
             .toList(),
         map.nodes().stream().collect(Collectors.toMap(NodeInfo::nodeId, NodeInfo::address)));
-  }
-
-  /** The groups that have no majority without these nodes. */
-  List<List<String>> lostWithout(Collection<String> missing) {
-    return groups.stream()
-        .filter(voters -> 2 * voters.stream().filter(missing::contains).count() >= voters.size())
-        .toList();
   }
 }

@@ -1,11 +1,7 @@
 package io.silkkv.node.diagnosis;
 
-import io.silkkv.v1.SlowCallLine;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,20 +34,5 @@ public final class SlowLines {
               }
             });
     return stages;
-  }
-
-  /** Empty for a line that is not a call's. */
-  static Optional<SlowCallLine> parse(String line) {
-    Map<String, String> fields = fields(line);
-    try {
-      return Optional.of(
-          SlowCallLine.newBuilder()
-              .setUnixMillis(Instant.parse(fields.getOrDefault("time", "")).toEpochMilli())
-              .setTotalMicros(Math.round(1e3 * Double.parseDouble(fields.getOrDefault(TOTAL, ""))))
-              .setLine(line)
-              .build());
-    } catch (DateTimeParseException | NumberFormatException notACall) {
-      return Optional.empty();
-    }
   }
 }

@@ -78,11 +78,6 @@ public final class StatusSnapshot {
         .collect(Collectors.toSet());
   }
 
-  /** The node that leads each group that has a leader. */
-  Map<Long, String> leaders() {
-    return Collections.unmodifiableMap(leaders);
-  }
-
   /** All that the planner needs of it. */
   Placer.Seen seen(ShardMap map, long metaTerm) {
     Map<Long, GroupFigures> led = new HashMap<>();

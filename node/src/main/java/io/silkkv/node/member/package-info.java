@@ -7,7 +7,6 @@
  *                   Joiner         tells the cluster that this node is there
  * leader of a group GroupChanger   makes its voters follow the map
  *                   RosterChanger  splits, merges and hands over shards as the map says
- *                   SoloSplitter   splits into new groups, until all nodes can share groups
  * leader of the     Coordinator    takes note of finished changes, routes to new shards, empties
  * meta shard                       nodes that are drained, spreads leaderships
  * </pre>

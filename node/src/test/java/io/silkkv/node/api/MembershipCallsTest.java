@@ -14,6 +14,7 @@ import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.ProposalException;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
@@ -74,7 +75,13 @@ class MembershipCallsTest {
   }
 
   private ShardMap join(NodeInfo node) {
-    return calls.join(JoinClusterRequest.newBuilder().setNode(node.toProto()).build()).join();
+    return calls
+        .join(
+            JoinClusterRequest.newBuilder()
+                .setNode(node.toProto())
+                .setSupportedFeatureLevel(FeatureLevel.CURRENT)
+                .build())
+        .join();
   }
 
   @Test

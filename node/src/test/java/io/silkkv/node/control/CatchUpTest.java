@@ -49,6 +49,7 @@ class CatchUpTest {
 
   @Test
   void isBehindUntilWhatTheLeaderHadCommittedIsApplied() {
+    shard.founded = true;
     shard.leader = "n2";
     committedAtLeader = OptionalLong.of(35);
     assertThat(checkAfterALook().detail()).isEqualTo("applied 29 of 35 log entries");
@@ -58,6 +59,7 @@ class CatchUpTest {
 
   @Test
   void staysReadyWhenTheLeaderIsLostLater() {
+    shard.founded = true;
     shard.leader = "n2";
     committedAtLeader = OptionalLong.of(29);
     assertThat(checkAfterALook().passed()).isTrue();
@@ -68,6 +70,7 @@ class CatchUpTest {
 
   @Test
   void aReplicaThatIsAddedAgainCatchesUpAgain() {
+    shard.founded = true;
     shard.leader = "n2";
     committedAtLeader = OptionalLong.of(29);
     assertThat(checkAfterALook().passed()).isTrue();

@@ -78,11 +78,10 @@ class OutageTest extends MadeUpCluster {
     assertThat(period().getRefusedCalls()).isPositive().isLessThanOrEqualTo(period().getCalls());
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {PROBES + "unanswered: ['b', 'c']", ""})
-  void aSurvivorOfAnyReleaseTellsOfNodesThatAreStillDown(String probes) {
+  @Test
+  void aSurvivorTellsOfNodesThatAreStillDown() {
     down.addAll(List.of("b", "c"));
-    has("a", INCIDENT, NOW, LEADERLESS + probes);
+    has("a", INCIDENT, NOW, LEADERLESS + PROBES + "unanswered: ['b', 'c']");
 
     assertThat(firstCause()).isEqualTo("NO_QUORUM b c");
     assertThat(period().getFromMillis()).isEqualTo(INCIDENT);

@@ -112,8 +112,12 @@ class CoordinatorTest {
     for (int i = 0; i < 40; i++) {
       round();
     }
-    assertThat(cluster.transfers).hasSize(2);
-    assertThat(cluster.leaders.values()).doesNotHaveDuplicates();
+    assertThat(cluster.transfers).hasSize(1);
+    assertThat(dataLeaders()).doesNotHaveDuplicates();
+  }
+
+  private List<String> dataLeaders() {
+    return maps.map().shards().stream().map(shard -> cluster.leaders.get(shard.shardId())).toList();
   }
 
   private void rounds(int count) {
@@ -124,12 +128,13 @@ class CoordinatorTest {
 
   @Test
   void aColdNodeGetsItsShareOfLeadsOnceItIsWarm() {
+    start(3);
     cluster.cold.add("n2");
     rounds(40);
     assertThat(cluster.leaders.values()).contains("n3").doesNotContain("n2");
     cluster.cold.clear();
     rounds(40);
-    assertThat(cluster.leaders.values()).doesNotHaveDuplicates();
+    assertThat(dataLeaders()).doesNotHaveDuplicates();
   }
 
   @Test
@@ -143,17 +148,17 @@ class CoordinatorTest {
   void aClusterThatHasJustStartedIsBalanced() {
     cluster.cold.addAll(List.of("n1", "n2", "n3", "n4"));
     rounds(40);
-    assertThat(cluster.leaders.values()).doesNotHaveDuplicates();
+    assertThat(dataLeaders()).doesNotHaveDuplicates();
   }
 
   @Test
   void leadsThatMustLeaveGoToAColdNodeOnlyIfNoWarmOneIsThere() {
     cluster.cold.add("n2");
-    cluster.slow.add("n1");
-    rounds(3);
+    drain("n1");
+    round();
     assertThat(cluster.leaders.values()).containsOnly("n3");
-    cluster.slow.add("n3");
-    rounds(3);
+    drain("n3");
+    round();
     assertThat(cluster.leaders.values()).containsOnly("n2");
   }
 
@@ -161,7 +166,7 @@ class CoordinatorTest {
   void aLeadStaysWhileAColdLearnerOfItsGroupCatchesUp() {
     writer.change(map -> Membership.replace(map, 2, "n2", "n4")).join();
     cluster.cold.add("n4");
-    cluster.slow.add("n1");
+    drain("n1");
     rounds(3);
     assertThat(cluster.transfers).isNotEmpty().noneMatch(transfer -> transfer.startsWith("2 "));
   }
@@ -188,34 +193,24 @@ class CoordinatorTest {
   }
 
   @Test
-  void leadersLeaveANodeWithASlowDiskAndComeBackCalmly() {
+  void aSlowNodeGetsNoLeadsAndHandsItsOwnOverItself() {
     cluster.slow.add("n1");
-    for (int i = 0; i < 4; i++) {
-      round();
-    }
-    assertThat(cluster.transfers).hasSize(3);
-    assertThat(cluster.leaders.values()).doesNotContain("n1");
-    for (int i = 0; i < 60; i++) {
-      round();
-    }
-    assertThat(cluster.transfers).hasSize(3);
-    // They come to n1 again only for balance, one after the other, with calm in between.
-    cluster.slow.clear();
+    rounds(60);
+    assertThat(cluster.transfers).isEmpty();
+
     cluster.leaders.replaceAll((shard, leader) -> "n2");
-    for (int i = 0; i < 5; i++) {
-      round();
-    }
-    assertThat(cluster.transfers).hasSize(3);
-    for (int i = 0; i < 60; i++) {
-      round();
-    }
-    assertThat(cluster.transfers).hasSizeBetween(4, 5);
+    rounds(60);
+    assertThat(cluster.leaders.values()).contains("n3").doesNotContain("n1");
+  }
+
+  private void drain(String nodeId) {
+    writer.change(map -> Membership.drain(map, nodeId, true)).join();
   }
 
   @Test
-  void manyLeadersLeaveASlowDiskTogetherHoweverLongEachTakes() {
+  void manyLeadersLeaveADrainedNodeTogetherHoweverLongEachTakes() {
     start(20);
-    cluster.slow.add("n1");
+    drain("n1");
     cluster.slowHandOver = new CompletableFuture<>();
     CompletableFuture<Void> first = coordinator.tick();
     assertThat(cluster.transfers).hasSize(8);
@@ -235,9 +230,9 @@ class CoordinatorTest {
   }
 
   @Test
-  void leadersThatDoNotLeaveASlowDiskDoNotKeepTheOthersThere() {
+  void leadersThatDoNotLeaveADrainedNodeDoNotKeepTheOthersThere() {
     start(20);
-    cluster.slow.add("n1");
+    drain("n1");
     cluster.leaders.keySet().stream().sorted().limit(12).forEach(cluster.stuck::add);
     for (int i = 0; i < 6; i++) {
       round();
@@ -248,15 +243,6 @@ class CoordinatorTest {
       round();
     }
     assertThat(cluster.leaders.values()).doesNotContain("n1");
-  }
-
-  @Test
-  void whenAllDisksAreSlowNobodyMoves() {
-    cluster.slow.addAll(List.of("n1", "n2", "n3", "n4"));
-    for (int i = 0; i < 60; i++) {
-      round();
-    }
-    assertThat(cluster.transfers).isEmpty();
   }
 
   @Test

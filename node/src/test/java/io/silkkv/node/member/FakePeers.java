@@ -13,6 +13,7 @@ import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.DiskStatus;
 import io.silkkv.v1.GroupStatus;
+import io.silkkv.v1.HealthStatus;
 import io.silkkv.v1.NodeStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,10 +69,9 @@ public final class FakePeers implements Peers {
             .setShardMapVersion(mapVersion)
             .setPeerId(node.peerId())
             .setSupportedFeatureLevel(FeatureLevel.CURRENT)
-            .setDisk(
-                DiskStatus.newBuilder()
-                    .setSlow(slow.contains(node.nodeId()))
-                    .setFull(full.contains(node.nodeId())));
+            .setHealth(
+                HealthStatus.newBuilder().setSlow(slow.contains(node.nodeId()) ? "disk" : ""))
+            .setDisk(DiskStatus.newBuilder().setFull(full.contains(node.nodeId())));
     leaders.forEach(
         (group, leader) ->
             status.addGroups(

@@ -285,7 +285,7 @@ class KvServiceTest {
         errorOf(() -> node.kv().get(get("a").toBuilder().setHeader(header).build()));
 
     assertThat(error.getReason()).isEqualTo(Reason.SHARD_NOT_FOUND);
-    assertThat(error.getCurrentShardsList()).containsExactly(cluster.routing(2).toProto());
+    assertThat(error.getMessage()).contains("no shard 77 yet");
   }
 
   @Test

@@ -212,27 +212,6 @@ class WatchesTest {
     assertSawAll(forgets);
   }
 
-  /**
-   * An SDK of the first release with watches does so before a scan, and while its queue is full.
-   */
-  @Test
-  void noCreditMeansNoneBeforeAScanAndForAWatchThatHadCredit() {
-    ModelWatcher scans = new ModelWatcher(cluster, "", true);
-    scans.cursor = scans.cursor.toBuilder().setScanFrom(ByteString.EMPTY).build();
-    scans.connect("n0", WatchRequest.newBuilder());
-    ModelWatcher full = openPlain(PLENTY);
-    full.connect("n1", WatchRequest.newBuilder());
-    pass(1);
-    writeMany();
-
-    for (ModelWatcher watcher : List.of(scans, full)) {
-      assertThat(watcher.updates).isEmpty();
-      watcher.grant(PLENTY);
-      pass(2);
-      assertSawAll(watcher);
-    }
-  }
-
   @Test
   void aNodeThatIsCutOffSendsItsWatchersAwayAndOthersGoOn() {
     ModelWatcher watcher = open("n0", PLENTY);

@@ -125,12 +125,7 @@ final class NodeRoutes implements AutoCloseable {
     return ClientInterceptors.intercept(open(address), new CallLabels(address));
   }
 
-  /** Makes the next call resolve the address again. */
-  void reconnect(String address) {
-    open(address).enterIdle();
-  }
-
-  private ManagedChannel open(String address) {
+  ManagedChannel open(String address) {
     return channels.computeIfAbsent(address, this::connect);
   }
 

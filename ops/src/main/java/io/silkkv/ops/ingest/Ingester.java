@@ -124,11 +124,6 @@ public final class Ingester implements AutoCloseable {
     sendFinished();
   }
 
-  /** As {@link #add(Slice, Slice)}. */
-  public void add(byte[] key, byte[] value) throws IOException, InterruptedException {
-    add(Slice.wrap(key), Slice.wrap(value));
-  }
-
   /** Returns when all records are committed. */
   public Totals finish() throws IOException, InterruptedException {
     cutter.finish();

@@ -129,6 +129,10 @@ public final class LoadCommand implements Callable<Integer> {
       fresh = new LoadState(clusterId(), BulkLoader.Totals.NONE);
       LoadState earlier = restart ? null : LoadState.read(file, fresh.clusterId()).orElse(null);
       if (earlier == null || earlier.equals(fresh)) {
+        if (earlier != null) {
+          console.report(
+              "an older version wrote " + LoadState.fileFor(file) + "; loading from line 1");
+        }
         deleteState();
         return load(reader, fresh, true);
       }

@@ -66,6 +66,10 @@ public record LoadState(String clusterId, BulkLoader.Totals done) {
 
   private static BulkLoader.Totals totals(Properties stored) {
     String format = text(stored, "format");
+    if (format.equals("1")) {
+      // Its fingerprint covers the first 64 KiB only, so nothing counts as done.
+      return BulkLoader.Totals.NONE;
+    }
     if (!format.equals(FORMAT)) {
       throw new IllegalArgumentException("format is " + format);
     }

@@ -116,7 +116,8 @@ class AdminClientTest {
     GetShardMapResponse.Builder answer = GetShardMapResponse.newBuilder().setMap(map.toProto());
     leaders.forEach(
         (shard, leader) ->
-            answer.addLeaders(ShardLeader.newBuilder().setShardId(shard).setNodeId(leader)));
+            answer.addLeaders(
+                ShardLeader.newBuilder().setShardId(shard).setGroup(shard).setNodeId(leader)));
     nodes.get(node - 1).answer = answer.build();
   }
 

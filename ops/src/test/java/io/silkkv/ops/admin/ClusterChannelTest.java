@@ -100,7 +100,7 @@ class ClusterChannelTest {
     assertThat(questions).hasValue(1);
 
     behindAddress = map(otherId, 20);
-    routes.reconnect(address());
+    routes.open(address()).enterIdle();
     METHODS.forEach(this::assertRefused);
     assertThat(served).isEqualTo(METHODS);
 

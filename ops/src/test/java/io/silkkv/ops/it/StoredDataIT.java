@@ -2,7 +2,6 @@ package io.silkkv.ops.it;
 
 import static io.silkkv.ops.it.Invocation.silkkv;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.ScanOptions;
@@ -197,7 +196,15 @@ class StoredDataIT {
   void aPendingSplitOfTheFirstReleaseIsRefusedAndRecoveredWhole() throws Exception {
     Path root = SampleSplit.PENDING.unpack(dir);
     try (TestCluster cluster = TestCluster.notStarted(root, SampleData.STORED_CLUSTER, List.of())) {
-      assertThatThrownBy(cluster::restartAll).hasMessageContaining("silkkv recover");
+      List<String> nodes = cluster.local().spec().nodeIds();
+      for (String node : nodes) {
+        cluster.node(node).start(List.of());
+      }
+      TestCluster.within(TestCluster.START_LIMIT)
+          .until(() -> nodes.stream().anyMatch(node -> !cluster.node(node).isAlive()));
+      String ended =
+          nodes.stream().filter(node -> !cluster.node(node).isAlive()).findAny().orElseThrow();
+      assertThat(cluster.logged(ended, "silkkv recover")).isTrue();
       cluster.killAll();
     }
     silkkv("recover", root, "--yes").ends(0, "");

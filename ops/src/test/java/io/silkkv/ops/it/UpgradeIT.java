@@ -75,6 +75,11 @@ class UpgradeIT {
           .isEqualTo(SdkApplication.PRINTS);
       assertOldClientWorks(cluster);
 
+      install(LATEST.launcher());
+      stop(cluster, "n1");
+      cluster.restart("n1");
+      assertThat(contentAt(cluster, "n1")).as("rolled back").containsAllEntriesOf(acknowledged);
+      install(current);
       cluster.killAll();
       cluster.restartAll();
       for (String node : cluster.local().spec().nodeIds()) {

@@ -114,16 +114,6 @@ class ClusterStatusTest {
   }
 
   @Test
-  void nodesThatReportNoGroupsLookTheSame() {
-    ShardMap map = cluster(2, 2);
-    List<String> expected = lines(map, false);
-    for (NodeStatus.Builder node : List.of(n1, n2)) {
-      node.clearGroups().getReplicasBuilderList().forEach(ReplicaStatus.Builder::clearGroup);
-    }
-    assertThat(lines(map, false)).isEqualTo(expected);
-  }
-
-  @Test
   void ofAThousandShardsOnlyThoseThatNeedAttentionAreShown() {
     ShardMap map = Merging.plan(cluster(1000, 1), 5, 6);
     n2.getReplicasBuilder(699).getRepairBuilder().setDamage("bad block");

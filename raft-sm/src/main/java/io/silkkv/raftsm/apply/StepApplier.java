@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * guarded by the mutex of the shard's store.
  */
 record StepApplier(Intents intents, SessionTable sessions) {
-  /** From this size of a shard's intents on, a prepare of feature level 6 is refused. */
+  /** From this size of a shard's intents on, a capped prepare is refused. */
   private static final long CAPPED_BYTES = 4 << 20;
 
   /** From this size on, a prepare that touches values is refused: one entry may commit them all. */

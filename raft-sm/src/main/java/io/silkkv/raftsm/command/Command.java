@@ -64,16 +64,13 @@ public record Command(
     this(session, conditions, mutations, close, List.of(), null, 0);
   }
 
-  /** A write of updates. Propose it only when the cluster's feature level allows. */
+  /** A write of updates. */
   public static Command updating(
       @Nullable SessionStamp session, List<Condition> conditions, List<Update> updates) {
     return new Command(session, conditions, new WriteBatch(), null, updates, null, 0);
   }
 
-  /**
-   * Makes the shard watched for at least so long, by the clock of its sessions. Propose it only
-   * when the cluster's feature level allows.
-   */
+  /** Makes the shard watched for at least so long, by the clock of its sessions. */
   public static Command watching(long millis) {
     if (millis < 1 || millis > Update.MAX_LIFETIME_MILLIS) {
       throw new IllegalArgumentException("a shard is watched for 1 to 2^42 ms, not " + millis);
@@ -116,7 +113,7 @@ public record Command(
     return time != null && step == null && !dependsOnTime() && mutations.isEmpty();
   }
 
-  /** Whether only entries from feature level 4 on can hold it. */
+  /** Whether only entries from version 7 on can hold it. */
   boolean isExtended() {
     return time != null || watchMillis != 0 || !updates.isEmpty() || step != null;
   }
@@ -141,7 +138,7 @@ public record Command(
     return new Command(null, List.of(), mutations);
   }
 
-  /** Ends a session. Propose it only when the cluster's feature level allows. */
+  /** Ends a session. */
   public static Command closing(SessionClose close) {
     return new Command(null, List.of(), new WriteBatch(), close);
   }

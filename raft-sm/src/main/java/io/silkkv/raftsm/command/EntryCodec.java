@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
  *           | version:u8 (2)  leader-millis:varint  session-bytes:varint
  *             new-shard:varint  key key  crc32c:u32     (split: first key, end of the new shard)
  *           | version:u8 (3)  leader-millis:varint  session-bytes:varint
- *             count:varint  (command | close)*  crc32c:u32   (only with a close; feature level 1)
+ *             count:varint  (command | close)*  crc32c:u32   (only with a close)
  *           | version:u8 (4)  leader-millis:varint  session-bytes:varint
- *             count:varint  (shard (command | close))*  crc32c:u32              (feature level 2)
+ *             count:varint  (shard (command | close))*  crc32c:u32
  *           | version:u8 (5)  leader-millis:varint  session-bytes:varint
- *             map-version:varint  change  crc32c:u32       ({@link ChangeCodec}; feature level 2)
+ *             map-version:varint  change  crc32c:u32       ({@link ChangeCodec})
  *           | version:u8 (6)  leader-millis:varint  session-bytes:varint
- *             ingest  crc32c:u32                           ({@link IngestCodec}; feature level 3)
+ *             ingest  crc32c:u32                           ({@link IngestCodec})
  *           | version:u8 (7)  leader-millis:varint  session-bytes:varint
- *             count:varint  (shard (command | close | extended))*  crc32c:u32      (feature level 4)
- *           | version:u8 (8)  the same fields             (only with a step or origins; level 6)
- *           | version:u8 (9)  one of the others, compressed   ({@link EntryCompression}; level 8)
+ *             count:varint  (shard (command | close | extended))*  crc32c:u32
+ *           | version:u8 (8)  the same fields             (only with a step or origins)
+ *           | version:u8 (9)  one of the others, compressed   ({@link EntryCompression})
  * shard     = id:varint     (versions 1 to 3 are for the shard that has the group's number)
  * close     = flags:u8 (2, or 6 when settled)  client-id:16 bytes
  * command   = flags:u8 (bit 0: session)  [session]  count:varint  condition*  count:varint  mutation*

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * every replica. Thread-safe.
  *
  * <pre>
- * compressed = version:u8 (9)  length:u32  zstd-frame            (feature level 8)
+ * compressed = version:u8 (9)  length:u32  zstd-frame
  * </pre>
  *
  * <p>The frame holds an entry of {@link EntryCodec} with that length, and so with its checksum.

@@ -6,7 +6,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An atomic write whose data does not pass the log. Propose one only at feature level 3.
+ * An atomic write whose data does not pass the log.
  *
  * @param id random. The shard remembers it as a session, so a repeat is not applied again
  * @param table staged on the replicas under that id; null for none

@@ -22,8 +22,8 @@ import java.util.TreeMap;
  * <pre>
  * outcome  = 1:u8 version:varint                          (applied)
  *          | 2:u8 index:varint found-version:varint       (condition failed)
- *          | 3:u8 version:varint count:varint value:u64*  (counted; feature level 4)
- *          | 4:u8 index:varint fault:u8                   (rejected; feature level 4)
+ *          | 3:u8 version:varint count:varint value:u64*  (counted)
+ *          | 4:u8 index:varint fault:u8                   (rejected)
  * result   = outcome
  *          | 5:u8 counters (prepared) | 6:u8 floor:varint (refused) | 7:u8 outcome (repeated)
  *          | 8:u8 reads:varint (ended) | 9:u8 (locked) | 10:u8 (moved) | 11:u8 (session expired)

@@ -4,7 +4,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.router.Plural;
 import java.util.List;
 
-/** A change of the shards that a group carries. Propose one only at feature level 2. */
+/** A change of the shards that a group carries. */
 public sealed interface RosterChange {
   /** For an operator. It has no keys, which may be long or secret. */
   String describe();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param run equal in all stamps that one replica counts on from the same start
  * @param after how many stamps the shard had accepted at that start
  * @param millis the shard's time
- * @param origins take the place of the shard's; null keeps those. Needs feature level 6
+ * @param origins take the place of the shard's; null keeps those
  */
 public record TimeStamp(long run, long after, long millis, @Nullable WallOrigins origins) {
   public TimeStamp(long run, long after, long millis) {

@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@link Command} does for a transaction. All steps answer {@code Moved} unless the shard
- * holds their key. All but {@link Prepare} may come again and in any order. Propose one only at
- * feature level 6.
+ * holds their key. All but {@link Prepare} may come again and in any order.
  */
 public sealed interface TransactionStep {
   /** By which it finds its shard. */

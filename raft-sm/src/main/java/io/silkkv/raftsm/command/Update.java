@@ -3,10 +3,7 @@ package io.silkkv.raftsm.command;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 
-/**
- * An edit that depends on the shard's clock or data. Applying it yields a mutation or none. Propose
- * one only at feature level 4.
- */
+/** An edit that depends on the shard's clock or data. Applying it yields a mutation or none. */
 public sealed interface Update {
   /** About 140 years. Sums with the clock never overflow. */
   long MAX_LIFETIME_MILLIS = 1L << 42;
@@ -33,9 +30,7 @@ public sealed interface Update {
     }
   }
 
-  /**
-   * Sets the value of a key, which keeps its lifetime; an absent one gets none. From level 6 on.
-   */
+  /** Sets the value of a key, which keeps its lifetime; an absent one gets none. */
   record Replace(Slice key, Slice value) implements Update {}
 
   /** Gives a key a new lifetime; nothing when it is absent. */
@@ -57,9 +52,9 @@ public sealed interface Update {
   }
 
   /**
-   * Deletes a key if it has expired, so one that was renewed meanwhile stays. From level 7 on it
-   * may say what the leader has read. That never changes the outcome, but a replica whose memtables
-   * show no later write of the key need not read a file.
+   * Deletes a key if it has expired, so one that was renewed meanwhile stays. It may say what the
+   * leader has read. That never changes the outcome, but a replica whose memtables show no later
+   * write of the key need not read a file.
    *
    * @param expiresAt of the key at {@code sequence}; 0 when the leader does not say
    * @param sequence of the shard when the leader read the key

@@ -105,7 +105,7 @@ final class EntryApplier {
       LogEntry.Commands entry, Position at, long loggedBytes) {
     Map<Long, List<Command>> parts = new HashMap<>();
     if (!roster.founded()) {
-      // Also an empty entry moves the sessions' clock, as it does on nodes below level 2.
+      // Also an empty entry moves the sessions' clock, which the replay of an old log relies on.
       parts.put(roster.group(), new ArrayList<>());
     }
     for (ShardCommand each : entry.commands()) {

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the log alone, whatever the stores of a replica have or lack.
  *
  * <p>A group begins <em>solo</em>: it carries the shard of its own number, and every entry is a
- * step of that shard. So that shard's engine tells all of a solo roster, and nodes below feature
- * level 2 can be members.
+ * step of that shard. So that shard's engine tells all of a solo roster.
  *
  * <pre>
  * roster   = version:u8 (1)  group:varint  position  map-version:varint  changed-at:index

@@ -55,9 +55,6 @@ public interface Group {
   /** How commands wait for the log here. */
   WriteLanes lanes();
 
-  /** Bytes of log entries applied here since the start; only grows. */
-  long loggedBytes();
-
   /**
    * At the leader: completes when all that was committed before is applied; fails with {@link
    * io.silkkv.raftsm.ProposalException}.

@@ -11,7 +11,7 @@ import io.silkkv.raftsm.command.ByteWriter;
  * <pre>
  * write = 1:u8 key value expires-at:varint                (put)
  *       | 2:u8 key                                        (delete)
- *       | 3:u8 key value-bytes:varint expires-at:varint   (touch; feature level 7)
+ *       | 3:u8 key value-bytes:varint expires-at:varint   (touch)
  * </pre>
  *
  * @param value empty unless it is a put

@@ -289,7 +289,7 @@ class KvStateMachineTest {
     CompletableFuture<TermIndex> installed = install(50);
     assertThat(peers.requests()).containsExactly(new PlayedPeers.Request("n2", 49));
     assertThatThrownBy(() -> installed.get())
-        .hasRootCauseMessage("the copy of shard 7 ends before index 49");
+        .hasRootCauseMessage("the checkpoint of n2 ends at index 48, before 49");
   }
 
   @Test

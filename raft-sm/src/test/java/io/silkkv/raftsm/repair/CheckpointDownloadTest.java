@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -13,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -76,15 +78,19 @@ class CheckpointDownloadTest {
 
   @Test
   void whatTheNextLeaderAsksForIsNotDeleted() throws IOException {
+    CompletableFuture<Void> copied = new CompletableFuture<>();
+    peers.endCopiesWith(copied);
     var givenUp = download.start("n2", 10, false);
-    peers.awaitRequests(1);
+    peers.give(POSITION.term(), POSITION.index());
+    await().until(() -> peers.copies() == 1);
     download.leaderIs("n3");
     assertThat(givenUp).isCompletedExceptionally();
     passTheLimit();
     assertThat(files.exists(INCOMING)).isTrue();
 
+    copied.complete(null);
     assertThat(readyFrom("n3")).contains(POSITION);
-    assertThat(peers.requests()).hasSize(1);
+    assertThat(peers.copies()).isEqualTo(1);
   }
 
   private void passTheLimit() {

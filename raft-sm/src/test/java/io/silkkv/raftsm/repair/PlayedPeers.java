@@ -23,14 +23,17 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** Peers that give no roster, and whose checkpoints come when the test says so. Thread-safe. */
+/** Peers of a solo group, whose checkpoints come when the test says so. Thread-safe. */
 public final class PlayedPeers implements PeerCopies {
   private final EngineResources resources;
   private final List<Request> requests = new CopyOnWriteArrayList<>();
   private final BlockingQueue<LogPosition> answers = new LinkedBlockingQueue<>();
 
+  private final AtomicInteger copies = new AtomicInteger();
   private volatile LogPosition given;
+  private volatile CompletableFuture<Void> copiesEnd = CompletableFuture.completedFuture(null);
 
   /** What a replica asked for. */
   public record Request(String from, long minIndex) {}
@@ -45,6 +48,16 @@ public final class PlayedPeers implements PeerCopies {
 
   public void awaitRequests(int count) {
     await().pollInterval(Duration.ofMillis(5)).until(() -> requests.size() >= count);
+  }
+
+  /** From now on, the copy of a shard begins at once and ends with this. */
+  void endCopiesWith(CompletableFuture<Void> end) {
+    copiesEnd = end;
+  }
+
+  /** How many copies of shards have begun. */
+  int copies() {
+    return copies.get();
   }
 
   /** Answers the request that waits, or else the next. */
@@ -73,6 +86,8 @@ public final class PlayedPeers implements PeerCopies {
       long shardId, String peerId, long minIndex, Path incoming, boolean urgent)
       throws IOException, InterruptedException {
     resources.files().createDirectories(incoming);
+    copies.incrementAndGet();
+    copiesEnd.join();
 
     try (StorageEngine engine =
         Stores.lsm(resources)

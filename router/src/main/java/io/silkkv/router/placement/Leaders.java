@@ -23,19 +23,19 @@ final class Leaders {
   private static final int NODES_PER_MOVE = 8;
 
   private final Round round;
-  private final Set<String> slow;
+
   private final Duration unchanged;
 
   Leaders(Round round) {
     this.round = round;
-    this.slow = round.nodes.saying(NodeFigures::slow);
+
     this.unchanged = round.watch.sameLeaders(round.map());
   }
 
   /**
-   * Takes leaderships from nodes that should not lead, and tells whether there are any. Several go
-   * at once, because the clients of each suffer until it has left. Those that were refused in the
-   * last round wait a round if there are others: they must not keep them from leaving.
+   * Takes leaderships from nodes that are being drained, and tells whether there are any. Several
+   * go at once, because the clients of each suffer until it has left. Those that were refused in
+   * the last round wait a round if there are others: they must not keep them from leaving.
    */
   boolean evacuate() {
     Map<Long, String> leaders = leaders();
@@ -50,8 +50,7 @@ final class Leaders {
     }
     List<Move> moves = fresh.isEmpty() ? refused : fresh;
     for (Move each : moves.subList(0, Math.min(LEAVE_AT_ONCE, moves.size()))) {
-      String from = each.fromNode();
-      take(each, slow.contains(from) ? from + " is slow" : from + " is being drained");
+      take(each, each.fromNode() + " is being drained");
     }
     return !moves.isEmpty();
   }
@@ -59,9 +58,10 @@ final class Leaders {
   /** To a node of the best rank that can take it. */
   private @Nullable Move nextToLeave(Map<Long, String> leaders) {
     for (Rank worst : Rank.values()) {
-      Predicate<NodeFigures> able = node -> node.ready() && node.rank().compareTo(worst) <= 0;
-      Move move = LeaderBalance.next(round.map(), leaders, round.nodes.saying(able), slow);
-      if (move != null && mustLeave(move.fromNode())) {
+      Predicate<NodeFigures> able =
+          node -> node.ready() && !node.slow() && node.rank().compareTo(worst) <= 0;
+      Move move = LeaderBalance.next(round.map(), leaders, round.nodes.saying(able));
+      if (move != null && round.nodes.drains(move.fromNode())) {
         return move;
       }
     }
@@ -80,6 +80,8 @@ final class Leaders {
       return;
     }
     Map<Long, String> leaders = leaders();
+    // A slow node hands its leads over by itself.
+    leaders.values().removeAll(round.nodes.saying(NodeFigures::slow));
     Set<String> able = ranked(Rank.FIT, Rank.COLD);
     // A node that receives a copy has a busy disk, and often a cold JVM.
     able.removeIf(node -> round.layout.copiesTo(node) > 0);
@@ -100,14 +102,14 @@ final class Leaders {
     Set<String> cold = ranked(Rank.COLD, Rank.COLD_AND_STRAINED);
     Set<String> takers = new HashSet<>(able);
     takers.removeAll(cold);
-    Move toWarm = LeaderBalance.next(round.map(), leaders, takers, slow);
+    Move toWarm = LeaderBalance.next(round.map(), leaders, takers);
     if (toWarm != null || cold.isEmpty()) {
       return toWarm;
     }
     Map<Long, String> coldLeaders = new HashMap<>(leaders);
     coldLeaders.values().retainAll(cold);
     cold.retainAll(able);
-    return LeaderBalance.next(round.map(), coldLeaders, cold, slow);
+    return LeaderBalance.next(round.map(), coldLeaders, cold);
   }
 
   private Set<String> ranked(Rank... ranks) {
@@ -118,10 +120,6 @@ final class Leaders {
   private boolean hasLearnerCatchingUp(long shardId) {
     return Objects.requireNonNull(round.map().byId(shardId)).learners().stream()
         .anyMatch(learner -> round.nodes.says(learner.nodeId(), NodeFigures::ready));
-  }
-
-  private boolean mustLeave(String nodeId) {
-    return slow.contains(nodeId) || round.nodes.drains(nodeId);
   }
 
   /** By the first shard of their group, which is how a leadership is named. */

@@ -7,7 +7,7 @@ package io.silkkv.router.placement;
  * @param processors 0 when unknown
  * @param ready whether its replicas have caught up since its start
  * @param full whether its disk refuses writes
- * @param slow whether it is too slow to lead
+ * @param slow whether its disk or CPU is too slow for more work
  * @param rank as a successor of any leader
  * @param freeBytes {@link Long#MAX_VALUE} when unknown
  */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * They are heard in the order of urgency:
  *
  * <ol>
- *   <li>leaders leave slow and drained nodes
+ *   <li>leaders leave drained nodes
  *   <li>dead replicas are replaced, and groups grow to the replication factor
  *   <li>drained nodes are emptied
  *   <li>replicas are spread over zones, and surplus ones removed

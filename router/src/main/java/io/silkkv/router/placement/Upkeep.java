@@ -28,7 +28,7 @@ final class Upkeep {
     ShardMap map = round.map();
 
     ShardMap next =
-        Draining.toTargets(
+        Draining.next(
                 map,
                 (shard, from) -> target(round, shard, from),
                 round.nodes.silentFor(Nodes.GONE),

@@ -346,7 +346,7 @@ class PlacementTest {
   }
 
   @Test
-  void leadersSpreadWhileANodeIsDeadAndLeaveASlowOne() {
+  void leadersSpreadWhileANodeIsDead() {
     SimulatedCluster cluster = grown(4);
     cluster.down.add("n4");
     cluster.leaders.replaceAll(
@@ -356,10 +356,6 @@ class PlacementTest {
     assertThat(cluster.leaders.entrySet())
         .filteredOn(led -> led.getKey() != ShardMap.META_SHARD_ID && led.getValue().equals("n1"))
         .hasSizeLessThanOrEqualTo(2);
-
-    cluster.slow.add("n1");
-    cluster.round();
-    assertThat(cluster.leaders).doesNotContainValue("n1");
   }
 
   @Test

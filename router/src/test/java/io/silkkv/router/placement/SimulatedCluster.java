@@ -45,7 +45,6 @@ final class SimulatedCluster {
 
   final SimulatedData data;
   final Set<String> down = new HashSet<>();
-  final Set<String> slow = new HashSet<>();
 
   /** Nodes that answer, but none of whose replicas works. */
   final Set<String> broken = new HashSet<>();
@@ -256,7 +255,7 @@ final class SimulatedCluster {
                 processors,
                 true,
                 free <= 0,
-                slow.contains(id),
+                false,
                 Rank.FIT,
                 Math.max(0, free)));
       }

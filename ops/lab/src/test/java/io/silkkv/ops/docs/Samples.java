@@ -60,7 +60,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry(
                   "java-client.md#Install",
                   "writes to the user's Maven repository; -Doutside fills one of its own"),
-              entry("upgrade.md#Upgrade", "needs an installation under systemd"),
+              entry("upgrade.md#One node at a time", "needs an installation under systemd"),
               entry("three-machines.md#Install", "needs three machines"),
               entry("three-machines.md#Make certificates: sudo", "needs three machines"),
               entry("three-machines.md#Start", "needs three machines")));

@@ -209,12 +209,6 @@ class BenchAllCommandTest {
   }
 
   @Test
-  void aDeprecatedNameStandsForItsSuccessor() {
-    assertThat(run("--only=scheduler-16k")).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(err.toString(UTF_8)).contains("peaks: etcd is not");
-  }
-
-  @Test
   void aMissingMarkerIsToldBeforeAnythingRuns() throws IOException {
     change("docs/benchmarks.md", "bulk -->\nstale\n<!-- end -->", "bulk -->");
     assertThat(run("--only=speed")).isEqualTo(ExitCode.BAD_INPUT);

@@ -1,7 +1,5 @@
 package io.silkkv.raftsm.ratis.log;
 
-import io.silkkv.engine.api.LogPosition;
-
 /**
  * The last entry that a replica holds, in its log or in its engine.
  *
@@ -11,11 +9,6 @@ import io.silkkv.engine.api.LogPosition;
 public record LogEnd(long term, long index) {
   /** Before the first entry. */
   public static final LogEnd NONE = new LogEnd(0, -1);
-
-  /** The last entry in an engine's files. */
-  public static LogEnd of(LogPosition flushed) {
-    return new LogEnd(Math.max(0, flushed.term()), flushed.index());
-  }
 
   /** Whether a log that ends here lacks the other entry. A longer log of an older term does. */
   public boolean lacks(LogEnd other) {

@@ -252,7 +252,7 @@ public final class DockerCluster implements ChaosCluster {
     if (pid == null) {
       throw new IllegalStateException("node " + node + " was not started");
     }
-    // The container's first process is the launcher, unless its image is older than 0.5.0.
+    // The container's first process is the launcher.
     return ProcessHandle.of(pid).stream()
         .flatMap(ProcessHandle::children)
         .filter(child -> child.info().command().orElse("").endsWith("/java"))

@@ -6,7 +6,7 @@
 
   <groupId>io.silkkv</groupId>
   <artifactId>silkkv</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>SilkKV</name>
   <description>A sharded, Raft-replicated key-value store</description>

@@ -16,7 +16,7 @@ x-after-certs: &after-certs
 services:
   # Runs at every 'up'. No other container sees the keys of the CAs.
   certs:
-    image: ${SILKKV_IMAGE:-silkkv:0.5.0}
+    image: ${SILKKV_IMAGE:-silkkv:0.6.0}
     build:
       context: ../..
       dockerfile: ops/docker/Dockerfile

@@ -5,7 +5,7 @@
 #   SILKKV_IMAGE      an image that exists; otherwise it is built from the sources
 #   BASE_IMAGE, BUILD_IMAGE   what it is built on, see ops/docker/Dockerfile
 x-node: &node
-  image: ${SILKKV_IMAGE:-silkkv:0.5.0}
+  image: ${SILKKV_IMAGE:-silkkv:0.6.0}
   build:
     context: ../..
     dockerfile: ops/docker/Dockerfile

@@ -37,7 +37,7 @@ RUN /opt/silkkv/bin/silkkv archive || true
 ENV SILKKV_NODE_DATA_DIR=/var/lib/silkkv/data \
   SILKKV_NODE_LISTEN_HOST=0.0.0.0
 # ops/docker/build adds the build id. "docker run IMAGE --version" always shows both.
-ARG VERSION=0.5.0
+ARG VERSION=0.6.0
 LABEL org.opencontainers.image.title=SilkKV org.opencontainers.image.version=${VERSION}
 USER 7400:7400
 WORKDIR /var/lib/silkkv

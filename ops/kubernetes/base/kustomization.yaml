@@ -19,4 +19,4 @@ configMapGenerator:
 images:
   - name: silkkv
     newName: silkkv
-    newTag: 0.5.0
+    newTag: 0.6.0

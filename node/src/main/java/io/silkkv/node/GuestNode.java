@@ -99,7 +99,7 @@ public final class GuestNode implements AutoCloseable {
     }
   }
 
-  /** Like {@link #launch}, but returns when the node {@link #isReady}. */
+  /** Like {@link #launch}, but returns when the node is ready. */
   public static AutoCloseable start(
       Path file, List<String> overrides, CompletableFuture<String> fault)
       throws BindException, InterruptedException {

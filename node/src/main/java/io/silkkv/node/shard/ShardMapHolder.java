@@ -11,8 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The shard map that this node uses now. Readers take the reference and keep it for the whole call;
@@ -21,7 +19,6 @@ import org.slf4j.LoggerFactory;
  * been created with another one. Thread-safe.
  */
 public final class ShardMapHolder {
-  private static final Logger LOG = LoggerFactory.getLogger(ShardMapHolder.class);
 
   private final Object lock = new Object();
   private final List<Consumer<ShardMap>> listeners = new CopyOnWriteArrayList<>();

@@ -30,9 +30,6 @@ class ReplicaKeeperTest {
   private final FakeShard shard = new FakeShard(SHARD);
   private final List<String> done = new ArrayList<>();
 
-  /** Shards of which the node has files. */
-  private final Set<Long> withData = new HashSet<>();
-
   private final Set<Long> running = new HashSet<>();
   private final Set<Long> withFiles = new HashSet<>();
   private List<Long> kept = List.of();

@@ -63,7 +63,14 @@ public final class GuestNode implements AutoCloseable {
   /** The node's threads inherit the group. The JVM's own handler stays with its owner. */
   private KvNode startIn(UncaughtErrors.Group group, NodeConfig config, LongSupplier nanoTime) {
     FutureTask<KvNode> start = new FutureTask<>(() -> KvNode.start(config, faults, nanoTime));
-    Threads.thread(group, "silkkv-start", start).start();
+    Thread starter = Threads.thread(group, "silkkv-start", start);
+    starter.start();
+    try {
+      starter.join();
+    } catch (InterruptedException e) {
+      starter.interrupt();
+      Thread.currentThread().interrupt();
+    }
     try {
       // A node that is left half started could not be closed.
       return Objects.requireNonNull(Uninterruptibles.getUninterruptibly(start));
@@ -75,7 +82,8 @@ public final class GuestNode implements AutoCloseable {
   }
 
   /**
-   * Starts a node, and returns when its ports are open. It may need other nodes to become ready.
+   * Starts a node, and returns when its ports are open. At its first start it waits for the other
+   * founders, until it is interrupted.
    *
    * @param overrides {@code key=value}
    * @param fault is completed with the reason if the node stops itself

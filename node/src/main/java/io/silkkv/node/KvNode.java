@@ -3,6 +3,7 @@ package io.silkkv.node;
 import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.boot.AddressCheck;
+import io.silkkv.node.boot.Arrival;
 import io.silkkv.node.boot.Closers;
 import io.silkkv.node.boot.Host;
 import io.silkkv.node.boot.Listening;
@@ -17,6 +18,7 @@ import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.founding.FirstStart;
 import io.silkkv.node.output.StandardStreams;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.tls.TlsWatch;
@@ -26,6 +28,8 @@ import io.silkkv.node.transport.GrpcEndpoint;
 import io.silkkv.node.warmup.CompilerPriority;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -47,7 +51,8 @@ public final class KvNode implements AutoCloseable {
   private final NodeCore core;
 
   /**
-   * Starts a node; returns before it has caught up, see {@link #ready}.
+   * Starts a node; returns before it has caught up, see {@link #ready}. With an empty data
+   * directory it first waits for the other founders, until it is interrupted.
    *
    * @param nanoTime a clock that never goes back, in nanoseconds
    * @throws StartException when it cannot start, with what to do about it
@@ -87,7 +92,7 @@ public final class KvNode implements AutoCloseable {
   }
 
   private KvNode(
-      NodeConfig config,
+      NodeConfig given,
       FaultHandler faults,
       LongSupplier nanoTime,
       int warmUpMillis,
@@ -95,12 +100,15 @@ public final class KvNode implements AutoCloseable {
       Runnable warmedUp,
       Closers closers)
       throws IOException {
-    this.config = config;
     this.closers = closers;
-    Host.log(config);
-    machine = new LocalMachine(config, nanoTime, closers);
+    Host.log(given);
+    machine = new LocalMachine(given, nanoTime, closers);
     Host.smallness(machine.cpuLimit().getAsDouble()).ifPresent(LOG::warn);
-    EarlySteps early = new EarlySteps(warmUpMillis, locked, warmedUp);
+    EarlySteps early = new EarlySteps(given, warmUpMillis, locked, warmedUp);
+    // Nodes without a warm-up are those of trials and tests, whose start should be quick.
+    Duration quiet = warmUpMillis == 0 ? Duration.ZERO : FirstStart.QUIET;
+    config =
+        given.completed(Arrival.await(given, machine, quiet, early), given.self().id(), List.of());
     core = new NodeCore(config, machine, faults, closers, early);
     NodeMetrics metrics = closers.add("metrics", new NodeMetrics(core.replicas()));
     metrics.counter(
@@ -124,12 +132,14 @@ public final class KvNode implements AutoCloseable {
 
   /** Confined to the thread that starts the node. */
   private final class EarlySteps implements StartSteps {
+    private final NodeConfig given;
     private final int warmUpMillis;
     private final Runnable locked;
     private final Runnable warmedUp;
     private @Nullable AdminHttp http;
 
-    EarlySteps(int warmUpMillis, Runnable locked, Runnable warmedUp) {
+    EarlySteps(NodeConfig given, int warmUpMillis, Runnable locked, Runnable warmedUp) {
+      this.given = given;
       this.warmUpMillis = warmUpMillis;
       this.locked = locked;
       this.warmedUp = warmedUp;
@@ -138,9 +148,11 @@ public final class KvNode implements AutoCloseable {
     /** Liveness probes are answered during the rest of the start. */
     @Override
     public void locked() throws IOException {
-      http = closers.add("HTTP", startHttp());
-      http.allowHosts(config.get(Setting.NODE_HTTP_HOSTS));
-      locked.run();
+      if (http == null) {
+        http = closers.add("HTTP", startHttp(given));
+        http.allowHosts(given.get(Setting.NODE_HTTP_HOSTS));
+        locked.run();
+      }
     }
 
     @Override
@@ -152,14 +164,14 @@ public final class KvNode implements AutoCloseable {
     }
   }
 
-  private AdminHttp startHttp() throws IOException {
-    NodeAddress address = config.listen().http();
+  private AdminHttp startHttp(NodeConfig given) throws IOException {
+    NodeAddress address = given.listen().http();
     return Listening.on(
         "http-address",
         address,
         () ->
             AdminHttp.start(
-                address.toSocketAddress(), config.capacity().openFiles(), machine.tls()));
+                address.toSocketAddress(), given.capacity().openFiles(), machine.tls()));
   }
 
   /** From here on the node can be reached. */

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes and the proxy of one start of an {@link EmbeddedSilkKvCluster}. */
@@ -75,16 +75,29 @@ final class EmbeddedDeployment implements Deployment {
     }
   }
 
-  /** At the same time, because each node loads its classes. Waits for all, also after a failure. */
+  /**
+   * At the same time, because founders wait for each other. Waits for all; after a failure, it
+   * interrupts the rest.
+   */
   private void onAllNodes(Step step) throws Exception {
-    List<CompletableFuture<Optional<Exception>>> outcomes = new ArrayList<>();
+    List<Exception> failures = new CopyOnWriteArrayList<>();
+    List<Thread> threads = new ArrayList<>();
     nodes.forEach(
         (name, node) ->
-            outcomes.add(
-                CompletableFuture.supplyAsync(
-                    () -> failureOf(step, node),
-                    task -> new Thread(task, "silkkv-" + name).start())));
-    List<Exception> failures = outcomes.stream().flatMap(each -> each.join().stream()).toList();
+            threads.add(
+                new Thread(
+                    () ->
+                        failureOf(step, node)
+                            .ifPresent(
+                                failure -> {
+                                  failures.add(failure);
+                                  threads.forEach(Thread::interrupt);
+                                }),
+                    "silkkv-" + name)));
+    threads.forEach(Thread::start);
+    for (Thread thread : threads) {
+      thread.join();
+    }
     if (!failures.isEmpty()) {
       throw failures.get(0);
     }

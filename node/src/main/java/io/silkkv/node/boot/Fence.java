@@ -1,6 +1,5 @@
 package io.silkkv.node.boot;
 
-import io.grpc.Status;
 import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.fault.FaultHandler;
@@ -13,7 +12,6 @@ import io.silkkv.router.MapChanges;
 import io.silkkv.router.Moves;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.names.Addressee;
 import io.silkkv.v1.GetShardMapRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -51,7 +49,7 @@ public final class Fence {
     this.peerId = directory.identity().peerId();
     this.maps = maps;
     this.peers = peers;
-    this.foundings = new PeerFoundings(maps, peers);
+    this.foundings = new PeerFoundings(directory.identity().nodeId(), maps, peers);
   }
 
   /**
@@ -243,10 +241,6 @@ public final class Fence {
     return peers
         .shardMap(node.nodeId(), request.build(), SECONDS)
         .thenApply(response -> new Answer(node.nodeId(), MapChanges.read(known, response), false))
-        .exceptionallyCompose(
-            failure ->
-                Addressee.isWrongCluster(Status.trailersFromThrowable(failure))
-                    ? askForFounding(node)
-                    : CompletableFuture.completedFuture(new Answer(node.nodeId(), null, false)));
+        .exceptionallyCompose(failure -> askForFounding(node));
   }
 }

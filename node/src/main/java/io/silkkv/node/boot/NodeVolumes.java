@@ -83,17 +83,9 @@ public final class NodeVolumes {
     this.machine = machine;
     this.platform = machine.platform();
     this.closers = closers;
-    this.files = machine.mount(firstIo);
-    var owner = new DataDirectory.Owner(config.get(Setting.CLUSTER_ID), config.self().id());
-    this.data =
-        closers.add(
-            "data directory",
-            DataDirectory.open(
-                files,
-                config.get(Setting.NODE_DATA_DIR),
-                owner,
-                Options.claim(config),
-                platform::newId));
+
+    this.data = closers.add("data directory", Arrival.open(config, machine, firstIo));
+    this.files = data.mount();
     steps.locked();
     this.logs =
         closers.add(

@@ -26,6 +26,7 @@ import io.silkkv.router.tls.CredentialFileException;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.router.tls.TlsMode;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 
 /** Translates the configuration into the options of the node's parts. */
@@ -38,6 +39,11 @@ public final class Options {
         config.get(Setting.CLUSTER_SPLIT_AT).isEmpty()
             ? SplitPoints.evenly(config.get(Setting.CLUSTER_SHARDS))
             : SplitPoints.parse(config.get(Setting.CLUSTER_SPLIT_AT));
+    // Founders must derive the same groups, in whatever order they list each other. A node that
+    // joins
+    // may have the members of the meta group first.
+    Comparator<NodeInfo> order =
+        config.get(Setting.CLUSTER_JOIN) ? (a, b) -> 0 : Comparator.comparing(NodeInfo::nodeId);
     List<NodeInfo> nodes =
         config.get(Setting.CLUSTER_NODES).stream()
             .map(
@@ -47,6 +53,7 @@ public final class Options {
                         member.address().toString(),
                         member.raft().toString(),
                         member.http().toString()))
+            .sorted(order)
             .toList();
     int groups =
         GroupCount.wanted(
@@ -63,10 +70,12 @@ public final class Options {
 
   /** Whether an empty data directory may be used, and as whose. */
   static DataDirectory.Claim claim(NodeConfig config) {
-    if (config.get(Setting.CLUSTER_BOOTSTRAP)) {
-      return DataDirectory.Claim.FOUND;
+    if (config.get(Setting.CLUSTER_JOIN)) {
+      return DataDirectory.Claim.JOIN;
     }
-    return config.get(Setting.CLUSTER_JOIN) ? DataDirectory.Claim.JOIN : DataDirectory.Claim.REFUSE;
+    return config.get(Setting.CLUSTER_BOOTSTRAP)
+        ? DataDirectory.Claim.FOUND
+        : DataDirectory.Claim.REFUSE;
   }
 
   /** A node as the shard map should know it. */

@@ -108,7 +108,7 @@ public final class SeedDiscovery {
               + completed.get(Setting.CLUSTER_ID)
               + "; name a member of that one");
     }
-    if (stored == null && !config.get(Setting.CLUSTER_JOIN)) {
+    if (stored == null && Options.claim(config) == DataDirectory.Claim.REFUSE) {
       checkNew(map, completed);
     }
     checkAddresses(map, completed.self(), holders);

@@ -7,7 +7,10 @@ import java.io.IOException;
 public interface StartSteps {
   StartSteps NONE = new StartSteps() {};
 
-  /** The data directory is locked. What follows may take long, such as a move of the logs. */
+  /**
+   * The data directory is locked. What follows may take long, such as a move of the logs. May be
+   * called twice.
+   */
   default void locked() throws IOException {}
 
   /** All volumes are checked. No engine is open yet, and no other node has been called. */

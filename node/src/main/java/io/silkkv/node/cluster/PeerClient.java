@@ -18,8 +18,6 @@ import io.silkkv.v1.DelayReport;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.ExplainPlacementRequest;
 import io.silkkv.v1.FoundersGrpc;
-import io.silkkv.v1.FoundingBallot;
-import io.silkkv.v1.FoundingVote;
 import io.silkkv.v1.GetDelaysRequest;
 import io.silkkv.v1.GetFiguresRequest;
 import io.silkkv.v1.GetFiguresResponse;
@@ -27,6 +25,7 @@ import io.silkkv.v1.GetNodeStatusRequest;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.GetVitalsRequest;
+import io.silkkv.v1.Introduction;
 import io.silkkv.v1.JoinClusterRequest;
 import io.silkkv.v1.JoinClusterResponse;
 import io.silkkv.v1.NodeStatus;
@@ -61,9 +60,6 @@ public record PeerClient(NodeChannels channels) implements Peers {
       GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
   private static final GetShardMapRequest IDENTITY_ONLY =
       MapChanges.request(null).setIdentityOnly(true).build();
-
-  /** A vote waits for fsyncs. */
-  private static final long VOTE_SECONDS = 10;
 
   /** A transfer waits until the target has caught up. */
   private static final long TRANSFER_SECONDS = 15;
@@ -157,14 +153,23 @@ public record PeerClient(NodeChannels channels) implements Peers {
         .exceptionally(failure -> Optional.empty());
   }
 
-  /** Asks a founder of a new cluster for its vote on the founding id. */
-  public CompletableFuture<FoundingVote> vote(String nodeId, FoundingBallot ballot) {
+  /** Introduces this node to another. */
+  public CompletableFuture<Introduction> meet(String nodeId, Introduction own) {
     return call(
         nodeId,
         Link.SHORT,
         FoundersGrpc::newStub,
-        VOTE_SECONDS,
-        (stub, out) -> stub.vote(ballot, out));
+        SHORT_SECONDS,
+        (stub, out) -> stub.meet(own, out));
+  }
+
+  /** The same before this node has a shard map. */
+  public static CompletableFuture<Introduction> meet(
+      String nodeId, Channel channel, Introduction own) {
+    return call(
+        nodeId,
+        () -> FoundersGrpc.newStub(channel).withDeadlineAfter(SHORT_SECONDS, TimeUnit.SECONDS),
+        (stub, out) -> stub.meet(own, out));
   }
 
   /** Always completes; empty when the node does not answer. */

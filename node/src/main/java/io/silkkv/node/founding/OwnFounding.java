@@ -10,14 +10,10 @@ import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.storage.DataDirectoryException;
 import io.silkkv.node.storage.FoundingFile;
 import io.silkkv.router.NodeInfo;
-import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.FoundingBallot;
-import io.silkkv.v1.FoundingVote;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a node its founding id, once in the life of its data directory. Until then the node opens
- * no Raft group and reads nothing from the meta shard. It takes the id of the nodes that have a
- * shard map. If none answers, the founders of the meta group choose a new one.
+ * Gives a running node its founding id. Until then the node opens no Raft group and reads nothing
+ * from the meta shard. It has the id from its {@link FirstStart}, or else takes that of the nodes
+ * that have a shard map.
  *
  * <p>Its rounds do not overlap; all else is thread-safe.
  */
@@ -46,8 +42,7 @@ public final class OwnFounding {
   private final PeerClient peers;
   private final ControlLoop loop;
   private final Executor disk;
-  private final Acceptor acceptor;
-  private final Proposer proposer;
+  private final DataDirectory directory;
 
   /** Whether the directory had a shard map before this start. It may have lost it since. */
   private final boolean served;
@@ -57,6 +52,7 @@ public final class OwnFounding {
 
   // Below: written by one round at a time.
   private volatile CompletableFuture<Void> round = completedFuture(null);
+  private volatile FoundingFile stored;
   private volatile String awaited = NO_MAP;
   private volatile boolean open;
 
@@ -71,25 +67,25 @@ public final class OwnFounding {
     this.loop = loop;
     this.disk = loop.lane();
     this.served = directory.hasServed();
-    this.acceptor = new Acceptor(directory, read(directory), () -> served || maps.confirmed());
-    this.proposer = new Proposer(this::vote, loop.platform());
+    this.directory = directory;
+    this.stored = read();
     if (maps.confirmed()) {
       keep(maps.map().foundingId());
       this.startedBefore = Set.of();
       return;
     }
-    UUID stored = acceptor.stored().id();
-    if (stored != null) {
-      maps.belongTo(stored);
+    UUID id = stored.id();
+    if (id != null) {
+      maps.belongTo(id);
     }
     Survey survey = survey().join();
-    this.startedBefore = stored == null ? Set.of() : survey.startedGroups(node -> true);
-    if (stored == null) {
+    this.startedBefore = id == null ? Set.of() : survey.startedGroups(node -> true);
+    if (id == null) {
       follow(survey);
     }
   }
 
-  private FoundingFile read(DataDirectory directory) throws IOException {
+  private FoundingFile read() throws IOException {
     try {
       return FoundingFile.read(directory);
     } catch (DataDirectoryException damaged) {
@@ -103,7 +99,7 @@ public final class OwnFounding {
   /** The stored shard map has the id too, so a full disk is no reason not to start. */
   private void keep(UUID id) {
     try {
-      acceptor.belongTo(id, acceptor.stored().started());
+      store(id, stored.started());
     } catch (UncheckedIOException e) {
       LOG.warn("cannot store the founding id; the next start tries again", e);
     }
@@ -133,7 +129,7 @@ public final class OwnFounding {
   private CompletableFuture<Void> round(Consumer<Set<Long>> groups) {
     CompletableFuture<Void> found =
         maps.foundingId() == null
-            ? survey().thenComposeAsync(this::find, disk)
+            ? survey().thenAcceptAsync(this::follow, disk)
             : completedFuture(null);
     return found
         .thenRunAsync(
@@ -154,7 +150,7 @@ public final class OwnFounding {
     Set<Long> started = new TreeSet<>();
     if (!maps.confirmed()
         && maps.map().nodes().stream().map(NodeInfo::peerId).anyMatch(peerId::equals)) {
-      started.addAll(acceptor.stored().started());
+      started.addAll(stored.started());
       started.addAll(startedBefore);
     }
     groups.accept(started);
@@ -166,32 +162,8 @@ public final class OwnFounding {
         peers, maps.map().nodes().stream().filter(node -> !node.nodeId().equals(nodeId)).toList());
   }
 
-  private CompletableFuture<Void> find(Survey survey) {
-    boolean exists =
-        served
-            || !survey.largestFoundings().isEmpty()
-            || !survey.startedGroups(node -> true).isEmpty();
-    List<String> voters = maps.map().meta().replicas().stream().map(ReplicaRef::peerId).toList();
-    if (exists || !voters.contains(peerId)) {
-      follow(survey);
-      return completedFuture(null);
-    }
-    // The peer id of a founder is its node id.
-    List<String> up =
-        voters.stream().filter(voter -> voter.equals(nodeId) || survey.knows(voter)).toList();
-    int majority = voters.size() / 2 + 1;
-    if (up.size() < majority) {
-      await("a new cluster needs " + majority + " of the nodes " + String.join(", ", voters));
-      return completedFuture(null);
-    }
-    return proposer
-        .attempt(up, majority)
-        .thenAcceptAsync(chosen -> chosen.ifPresent(id -> belongTo(id, Set.of())), disk);
-  }
-
   /**
-   * A founder that finds its cluster there is late, or has lost its disk. It must not vote in the
-   * groups that have started. If it is only late, those had a majority without it.
+   * A peer of the first map must not vote in the groups that have started: it may have lost files.
    */
   private void follow(Survey survey) {
     Map<UUID, Set<String>> foundings = survey.largestFoundings();
@@ -214,12 +186,6 @@ public final class OwnFounding {
     await(NO_MAP);
   }
 
-  private CompletableFuture<FoundingVote> vote(String founder, FoundingBallot ballot) {
-    return founder.equals(nodeId)
-        ? CompletableFuture.supplyAsync(() -> acceptor.vote(ballot), disk)
-        : peers.vote(founder, ballot);
-  }
-
   private void await(String why) {
     if (!why.equals(awaited)) {
       awaited = why;
@@ -228,9 +194,21 @@ public final class OwnFounding {
   }
 
   private void belongTo(UUID id, Set<Long> started) {
-    acceptor.belongTo(id, started);
+    store(id, started);
     maps.belongTo(id);
     LOG.info("belongs to founding {} of its cluster", id);
+  }
+
+  private void store(UUID id, Set<Long> started) {
+    FoundingFile next = stored.belongingTo(id, started);
+    try {
+      if (!next.equals(stored)) {
+        next.write(directory);
+        stored = next;
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Whether the first groups are open, so that the node may read the meta shard. */
@@ -243,8 +221,8 @@ public final class OwnFounding {
     return open && maps.foundingId() != null ? "" : awaited;
   }
 
-  /** What the other founders call. */
+  /** What nodes with empty data directories call. */
   public BindableService service() {
-    return acceptor;
+    return Lobby.service(caller -> Introductions.of(nodeId, maps));
   }
 }

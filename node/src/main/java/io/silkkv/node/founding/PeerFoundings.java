@@ -31,6 +31,7 @@ public final class PeerFoundings implements FoundingCheck {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerFoundings.class);
 
+  private final String nodeId;
   private final ShardMapHolder maps;
   private final PeerClient peers;
 
@@ -40,7 +41,8 @@ public final class PeerFoundings implements FoundingCheck {
   /** The versions of those that are too old, by peer id. */
   private final Map<String, String> tooOld = new ConcurrentHashMap<>();
 
-  public PeerFoundings(ShardMapHolder maps, PeerClient peers) {
+  public PeerFoundings(String nodeId, ShardMapHolder maps, PeerClient peers) {
+    this.nodeId = nodeId;
     this.maps = maps;
     this.peers = peers;
   }
@@ -66,7 +68,13 @@ public final class PeerFoundings implements FoundingCheck {
     return peers
         .foundingId(node.nodeId())
         .thenCompose(
-            answer -> answer.map(theirs -> note(node, theirs)).orElse(completedFuture(false)));
+            answer -> answer.map(theirs -> note(node, theirs)).orElseGet(() -> claim(node)));
+  }
+
+  /** A member that has lost its disk must learn that its cluster exists, whatever it lists. */
+  private CompletableFuture<Boolean> claim(NodeInfo silent) {
+    var unused = peers.meet(silent.nodeId(), Introductions.of(nodeId, maps));
+    return completedFuture(false);
   }
 
   private CompletableFuture<Boolean> note(NodeInfo node, UUID theirs) {

@@ -50,6 +50,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataDirectory implements MeasuredDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
+  /** Stands for the cluster id until a node knows it. */
+  public static final UUID NO_CLUSTER = new UUID(0, 0);
+
   static final String LOCK_FILE = "LOCK";
   static final String IDENTITY_FILE = "IDENTITY";
   static final String SHARD_MAP_FILE = "SHARD_MAP";
@@ -68,7 +72,7 @@ public final class DataDirectory implements MeasuredDirectory {
   private final Path root;
   private final Closeable lock;
 
-  /** Changed only by a recovery, while no node runs. */
+  /** Changed only by a first start and by a recovery, while no node runs. */
   private volatile Identity identity;
 
   private DataDirectory(Mount fileSystem, Path root, Closeable lock, Identity identity) {
@@ -81,16 +85,16 @@ public final class DataDirectory implements MeasuredDirectory {
   /**
    * Whose directory it should be.
    *
-   * @param clusterId identity of the cluster
+   * @param clusterId identity of the cluster; null for any
    * @param nodeId name of the node
    */
-  public record Owner(UUID clusterId, String nodeId) {}
+  public record Owner(@Nullable UUID clusterId, String nodeId) {}
 
   /** Whether an empty directory may be used, and as whose. */
   public enum Claim {
     /** Not at all: it is a lost one. */
     REFUSE,
-    /** By a founding node of a new cluster, whose peer id is its node id. */
+    /** By a node that may found a cluster. If it does, its peer id is its node id. */
     FOUND,
     /** By a new peer of a cluster that exists. */
     JOIN
@@ -186,6 +190,25 @@ public final class DataDirectory implements MeasuredDirectory {
   /** Whether a shard map was ever stored in it. */
   public synchronized boolean hasServed() throws IOException {
     return Ownership.hasServed(fileSystem, root);
+  }
+
+  /** Whether it has never held a shard map or a replica. */
+  public synchronized boolean isBlank() throws IOException {
+    return !hasServed() && !Ownership.hasContent(fileSystem, root);
+  }
+
+  /** Durably gives it another identity; it must hold no replica. */
+  public synchronized void assume(Identity next) throws IOException {
+    replace(
+        fileSystem, root, IDENTITY_FILE, next.format(isSpread()).getBytes(StandardCharsets.UTF_8));
+    identity = next;
+  }
+
+  /** Makes a blank directory that of a new peer, if it was claimed for a founder. */
+  public synchronized void stopFounding(UUID random) throws IOException {
+    if (identity.isFounder()) {
+      assume(Identity.ofNewPeer(identity.clusterId(), identity.nodeId(), random));
+    }
   }
 
   /** Whether its format is the one with tables on other volumes. */
@@ -324,10 +347,7 @@ public final class DataDirectory implements MeasuredDirectory {
         replace(fileSystem, keep, name, old);
       }
     }
-    Identity next = new Identity(identity.clusterId(), identity.nodeId(), peerId);
-    replace(
-        fileSystem, root, IDENTITY_FILE, next.format(isSpread()).getBytes(StandardCharsets.UTF_8));
-    identity = next;
+    assume(new Identity(identity.clusterId(), identity.nodeId(), peerId));
   }
 
   /** The directory is a member of the recovered cluster. */

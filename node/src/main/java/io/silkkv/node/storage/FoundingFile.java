@@ -3,6 +3,8 @@ package io.silkkv.node.storage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,26 +14,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * To which founding of its cluster a data directory belongs, and what its node has promised while
- * the founders chose. It is durable before the node opens its first Raft group.
+ * To which founding of its cluster a data directory belongs, and what its node has said to the
+ * other founders. It is durable before the node opens its first Raft group.
  *
  * <pre>
- * silkkv-founding 1
- * promised NUMBER
- * accepted NUMBER
- * proposal UUID         absent until a ballot is accepted
- * id UUID               absent until the node has its founding id
- * started GROUP,GROUP   absent if there are none
+ * silkkv-founding 2
+ * ticket UUID
+ * proposals UUID,UUID
+ * id UUID
+ * started GROUP,GROUP
  * </pre>
  *
- * @param promised the highest ballot that this founder has seen; 0 for none
- * @param accepted the ballot that has brought the proposal
+ * A line without a value is absent. Format 1 has ballots in the place of the ticket and the
+ * proposals; they are ignored.
+ *
+ * @param ticket tells this directory from any other that the node has had, or will have
+ * @param proposals the founding ids to which the node has agreed, oldest first
  * @param started the groups that had started without it when the node learned its founding id
  */
 public record FoundingFile(
-    long promised, long accepted, @Nullable UUID proposal, @Nullable UUID id, Set<Long> started) {
+    @Nullable UUID ticket, List<UUID> proposals, @Nullable UUID id, Set<Long> started) {
   /** Of a directory without the file. */
-  public static final FoundingFile NONE = new FoundingFile(0, 0, null, null, Set.of());
+  public static final FoundingFile NONE = new FoundingFile(null, List.of(), null, Set.of());
 
   private static final String NAME = "FOUNDING";
   private static final String MAGIC = "silkkv-founding";
@@ -46,18 +50,14 @@ public record FoundingFile(
     }
     Map<String, String> fields = Fields.parse(new String(stored, UTF_8));
     try {
-      if (!"1".equals(fields.get(MAGIC))) {
-        throw new IllegalArgumentException("it does not begin with '" + MAGIC + " 1'");
+      if (!fields.getOrDefault(MAGIC, "").matches("[12]")) {
+        throw new IllegalArgumentException("it does not begin with '" + MAGIC + " 2'");
       }
       return new FoundingFile(
-          Long.parseLong(fields.getOrDefault("promised", "")),
-          Long.parseLong(fields.getOrDefault("accepted", "")),
-          uuid(fields.get("proposal")),
+          uuid(fields.get("ticket")),
+          items(fields.get("proposals")).map(UUID::fromString).toList(),
           uuid(fields.get("id")),
-          Stream.ofNullable(fields.get("started"))
-              .flatMap(groups -> Stream.of(groups.split(",", -1)))
-              .map(Long::valueOf)
-              .collect(Collectors.toUnmodifiableSet()));
+          items(fields.get("started")).map(Long::valueOf).collect(Collectors.toUnmodifiableSet()));
     } catch (IllegalArgumentException e) {
       throw new DataDirectoryException(
           DataDirectoryException.Kind.CORRUPT,
@@ -72,17 +72,18 @@ public record FoundingFile(
     return text == null ? null : UUID.fromString(text);
   }
 
+  private static Stream<String> items(@Nullable String text) {
+    return text == null ? Stream.empty() : Stream.of(text.split(",", -1));
+  }
+
   /** Durably replaces the directory's file. */
   public void write(DataDirectory directory) throws IOException {
-    String groups =
-        new TreeSet<>(started).stream().map(String::valueOf).collect(Collectors.joining(","));
     String text =
-        line(MAGIC, 1)
-            + line("promised", promised)
-            + line("accepted", accepted)
-            + line("proposal", proposal)
+        line(MAGIC, 2)
+            + line("ticket", ticket)
+            + list("proposals", proposals)
             + line("id", id)
-            + line("started", started.isEmpty() ? null : groups);
+            + list("started", new TreeSet<>(started));
     directory.writeFile(NAME, text.getBytes(UTF_8));
   }
 
@@ -90,18 +91,25 @@ public record FoundingFile(
     return value == null ? "" : name + " " + value + "\n";
   }
 
-  /** The same with a promise. */
-  public FoundingFile promising(long ballot) {
-    return new FoundingFile(ballot, accepted, proposal, id, started);
+  private static String list(String name, Collection<?> values) {
+    String text = values.stream().map(String::valueOf).collect(Collectors.joining(","));
+    return line(name, values.isEmpty() ? null : text);
   }
 
-  /** The same with an accepted proposal. */
-  public FoundingFile accepting(long ballot, UUID proposed) {
-    return new FoundingFile(ballot, ballot, proposed, id, started);
+  /** The same with a ticket. */
+  public FoundingFile holding(UUID newTicket) {
+    return new FoundingFile(newTicket, proposals, id, started);
+  }
+
+  /** The same with this as its latest proposal. */
+  public FoundingFile proposing(UUID proposal) {
+    Stream<UUID> others = proposals.stream().filter(each -> !each.equals(proposal));
+    return new FoundingFile(
+        ticket, Stream.concat(others, Stream.of(proposal)).toList(), id, started);
   }
 
   /** The same with the founding id. */
   public FoundingFile belongingTo(UUID foundingId, Set<Long> startedGroups) {
-    return new FoundingFile(promised, accepted, proposal, foundingId, Set.copyOf(startedGroups));
+    return new FoundingFile(ticket, proposals, foundingId, Set.copyOf(startedGroups));
   }
 }

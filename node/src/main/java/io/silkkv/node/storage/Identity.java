@@ -3,6 +3,7 @@ package io.silkkv.node.storage;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who owns a data directory. Stored as text lines, so that a person can read it:
@@ -29,6 +30,16 @@ public record Identity(UUID clusterId, String nodeId, String peerId) {
   static final String SPREAD = MAGIC + " 2\n";
 
   static final String SERVED = "served\n";
+
+  /** That of a directory which joins a cluster. */
+  public static Identity ofNewPeer(UUID clusterId, String nodeId, UUID random) {
+    return new Identity(clusterId, nodeId, nodeId + "-" + random.toString().substring(0, 8));
+  }
+
+  /** Whether the directory has founded its cluster, or is about to. */
+  public boolean isFounder() {
+    return peerId.equals(nodeId);
+  }
 
   String format(boolean spread) {
     return MAGIC
@@ -80,9 +91,12 @@ public record Identity(UUID clusterId, String nodeId, String peerId) {
             + " peer (cluster.join=true)");
   }
 
-  /** Whether both are the same node of the same cluster, perhaps with another disk. */
-  public boolean sameNode(UUID cluster, String node) {
-    return clusterId.equals(cluster) && nodeId.equals(node);
+  /**
+   * Whether both are the same node of the same cluster, perhaps with another disk. Null is any
+   * cluster.
+   */
+  public boolean sameNode(@Nullable UUID cluster, String node) {
+    return (cluster == null || clusterId.equals(cluster)) && nodeId.equals(node);
   }
 
   @Override

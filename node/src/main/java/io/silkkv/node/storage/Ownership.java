@@ -18,16 +18,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Whose a locked {@link DataDirectory} is, and whether a node may start in it. */
 final class Ownership {
-  private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
 
   private static final Set<String> REPLICA_DIRECTORIES =
       Set.of("raft", "raft-removed", "shards", "witness");
@@ -53,13 +51,12 @@ final class Ownership {
                 + found
                 + ", but this is node "
                 + owner.nodeId()
-                + " of cluster "
-                + owner.clusterId()
+                + (owner.clusterId() == null ? "" : " of cluster " + owner.clusterId())
                 + "; point node.data-dir at this node's own directory");
       }
       checkRecovery(fileSystem, root);
       if (hasServed(fileSystem, root)) {
-        checkServed(fileSystem, root, claim);
+        checkServed(fileSystem, root);
       }
       return found;
     }
@@ -82,17 +79,14 @@ final class Ownership {
           DataDirectoryException.Kind.WIPED,
           "data directory "
               + root
-              + " is empty and cluster.bootstrap is false. A node that lost its disk must not"
-              + " rejoin under its old name, because it may have promised votes and writes that it"
-              + " no longer knows. Restore the directory, or set cluster.join=true to make it a new"
-              + " member that gets its data from the others, or cluster.bootstrap=true if this is"
-              + " the first start of a new cluster");
+              + " is empty. If its volume is not mounted, mount it. Otherwise set cluster.bootstrap=true:"
+              + " the node then joins the cluster of the nodes in cluster.nodes, or founds it with them if all are empty");
     }
-    String peerId =
+    UUID cluster = Objects.requireNonNullElse(owner.clusterId(), DataDirectory.NO_CLUSTER);
+    Identity claimed =
         claim == Claim.FOUND
-            ? owner.nodeId()
-            : owner.nodeId() + "-" + ids.get().toString().substring(0, 8);
-    Identity claimed = new Identity(owner.clusterId(), owner.nodeId(), peerId);
+            ? new Identity(cluster, owner.nodeId(), owner.nodeId())
+            : Identity.ofNewPeer(cluster, owner.nodeId(), ids.get());
     replace(
         fileSystem, root, IDENTITY_FILE, claimed.format(false).getBytes(StandardCharsets.UTF_8));
     return claimed;
@@ -139,23 +133,22 @@ final class Ownership {
         .endsWith(Identity.SERVED);
   }
 
-  /** With a shard map or a trace of its replicas, a node finds out by itself what it has lost. */
-  private static void checkServed(FileSystem fileSystem, Path root, Claim claim)
-      throws IOException {
+  /** Whether it has a shard map, or a trace of a replica. */
+  static boolean hasContent(FileSystem fileSystem, Path root) throws IOException {
     List<String> contents = contents(fileSystem, root);
-    if (!contents.contains(SHARD_MAP_FILE) && Collections.disjoint(contents, REPLICA_DIRECTORIES)) {
+    return contents.contains(SHARD_MAP_FILE)
+        || !Collections.disjoint(contents, REPLICA_DIRECTORIES);
+  }
+
+  /** With some content, a node finds out by itself what it has lost. */
+  private static void checkServed(FileSystem fileSystem, Path root) throws IOException {
+    if (!hasContent(fileSystem, root)) {
       throw new DataDirectoryException(
           DataDirectoryException.Kind.WIPED,
           "data directory "
               + root
               + " has lost its shard map and all its replicas. Restore it, or move it away and"
               + " start this node as a new peer (cluster.join=true)");
-    }
-    if (claim == Claim.FOUND) {
-      LOG.warn(
-          "cluster.bootstrap is still true. Turn it off: if {} is ever lost, this node could"
-              + " vote as if it had never promised anything",
-          root);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.silkkv.node.warmup;
 
 import io.silkkv.node.config.Capacity;
+import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.raftsm.runtime.Threads;
@@ -17,8 +18,10 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -46,7 +49,7 @@ final class TrialCluster implements AutoCloseable {
 
   private final Path directory;
   private final List<String> addresses = new ArrayList<>();
-  private final List<WarmUp.Started> nodes = new ArrayList<>();
+  private final List<WarmUp.Started> nodes = new CopyOnWriteArrayList<>();
 
   TrialCluster(Path directory) {
     this.directory = directory;
@@ -56,24 +59,43 @@ final class TrialCluster implements AutoCloseable {
   boolean start(WarmUp.Starter starter, BooleanSupplier over)
       throws IOException, InterruptedException {
     Path file = Files.writeString(directory.resolve("node.yaml"), configuration());
-    for (int node = 0; node < NODES && !over.getAsBoolean(); node++) {
+    List<NodeConfig> configs = new ArrayList<>();
+    for (int node = 0; node < NODES; node++) {
       List<String> own = new ArrayList<>(SETTINGS);
       own.add("node.id=" + NAME + node);
       own.add("node.data-dir=" + directory.resolve(NAME + node));
-      // A fault ends the trial's calls, and not the process.
-      FaultHandler faults = new FaultHandler(exitCode -> {});
-      nodes.add(starter.start(NodeConfigLoader.load(file, Map.of(), own, CAPACITY), faults));
+      configs.add(NodeConfigLoader.load(file, Map.of(), own, CAPACITY));
     }
+    // Together, because founders wait for each other.
     CountDownLatch ready = new CountDownLatch(NODES);
-    for (WarmUp.Started node : nodes) {
-      var unused = node.ready().thenRun(ready::countDown);
-    }
-    while (!ready.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-      if (over.getAsBoolean()) {
-        return false;
+    ExecutorService starts = Threads.onDemand(Threads.named("silkkv-warm-up"));
+    // A fault ends the trial's calls, and not the process.
+    List<CompletableFuture<Void>> started =
+        configs.stream()
+            .map(
+                config ->
+                    CompletableFuture.runAsync(
+                        () -> {
+                          WarmUp.Started node =
+                              starter.start(config, new FaultHandler(exitCode -> {}));
+                          nodes.add(node);
+                          var unused = node.ready().thenRun(ready::countDown);
+                        },
+                        starts))
+            .toList();
+    try {
+      while (!ready.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        started.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
+        if (over.getAsBoolean()) {
+          return false;
+        }
       }
+      return true;
+    } finally {
+      starts.shutdownNow();
+      // Each node that still starts must be closed.
+      started.forEach(start -> start.exceptionally(interrupted -> null).join());
     }
-    return true;
   }
 
   private String configuration() throws IOException {

@@ -88,7 +88,7 @@ class AccessControlTest {
       watcher silkkv.v1.Diagnostics/ GetRecording
       node silkkv.v1.Console/ GetVitals
       node silkkv.v1.PeerHealth/ GetDelays
-      node silkkv.v1.Founders/ Vote
+      node silkkv.v1.Founders/ Meet
       nobody grpc.health.v1.Health/ Check Watch
       nobody grpc.reflection.v1.ServerReflection/ ServerReflectionInfo
       ann silkkv.v1.Kv/ Get BatchGet Write Commit SnapshotGet Scan Stream

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /** Whole nodes in this JVM that require TLS, numbered from 0. */
@@ -73,15 +74,19 @@ final class SecureNodes implements AutoCloseable {
               .formatted(i, address(i, 0), address(i, 1), address(i, 2)));
     }
     Path file = Files.writeString(dir.resolve("node.yaml"), yaml);
-    for (int i = 0; i < count; i++) {
-      List<String> all = new ArrayList<>(List.of(settings));
-      all.addAll(List.of("node.id=n" + i, "node.data-dir=" + data(i)));
-      running.add(
-          KvNode.start(
-              NodeConfigLoader.load(file, Map.of(), all, Capacity.SMALL),
-              new FaultHandler(code -> {}),
-              System::nanoTime));
-    }
+    KvNode[] started = new KvNode[count];
+    Together.all(
+        IntStream.range(0, count).boxed().toList(),
+        i -> {
+          List<String> all = new ArrayList<>(List.of(settings));
+          all.addAll(List.of("node.id=n" + i, "node.data-dir=" + data(i)));
+          started[i] =
+              KvNode.start(
+                  NodeConfigLoader.load(file, Map.of(), all, Capacity.SMALL),
+                  new FaultHandler(code -> {}),
+                  System::nanoTime);
+        });
+    running.addAll(List.of(started));
     for (KvNode node : running) {
       node.ready().get();
     }

@@ -7,22 +7,28 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.ShardReplica;
+import io.silkkv.raftsm.sim.Disk;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.WriteRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster is founded under faults, and takes writes. Then two of its three nodes lose their disks
- * while the third is away, and start as founders again. The old node comes back at any moment:
- * before they have met, while they choose, or long after. Faults strike all the while.
+ * A cluster is founded under faults, from lists in any order, of which one may be wrong at first.
+ * It takes writes. Then one, two or all of its nodes lose their disks, and start with the same
+ * configuration. Faults strike all the while.
  */
 final class FoundingSimulation {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -31,94 +37,181 @@ final class FoundingSimulation {
   private static final String NEW = "new";
   private static final long DATA_SHARD = 2;
 
-  /** How a run ended. */
-  record Outcome(boolean foundedAgain, List<String> findings) {}
+  /** What happens besides the faults. */
+  enum Story {
+    LISTS_DIFFER,
+    ONE_DISK_LOST,
+    TWO_DISKS_LOST,
+    ALL_DISKS_LOST
+  }
 
+  private final Set<UUID> foundings = new HashSet<>();
   private final World world;
   private final SimulatedCluster cluster;
   private final SimulatedNode old;
-  private final List<SimulatedNode> wiped;
+  private final List<SimulatedNode> others;
 
   private @Nullable UUID first;
   private String value = OLD;
   private int acknowledged;
   private boolean calm;
 
-  private FoundingSimulation(World world) {
+  private FoundingSimulation(World world, int nodes) {
     this.world = world;
     this.cluster =
-        new SimulatedCluster(world, Layout.manual(3, List.of(), 1, EngineOptions.DEFAULTS));
+        new SimulatedCluster(world, Layout.manual(nodes, List.of(), 1, EngineOptions.DEFAULTS));
     cluster.diskLatency = world.between(0, 2);
+    for (SimulatedNode node : cluster.nodes) {
+      node.listed = new ArrayList<>(node.listed);
+      Collections.shuffle(node.listed, new Random(world.random().nextLong()));
+    }
     this.old = world.any(cluster.nodes);
-    this.wiped = cluster.nodes.stream().filter(node -> !node.equals(old)).toList();
+    this.others = cluster.nodes.stream().filter(node -> !node.equals(old)).toList();
   }
 
   /**
+   * Returns the findings.
+   *
    * @param reader gets the trace and the nodes' logs; null for none
    */
-  static Outcome run(long seed, @Nullable Consumer<String> reader) {
+  static List<String> run(long seed, Story story, @Nullable Consumer<String> reader) {
     World world = new World(seed, reader == null ? line -> {} : reader);
     ProductLog log = new ProductLog(world, reader != null);
     try {
-      FoundingSimulation simulation = new FoundingSimulation(world);
-      simulation.found();
-      return new Outcome(world.findings().isEmpty() && simulation.foundAgain(), world.findings());
+      boolean many = story == Story.LISTS_DIFFER && world.random().nextBoolean();
+      new FoundingSimulation(world, many ? 5 : 3).tell(story);
+      return world.findings();
     } finally {
       log.close();
     }
   }
 
-  private void found() {
+  private void tell(Story story) {
     world.every(() -> world.between(1, 300), this::put);
     world.every(() -> world.between(1, 3_000), this::strike);
+    world.every(() -> Duration.ofMillis(100), this::checkOneFounding);
+    if (story == Story.LISTS_DIFFER) {
+      disagree();
+    }
+    found();
+    if (!world.findings().isEmpty()) {
+      return;
+    }
+    switch (story) {
+      case LISTS_DIFFER -> {}
+      case ONE_DISK_LOST -> replaceOne();
+      case TWO_DISKS_LOST -> loseTwo();
+      case ALL_DISKS_LOST -> foundAgain();
+    }
+  }
+
+  /** One node lacks another in its list, or lists only itself. Later that is put right. */
+  private void disagree() {
+    List<String> right = old.listed;
+    String lacking = world.any(others).name;
+    boolean alone = world.random().nextBoolean();
+    old.listed =
+        right.stream()
+            .filter(node -> node.equals(old.name) || !(alone || node.equals(lacking)))
+            .toList();
+    world.run(world.between(0, 20_000));
+    heal();
+    await(
+        "a message with both lists",
+        () ->
+            cluster.nodes.stream()
+                .map(node -> node.obstacle() + node.lastWords())
+                .anyMatch(said -> said.contains("this node lists")));
+    if (others.stream().anyMatch(node -> founding(node).isPresent())) {
+      world.found("a cluster was founded from lists that differ");
+    }
+    old.listed = right;
+    old.wipe();
+    cluster.forgetFounding();
+    foundings.clear();
+    acknowledged = 0;
+    calm = false;
+  }
+
+  private void checkOneFounding() {
+    cluster.nodes.forEach(
+        node -> founding(node).filter(id -> !id.equals(first)).ifPresent(foundings::add));
+    if (foundings.size() > 1) {
+      world.found("there are the foundings " + foundings);
+    }
+  }
+
+  private void found() {
     world.run(world.between(0, 10_000));
     heal();
     int wanted = world.random().nextInt(1, 60);
     await(
         "one cluster",
-        () -> acknowledged >= wanted && cluster.weakness().isEmpty() && OLD.equals(stored(old)));
-    first = cluster.map().foundingId();
+        () ->
+            acknowledged >= wanted
+                && cluster.weakness().isEmpty()
+                && (cluster.nodes.size() > 3 || OLD.equals(stored(old))));
   }
 
-  /** Returns whether the wiped nodes have founded a cluster, and not joined the old one. */
-  private boolean foundAgain() {
-    Duration absence = world.between(0, world.any(List.of(4_000, 10_000, 40_000)));
-    leave(absence);
-    cluster.forgetFounding();
-    wiped.forEach(SimulatedNode::wipe);
-    value = NEW;
-    acknowledged = 0;
+  private void replaceOne() {
     world.every(() -> world.between(1, 300), this::get);
-    world.every(() -> Duration.ofMillis(100), this::checkApart);
-    if (world.random().nextBoolean()) {
-      world.after(absence, () -> calm = false);
-    }
+    old.wipe();
+    calm = false;
+    world.run(world.between(0, 20_000));
+    heal();
+    await(
+        "the new peer",
+        () ->
+            old.running().filter(up -> !up.peerId().equals(old.name)).isPresent()
+                && cluster.weakness().isEmpty()
+                && OLD.equals(stored(old)));
+  }
+
+  /** The node with the only data comes back at any moment. */
+  private void loseTwo() {
+    world.every(() -> world.between(1, 300), this::get);
+    Duration absence = world.between(0, 40_000);
+    leave(absence);
+    others.forEach(SimulatedNode::wipe);
+    world.run(Duration.ofSeconds(3));
+    int before = acknowledged;
+    world.after(absence, () -> calm = false);
     world.run(absence.plus(world.between(0, 20_000)));
     heal();
-    await("founding ids", () -> wiped.stream().allMatch(node -> founding(node).isPresent()));
-    if (wiped.stream().anyMatch(node -> founding(node).equals(Optional.of(first)))) {
-      checkNoEmptyLeader();
-      return false;
+    await(
+        "the old node with its data",
+        () ->
+            OLD.equals(stored(old))
+                && others.stream().allMatch(node -> founding(node).isPresent()));
+    world.run(Duration.ofSeconds(30));
+    if (acknowledged > before) {
+      world.found("a write was acknowledged without a majority of the data");
     }
-    int before = acknowledged;
-    await("the new cluster", () -> acknowledged > before && wiped.stream().allMatch(this::isReady));
-    await("the old node's stop", () -> old.lastWords().contains("Keep this directory"));
-    for (SimulatedNode node : wiped) {
-      if (!node.lastWords().isEmpty()) {
-        world.found(node.name + " of the majority has stopped: " + node.lastWords());
-      }
-    }
-    return true;
   }
 
-  /** The wiped nodes have met the old one in time. They may follow it, but must not outvote it. */
-  private void checkNoEmptyLeader() {
-    world.run(Duration.ofSeconds(30));
-    for (SimulatedNode node : wiped) {
-      if (cluster.leaderOf(DATA_SHARD).equals(Optional.of(node))
-          && founding(node).equals(Optional.of(first))
-          && stored(node) == null) {
-        world.found(node.name + " leads the old cluster without its data");
+  /** That is a new cluster. One of the old disks comes back. */
+  private void foundAgain() {
+    first = cluster.map().foundingId();
+    foundings.clear();
+    cluster.forgetFounding();
+    others.forEach(SimulatedNode::wipe);
+    Disk shelved = old.wipe();
+    value = NEW;
+    acknowledged = 0;
+    world.every(() -> Duration.ofMillis(100), this::checkApart);
+    await("the new cluster", () -> acknowledged > 0 && cluster.weakness().isEmpty());
+    world.every(() -> world.between(1, 300), this::get);
+    cluster.forgetDisks();
+    Disk unused = old.swap(shelved);
+    calm = world.random().nextBoolean();
+    world.run(world.between(0, 20_000));
+    heal();
+    int before = acknowledged;
+    await("writes", () -> acknowledged > before && others.stream().allMatch(this::isReady));
+    await("the old node's stop", () -> old.lastWords().contains("Keep this directory"));
+    for (SimulatedNode node : others) {
+      if (!node.lastWords().isEmpty()) {
+        world.found(node.name + " of the majority has stopped: " + node.lastWords());
       }
     }
   }
@@ -169,21 +262,20 @@ final class FoundingSimulation {
     String written = value;
     WriteRequest request = TransactionFixture.write(TransactionFixture.put(KEY, written)).build();
     cluster.call(
-        world.any(written.equals(OLD) ? cluster.nodes : wiped),
+        world.any(written.equals(OLD) ? cluster.nodes : others),
         KvGrpc.getWriteMethod(),
         request,
         reply -> acknowledged += reply.isPresent() && written.equals(value) ? 1 : 0);
   }
 
   private void get() {
-    boolean overwritten = acknowledged > 0;
     SimulatedNode asked = world.any(cluster.nodes);
     cluster.call(
         asked,
         KvGrpc.getGetMethod(),
         GetRequest.newBuilder().setKey(bytes(KEY)).build(),
         reply -> {
-          if (overwritten && reply.isPresent() && !reply.get().getValue().equals(bytes(NEW))) {
+          if (reply.isPresent() && !reply.get().getValue().equals(bytes(value))) {
             world.found(
                 "stale read at " + asked.name + ": " + reply.get().getValue().toStringUtf8());
           }
@@ -192,15 +284,11 @@ final class FoundingSimulation {
 
   /** No value may pass from one founding to the other. */
   private void checkApart() {
-    for (SimulatedNode node : wiped) {
-      if (founding(node).filter(id -> !id.equals(first)).isPresent()) {
-        if (OLD.equals(stored(node))) {
-          world.found(node.name + " has data of the earlier founding");
-        }
-        if (wiped.stream().allMatch(each -> founding(each).equals(founding(node)))
-            && NEW.equals(stored(old))) {
-          world.found(old.name + " has data of the later founding");
-        }
+    for (SimulatedNode node : cluster.nodes) {
+      if (founding(node)
+          .filter(id -> (id.equals(first) ? NEW : OLD).equals(stored(node)))
+          .isPresent()) {
+        world.found(node.name + " has data of the other founding");
       }
     }
   }

@@ -92,15 +92,20 @@ record Layout(
    * @param founded whether the cluster has its first map
    */
   NodeConfig config(String name, boolean joins, boolean founded) {
+    return config(name, joins, founded, listOf(name));
+  }
+
+  /** The founders, and the node itself. */
+  List<String> listOf(String name) {
+    return nodes.stream().filter(node -> isFounder(node) || node.equals(name)).toList();
+  }
+
+  /** The same with its own {@code cluster.nodes}. */
+  NodeConfig config(String name, boolean joins, boolean founded, List<String> listed) {
     int wantedGroups = groups == 0 && !founded ? splits.size() + 1 : Math.max(1, groups);
     Map<Setting<?>, Object> given = new HashMap<>();
     given.put(Setting.CLUSTER_ID, new UUID(1, 2).toString());
-    given.put(
-        Setting.CLUSTER_NODES,
-        nodes.stream()
-            .filter(node -> isFounder(node) || node.equals(name))
-            .map(Layout::member)
-            .toList());
+    given.put(Setting.CLUSTER_NODES, listed.stream().map(Layout::member).toList());
     given.put(joins ? Setting.CLUSTER_JOIN : Setting.CLUSTER_BOOTSTRAP, "true");
     given.put(Setting.CLUSTER_SPLIT_AT, splits);
     given.put(Setting.CLUSTER_GROUPS, Integer.toString(wantedGroups));

@@ -59,6 +59,9 @@ public final class SimulatedCluster {
   /** Of each read and log sync, in the processes that start from now on. */
   Duration diskLatency = Duration.ZERO;
 
+  /** How long a node with an empty disk listens before it founds a cluster. */
+  Duration quiet = Duration.ZERO;
+
   /** Each shard that a map has listed, as the first one did. */
   private final Map<Long, Shard> shards = new HashMap<>();
 
@@ -132,6 +135,12 @@ public final class SimulatedCluster {
     earlier.add(newest.foundingId());
     founded = false;
     shards.clear();
+    forgetDisks();
+  }
+
+  /** Peer ids repeat in another founding. */
+  void forgetDisks() {
+    disks.clear();
   }
 
   boolean hasEarlierFounding() {

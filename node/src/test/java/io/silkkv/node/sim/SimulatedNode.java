@@ -1,18 +1,23 @@
 package io.silkkv.node.sim;
 
 import com.google.common.base.Throwables;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.node.NodeCore;
+import io.silkkv.node.boot.Arrival;
 import io.silkkv.node.boot.Closers;
 import io.silkkv.node.boot.StartSteps;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.founding.Lobby;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.transport.CallContexts;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.SimulatedServer;
@@ -29,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +66,9 @@ final class SimulatedNode {
   /** Disks that were taken out, and may come back. */
   final List<Disk> shelf = new ArrayList<>();
 
+  /** Its {@code cluster.nodes}, from the next start on. */
+  List<String> listed;
+
   private final SimulatedCluster cluster;
   private final World world;
   private final double clockRate;
@@ -72,6 +81,7 @@ final class SimulatedNode {
   private @Nullable FaultInjectingFileSystem files;
   private @Nullable Running running;
 
+  private @Nullable Lobby waiting;
   private long downUntil;
 
   /** Whether the last process ended by itself, and not by a power cut. */
@@ -90,6 +100,7 @@ final class SimulatedNode {
     this.cluster = cluster;
     this.world = cluster.world;
     this.name = name;
+    this.listed = cluster.layout.listOf(name);
     this.clockRate = 1 + DRIFT * world.any(List.of(-1.0, 0.0, 1.0));
     this.wallOffset = world.between(0, 600_000);
     this.disk = cluster.layout.isFounder(name) ? formatted(name) : blankDisk();
@@ -114,6 +125,11 @@ final class SimulatedNode {
 
   Optional<Running> running() {
     return Optional.ofNullable(running).filter(process -> process.host().isAlive());
+  }
+
+  /** What it waits for with its empty disk; empty if it does not. */
+  String obstacle() {
+    return waiting != null && host != null && running().isEmpty() ? waiting.obstacle() : "";
   }
 
   /** Starts the node if it is down and may be up, as a service manager would. */
@@ -233,12 +249,15 @@ final class SimulatedNode {
     return old;
   }
 
-  /** Restarts on an empty disk, as a founder. */
-  void wipe() {
-    Disk unused = swap(formatted(name));
+  /**
+   * Restarts on an empty disk, with the configuration of a founder. Returns the disk that it had.
+   */
+  @CanIgnoreReturnValue
+  Disk wipe() {
+    return swap(formatted("new-" + Integer.toHexString(world.random().nextInt())));
   }
 
-  /** Why the node has last stopped for another founding of its cluster; empty if it never has. */
+  /** Why the node has last stopped for a cluster that is not its own; empty if it never has. */
   String lastWords() {
     return lastWords;
   }
@@ -324,11 +343,18 @@ final class SimulatedNode {
     var mount = new SimulatedMount(process, faulty, mounted.files(), quotas);
     var server = new SimulatedServer(process, mounted, this::makeRoom);
     var machine = new SimulatedMachine(process, mount, cluster.ports, server);
-    NodeConfig config =
-        cluster.layout.config(name, !mounted.label().equals(name), cluster.isFounded());
+    NodeConfig config = cluster.layout.config(name, joins(mounted), cluster.isFounded(), listed);
     FaultHandler[] faults = new FaultHandler[1];
     faults[0] = new FaultHandler(code -> stopsItself(process, mount, faults[0].fault()));
     try {
+      if (waitsInLobby(
+          process,
+          config,
+          machine,
+          () -> boot(process, mounted, faulty),
+          failure -> stopsItself(process, mount, "no start: " + failure))) {
+        return;
+      }
       NodeCore core = new NodeCore(config, machine, faults[0], new Closers(), StartSteps.NONE);
       if (process.isAlive()) {
         running = new Running(process, core);
@@ -340,6 +366,54 @@ final class SimulatedNode {
     } catch (IOException | RuntimeException e) {
       stopsItself(process, mount, "no start: " + Throwables.getStackTraceAsString(e));
     }
+  }
+
+  /** A founder has one configuration for all its disks. */
+  private boolean joins(Disk mounted) {
+    return !cluster.layout.isFounder(name) || mounted.label().startsWith("spare-");
+  }
+
+  /** Unlike a real node, it does not block: the hosts of a world share one stack. */
+  private boolean waitsInLobby(
+      Host process,
+      NodeConfig config,
+      SimulatedMachine machine,
+      Runnable then,
+      Consumer<Throwable> failed)
+      throws IOException {
+    DataDirectory directory = Arrival.open(config, machine, new IoCounters());
+    Lobby lobby = Arrival.lobby(config, directory, machine, cluster.quiet);
+    waiting = lobby;
+    if (lobby == null) {
+      directory.close();
+      return false;
+    }
+
+    cluster.ports.listen(process, lobby.services(), new CallContexts());
+    var unused =
+        lobby
+            .start()
+            .whenComplete(
+                (id, failure) ->
+                    world.after(
+                        Duration.ZERO,
+                        () ->
+                            process.runBlocking(
+                                () -> {
+                                  try (directory;
+                                      lobby) {
+                                    cluster.ports.close(process);
+                                  } catch (IOException e) {
+                                    failed.accept(e);
+                                    return;
+                                  }
+                                  if (failure == null) {
+                                    then.run();
+                                  } else {
+                                    failed.accept(failure);
+                                  }
+                                })));
+    return true;
   }
 
   private static List<BindableService> guarded(NodeCore core, Host process) {
@@ -361,7 +435,8 @@ final class SimulatedNode {
             .isPresent();
     boolean excused =
         diskFailed || mount.hasRefusedMetadata() || (!informed && why.contains(" is CLOSED"));
-    if (cluster.hasEarlierFounding() && why.contains("was founded twice")) {
+    if ((cluster.hasEarlierFounding() && why.contains("was founded twice"))
+        || why.contains("this node lists")) {
       lastWords = why;
     } else if (process.isAlive() && !excused) {
       world.found(name + " stops itself: " + why);

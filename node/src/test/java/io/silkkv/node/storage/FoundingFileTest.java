@@ -15,10 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 class FoundingFileTest {
   private static final String TEXT =
       """
-      silkkv-founding 1
-      promised 7
-      accepted 3
-      proposal 00000000-0000-0001-0000-000000000002
+      silkkv-founding 2
+      ticket 00000000-0000-0005-0000-000000000006
+      proposals 00000000-0000-0003-0000-000000000004,00000000-0000-0001-0000-000000000002
       id 00000000-0000-0003-0000-000000000004
       started 1,2,10
       """;
@@ -36,13 +35,32 @@ class FoundingFileTest {
     try (DataDirectory directory = open()) {
       FoundingFile written =
           FoundingFile.read(directory)
-              .accepting(3, new UUID(1, 2))
-              .promising(7)
+              .holding(new UUID(5, 6))
+              .proposing(new UUID(3, 4))
+              .proposing(new UUID(1, 2))
               .belongingTo(new UUID(3, 4), Set.of(10L, 1L, 2L));
       written.write(directory);
 
       assertThat(root.resolve("FOUNDING")).hasContent(TEXT);
       assertThat(FoundingFile.read(directory)).isEqualTo(written);
+    }
+  }
+
+  @Test
+  void formatOneIsRead() throws IOException {
+    try (DataDirectory directory = open()) {
+      Files.writeString(
+          root.resolve("FOUNDING"),
+          """
+      silkkv-founding 1
+      promised 7
+      accepted 3
+      proposal 00000000-0000-0001-0000-000000000002
+      id 00000000-0000-0003-0000-000000000004
+      started 1,2,10
+      """);
+      assertThat(FoundingFile.read(directory))
+          .isEqualTo(FoundingFile.NONE.belongingTo(new UUID(3, 4), Set.of(1L, 2L, 10L)));
     }
   }
 

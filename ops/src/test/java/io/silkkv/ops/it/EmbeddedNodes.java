@@ -37,9 +37,7 @@ final class EmbeddedNodes implements AutoCloseable {
 
   void start(List<String> ids, List<String> moreSettings) throws Exception {
     List<String> all = Stream.concat(settings.stream(), moreSettings.stream()).toList();
-    for (String id : ids) {
-      launch(id, all);
-    }
+    Together.all(ids, id -> launch(id, all));
     awaitReady(ids);
   }
 

@@ -45,6 +45,11 @@ public final class Ports {
     byMachine.put(host.name(), caller -> new Port(host, methods, () -> contexts.apply(caller)));
   }
 
+  /** Nothing listens at a machine any more. */
+  public void close(Host host) {
+    byMachine.remove(host.name());
+  }
+
   /** Stands in for TLS: tells servers who calls from a machine. */
   public void identify(Function<String, Peer> byName) {
     callers = byName;

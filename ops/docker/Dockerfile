@@ -22,20 +22,20 @@ RUN groupadd --system --gid 7400 silkkv \
   && useradd --system --uid 7400 --gid 7400 --home-dir /var/lib/silkkv --shell /usr/sbin/nologin silkkv \
   && install -d -o silkkv -g silkkv -m 0750 /var/lib/silkkv \
   && install -d -m 0755 /etc/silkkv \
-  && ln -s /opt/silkkv/bin/silkkv /usr/local/bin/silkkv
+  && ln -s /opt/silkkv/bin/entrypoint /usr/local/bin/silkkv
 COPY --from=build /src/ops/target/dist/bin /opt/silkkv/bin
 COPY --from=build /src/ops/target/dist/lib /opt/silkkv/lib
 # For bench and chaos; not on the class path of a node.
 COPY --from=build /src/ops/target/dist/lab /opt/silkkv/lab
-COPY --from=build --chown=7400:7400 /src/ops/docker/node.yaml /etc/silkkv/node.yaml
 # Nodes start sooner from an archive of their classes, which fits this image's Java only; they start
 # without it too. Before the settings below, which are not for the node that makes it.
 RUN /opt/silkkv/bin/silkkv archive || true
-# What is right in every container: a directory in the volume, because the root of a file system may
-# have lost+found in it, and all addresses. Listening everywhere still needs TLS, or
-# node.allow-non-loopback=true in the configuration.
-ENV SILKKV_NODE_DATA_DIR=/var/lib/silkkv/data \
-  SILKKV_NODE_LISTEN_HOST=0.0.0.0
+COPY --from=build /src/ops/docker/entrypoint /opt/silkkv/bin/
+COPY --from=build --chown=7400:7400 /src/ops/docker/node.yaml /etc/silkkv/node.yaml
+# By this copy, the entry point knows whether another configuration is mounted.
+COPY --from=build --chown=7400:7400 /src/ops/docker/node.yaml /opt/silkkv/single-node.yaml
+# A directory in the volume, because the root of a file system may have lost+found in it.
+ENV SILKKV_NODE_DATA_DIR=/var/lib/silkkv/data
 # ops/docker/build adds the build id. "docker run IMAGE --version" always shows both.
 ARG VERSION=0.6.0
 LABEL org.opencontainers.image.title=SilkKV org.opencontainers.image.version=${VERSION}
@@ -49,5 +49,5 @@ STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 \
   CMD ["/opt/silkkv/bin/silkkv-ready"]
 # As process 1, the launcher stays, and passes the engine's signals on to the Java process.
-ENTRYPOINT ["/opt/silkkv/bin/silkkv"]
+ENTRYPOINT ["/opt/silkkv/bin/entrypoint"]
 CMD ["node", "--config", "/etc/silkkv/node.yaml"]

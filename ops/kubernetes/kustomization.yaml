@@ -1,6 +1,5 @@
-# kubectl apply -k ops/kubernetes/first-start    once, to create the cluster
-# kubectl apply -k ops/kubernetes                from then on
-# docs/containers.md says why there are two.
+# kubectl apply -k ops/kubernetes    creates or changes the cluster
+# ops/kubernetes/roll                restarts outdated pods, and says how to connect
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

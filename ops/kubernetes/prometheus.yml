@@ -14,7 +14,7 @@ scrape_configs:
         regex: (.+);(.+)
         replacement: $1.silkkv-nodes.$2.svc:7402
         target_label: __address__
-    # With TLS:
-    # scheme: https
-    # tls_config: {ca_file: ca.crt}
-    # authorization: {credentials_file: prometheus.token}
+    scheme: https
+    tls_config: {ca_file: ca.crt}
+    # Of a user with the role monitor.
+    authorization: {credentials_file: prometheus.token}

@@ -1,16 +1,12 @@
 # A SilkKV node. As it stands, this is a cluster of one on loopback:
 #
-#   silkkv node --config node.yaml --set cluster.bootstrap=true    the first start
-#   silkkv node --config node.yaml                                 from then on
+#   silkkv node --config node.yaml
 #
 # docs/configuration.md lists all settings. Those commented out here show their defaults.
 # A variable such as SILKKV_NODE_ID overrides this file, and --set overrides both.
 # Sizes take units like 64MiB or 1GB, times like 500ms or 10s.
 
 cluster:
-  # The same on all nodes, and different for each cluster. Make one with uuidgen.
-  id: 0c1d2e3f-5111-4b1b-8000-000000000004
-
   # The founding nodes, the same list on each. Three survive the loss of one.
   # Clients use address, replicas raft-address, probes and Prometheus http-address.
   nodes:
@@ -19,11 +15,10 @@ cluster:
       raft-address: 127.0.0.1:7401
       http-address: 127.0.0.1:7402
 
-  # True for the first start of the founding nodes only. Left on, it would let a node
-  # that lost its disk come back empty under its old identity.
-  # bootstrap: false
+  # The listed nodes found a cluster if all of them are empty. Otherwise an empty node joins it.
+  bootstrap: true
 
-  # True for a node that joins later, or that lost its disk.
+  # True for a node that is added to the list later.
   # join: false
 
   # Shards of a new cluster.

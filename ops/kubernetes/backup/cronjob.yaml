@@ -1,5 +1,4 @@
-# The Secret silkkv-bulk has AWS_REGION and the credentials. With TLS, also mount certificates into the
-# container "backup", and name them in SILKKV_CACERT, SILKKV_CERT and SILKKV_KEY.
+# The Secret silkkv-bulk has AWS_REGION and the credentials.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -36,6 +35,10 @@ spec:
               envFrom:
                 - configMapRef: {name: silkkv-backup}
                 - secretRef: {name: silkkv-bulk, optional: true}
+              env:
+                - {name: SILKKV_CACERT, value: /run/silkkv/node-ca/ca.crt}
+                - {name: SILKKV_CERT, value: /run/silkkv/client/tls.crt}
+                - {name: SILKKV_KEY, value: /run/silkkv/client/tls.key}
               resources:
                 requests: {cpu: "1", memory: 1Gi}
                 limits: {memory: 1Gi}
@@ -45,6 +48,8 @@ spec:
                 capabilities: {drop: [ALL]}
               volumeMounts:
                 - {name: tmp, mountPath: /tmp}
+                - {name: node-ca, mountPath: /run/silkkv/node-ca, readOnly: true}
+                - {name: client-tls, mountPath: /run/silkkv/client, readOnly: true}
           containers:
             - name: prune
               image: silkkv
@@ -65,3 +70,8 @@ spec:
           volumes:
             - name: tmp
               emptyDir: {sizeLimit: 8Gi}
+            # Only the CA: whoever has the key in this Secret is a node.
+            - name: node-ca
+              secret: {secretName: silkkv-node, items: [{key: ca.crt, path: ca.crt}]}
+            - name: client-tls
+              secret: {secretName: silkkv-root, defaultMode: 288} # 0440

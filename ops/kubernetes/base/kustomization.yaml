@@ -1,10 +1,11 @@
-# What both ../ and ../first-start apply. Set the image and the namespace here.
+# What both ../ and ../tls apply. Set the image and the namespace here.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 # Also part of the names in node.yaml: change both.
 namespace: silkkv
 resources:
   - namespace.yaml
+  - certs.yaml
   - services.yaml
   - statefulset.yaml
   - disruption.yaml

@@ -1,6 +1,5 @@
-# Without the overlay ../tls, this is all that protects the data: Raft among
-# the nodes only, clients from namespaces that carry the label silkkv.io/client=true, and scrapes
-# from those with silkkv.io/monitoring=true. The HTTP port shows the first bytes of keys.
+# Raft among the nodes only, clients from namespaces that carry the label silkkv.io/client=true, and
+# scrapes from those with silkkv.io/monitoring=true.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

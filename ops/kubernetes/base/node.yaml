@@ -1,6 +1,6 @@
 cluster:
-  # Another one for each cluster, e.g. from uuidgen.
-  id: 0c1d2e3f-5111-4b1b-8000-000000000003
+  # The founders found a cluster if all their volumes are empty. Otherwise an empty pod joins it.
+  bootstrap: true
   shards: 4
   # Keys that are equal up to their second / stay in one shard, so a batch of them stays atomic.
   keep-together: "2:/"
@@ -19,6 +19,3 @@ cluster:
       address: silkkv-2.silkkv-nodes.silkkv.svc:7400
       raft-address: silkkv-2.silkkv-nodes.silkkv.svc:7401
       http-address: silkkv-2.silkkv-nodes.silkkv.svc:7402
-node:
-  # network.yaml decides who reaches the pods.
-  allow-non-loopback: true

@@ -27,4 +27,4 @@ spec:
   selector:
     app.kubernetes.io/name: silkkv
   ports:
-    - {name: client, port: 7400, targetPort: client, appProtocol: kubernetes.io/h2c}
+    - {name: client, port: 7400, targetPort: client}

@@ -9,7 +9,7 @@ spec:
   # At least the three founders of node.yaml. Further pods join by themselves. An apply returns to
   # this number, so raise it here after a kubectl scale.
   replicas: 3
-  # All at once: the first node is not ready before a second one is there.
+  # All at once: no founder is ready before all three are there.
   podManagementPolicy: Parallel
   # With Parallel, a rolling update stops a pod while another is down. ../roll does not.
   updateStrategy: {type: OnDelete}
@@ -25,6 +25,7 @@ spec:
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "7402"
+        prometheus.io/scheme: https
     spec:
       # Their variables would begin with SILKKV_, and the node would warn of them.
       enableServiceLinks: false
@@ -57,6 +58,8 @@ spec:
         - name: node
           image: silkkv
           imagePullPolicy: IfNotPresent
+          # ../roll shows why a node refuses to start.
+          terminationMessagePolicy: FallbackToLogsOnError
           env:
             - name: SILKKV_NODE_ID
               valueFrom:
@@ -67,30 +70,39 @@ spec:
             # With it, a pod that node.yaml does not list joins through those that it does.
             - name: SILKKV_NODE_ADDRESS
               value: $(SILKKV_NODE_ID).silkkv-nodes.$(POD_NAMESPACE).svc:7400
-            # first-start says "true", which only the founders heed.
-            - name: SILKKV_CLUSTER_BOOTSTRAP
-              value: "false"
             # Without a CPU limit the node would size threads and Raft groups for the whole host.
             # Raise it with the request below.
             - name: SILKKV_CPUS
               value: "2"
+            - {name: SILKKV_TLS_CERT, value: /run/silkkv/node/tls.crt}
+            - {name: SILKKV_TLS_KEY, value: /run/silkkv/node/tls.key}
+            - {name: SILKKV_TLS_CA, value: /run/silkkv/node/ca.crt}
+            - {name: SILKKV_TLS_CLIENT_CA, value: /run/silkkv/root/ca.crt}
+            - {name: SILKKV_ACCESS_ENFORCE, value: "true"}
+            # Commands in the pod call as root. The node's key beside it has all rights anyway.
+            - {name: SILKKV_CACERT, value: /run/silkkv/node/ca.crt}
+            - {name: SILKKV_CERT, value: /run/silkkv/root/tls.crt}
+            - {name: SILKKV_KEY, value: /run/silkkv/root/tls.key}
           ports:
             - {name: client, containerPort: 7400}
             - {name: raft, containerPort: 7401}
             - {name: http, containerPort: 7402}
+          # The probes come from inside the pod: the HTTPS port looks up the name of every other
+          # caller, so a DNS outage would fail the kubelet's own probes on all pods at once.
           # Answered before tables are opened and logs replayed; those only delay readiness.
           startupProbe:
-            httpGet: {path: /livez, port: http}
+            exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /livez]}
+            timeoutSeconds: 2
             periodSeconds: 2
             failureThreshold: 60
           # Fails on a fault that the node cannot get over; a node that waits for others is alive.
           livenessProbe:
-            httpGet: {path: /livez, port: http}
+            exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /livez]}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /readyz]}
             periodSeconds: 5
             timeoutSeconds: 3
           resources:
@@ -107,11 +119,19 @@ spec:
             - {name: config, mountPath: /etc/silkkv, readOnly: true}
             # Native libraries are unpacked there.
             - {name: tmp, mountPath: /tmp}
+            # Whole directories: a subPath would never show a renewal.
+            - {name: node-tls, mountPath: /run/silkkv/node, readOnly: true}
+            - {name: root-tls, mountPath: /run/silkkv/root, readOnly: true}
       volumes:
         - name: config
           configMap: {name: silkkv}
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
+        # 288 is 0440: readable through fsGroup.
+        - name: node-tls
+          secret: {secretName: silkkv-node, defaultMode: 288}
+        - name: root-tls
+          secret: {secretName: silkkv-root, defaultMode: 288}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -26,10 +26,13 @@ spec:
           image: silkkv
           imagePullPolicy: IfNotPresent
           args: [backup, "s3://my-bucket/prod", --endpoint, "silkkv.silkkv.svc:7400"]
-          # AWS_REGION and the credentials. With TLS, also mount certificates and name them in
-          # SILKKV_CACERT, SILKKV_CERT and SILKKV_KEY.
+          # AWS_REGION and the credentials.
           envFrom:
             - secretRef: {name: silkkv-bulk, optional: true}
+          env:
+            - {name: SILKKV_CACERT, value: /run/silkkv/node-ca/ca.crt}
+            - {name: SILKKV_CERT, value: /run/silkkv/client/tls.crt}
+            - {name: SILKKV_KEY, value: /run/silkkv/client/tls.key}
           resources:
             requests: {cpu: "1", memory: 1Gi}
             limits: {memory: 1Gi}
@@ -39,7 +42,14 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
+            - {name: node-ca, mountPath: /run/silkkv/node-ca, readOnly: true}
+            - {name: client-tls, mountPath: /run/silkkv/client, readOnly: true}
       volumes:
         # load --ingest needs room for all its records.
         - name: tmp
           emptyDir: {sizeLimit: 8Gi}
+        # Only the CA: whoever has the key in this Secret is a node.
+        - name: node-ca
+          secret: {secretName: silkkv-node, items: [{key: ca.crt, path: ca.crt}]}
+        - name: client-tls
+          secret: {secretName: silkkv-root, defaultMode: 288} # 0440

@@ -10,11 +10,10 @@ image:
   pullSecrets: []
 
 cluster:
-  # Required. Another UUID for each cluster, e.g. from uuidgen.
+  # A UUID. Empty: the founding draws it.
   id: ""
-  # True only for the first start. While it is on, a pod that loses its volume returns empty, and
-  # votes under its old identity.
-  bootstrap: false
+  # The first three pods found a cluster if all their volumes are empty. Otherwise an empty pod joins it.
+  bootstrap: true
   shards: 4
   # Keys that are equal up to their second / stay in one shard, so a batch of them stays atomic.
   keep-together: "2:/"
@@ -51,18 +50,21 @@ volumes:
 
 # TLS and access control.
 tls:
-  enabled: false
-  # To turn TLS on in a running cluster, roll out allow, then prefer, then require. Access control
-  # begins with require.
+  # False lets in whoever reaches the pods. Auto is true, except for a cluster that runs without TLS.
+  enabled: auto
+  # To turn TLS on in a running cluster, enable it, and roll out allow, then prefer, then require.
+  # Access control begins with require.
   mode: require
-  # False: you provide the Secrets silkkv-node and silkkv-root, each with tls.crt, tls.key, and the
-  # ca.crt that signed them. ../tls/certificates.yaml shows what the certificates need.
-  certManager: true
+  # True: cert-manager issues and renews the certificates. False: a Job makes the Secrets silkkv-node
+  # and silkkv-root, unless you provide them, each with tls.crt, tls.key, and the ca.crt that signed
+  # them; ../tls/certificates.yaml shows what they need. Auto is true only where cert-manager has
+  # issued them already.
+  certManager: auto
 
 backup:
   # A Secret with AWS_REGION and the credentials.
   credentialsSecret: silkkv-bulk
-  # With TLS: a Secret with the tls.crt and tls.key of the user who takes backups.
+  # A Secret with the tls.crt and tls.key of the user who takes backups.
   clientSecret: silkkv-root
 
   # Encrypted restore points, each minute. See docs/point-in-time.md.

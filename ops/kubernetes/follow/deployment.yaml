@@ -3,8 +3,7 @@
 #   silkkv backup key create backup.key
 #   kubectl -n silkkv create secret generic silkkv-backup-key --from-file=backup.key
 #
-# and keep a copy of backup.key outside this cluster. With TLS, also mount certificates, and name them in
-# SILKKV_CACERT, SILKKV_CERT and SILKKV_KEY.
+# and keep a copy of backup.key outside this cluster.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -46,6 +45,10 @@ spec:
           envFrom:
             - configMapRef: {name: silkkv-follow}
             - secretRef: {name: silkkv-bulk, optional: true}
+          env:
+            - {name: SILKKV_CACERT, value: /run/silkkv/node-ca/ca.crt}
+            - {name: SILKKV_CERT, value: /run/silkkv/client/tls.crt}
+            - {name: SILKKV_KEY, value: /run/silkkv/client/tls.key}
           resources:
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}
@@ -56,8 +59,15 @@ spec:
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
             - {name: key, mountPath: /etc/silkkv-backup, readOnly: true}
+            - {name: node-ca, mountPath: /run/silkkv/node-ca, readOnly: true}
+            - {name: client-tls, mountPath: /run/silkkv/client, readOnly: true}
       volumes:
         - name: tmp
           emptyDir: {sizeLimit: 8Gi}
         - name: key
           secret: {secretName: silkkv-backup-key, defaultMode: 288} # 0440
+        # Only the CA: whoever has the key in this Secret is a node.
+        - name: node-ca
+          secret: {secretName: silkkv-node, items: [{key: ca.crt, path: ca.crt}]}
+        - name: client-tls
+          secret: {secretName: silkkv-root, defaultMode: 288} # 0440

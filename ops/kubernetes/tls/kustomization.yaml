@@ -1,4 +1,4 @@
-# The base with TLS and access control. Needs cert-manager. A new cluster begins with ../tls-first-start.
+# The base with certificates from cert-manager, which renews them, in place of the Job's.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 # As in the base. Also part of the names in certificates.yaml.
@@ -7,8 +7,9 @@ resources:
   - ../base
   - certificates.yaml
 patches:
-  - target: {kind: StatefulSet, name: silkkv}
-    path: statefulset.yaml
-  - target: {kind: Service, name: silkkv}
+  - target: {name: silkkv-certs}
     patch: |-
-      - {op: remove, path: /spec/ports/0/appProtocol}
+      $patch: delete
+      apiVersion: v1
+      kind: Any
+      metadata: {name: silkkv-certs}

@@ -24,7 +24,7 @@ The next three let a container call the nodes over TLS. Not in the mode allow: w
 some nodes have no TLS yet.
 */}}
 {{- define "silkkv.clientEnv" -}}
-{{- if and .Values.tls.enabled (ne .Values.tls.mode "allow") -}}
+{{- if and (include "silkkv.tls" .) (ne .Values.tls.mode "allow") -}}
 env:
   - {name: SILKKV_CACERT, value: /run/silkkv/node-ca/ca.crt}
   - {name: SILKKV_CERT, value: /run/silkkv/client/tls.crt}

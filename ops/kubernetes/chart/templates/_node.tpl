@@ -13,8 +13,8 @@
 {{/* The configuration of all nodes. */}}
 {{- define "silkkv.nodeYaml" -}}
 {{- $id := .Values.cluster.id }}
-{{- if not (regexMatch "^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$" $id) }}
-  {{- fail (printf "cluster.id is %q: set it to a UUID, e.g. from uuidgen, and keep it for the life of the cluster" $id) }}
+{{- if and $id (not (regexMatch "^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$" $id)) }}
+  {{- fail (printf "cluster.id is %q: set it to a UUID, or leave it out" $id) }}
 {{- end }}
 {{- range $key, $_ := .Values.settings.cluster }}
   {{- if hasKey $.Values.cluster $key }}
@@ -28,9 +28,8 @@
   {{- $founders = append $founders (dict "id" (print "silkkv-" .) "address" (print $host ":7400")
         "raft-address" (print $host ":7401") "http-address" (print $host ":7402")) }}
 {{- end }}
-{{- $cluster := set (omit .Values.cluster "bootstrap") "nodes" $founders }}
-{{- /* The network policy decides who reaches the pods. */}}
-{{- $node := dict "allow-non-loopback" true }}
+{{- $cluster := set (omit .Values.cluster (ternary "id" "" (empty $id))) "nodes" $founders }}
+{{- $node := dict }}
 {{- range $name, $_ := include "silkkv.furtherVolumes" . | fromYaml }}
   {{- if eq $name "log" }}
     {{- $_ := set $node "log-dir" "/mnt/log" }}
@@ -39,5 +38,9 @@
     {{- $_ := set $node "data-dirs" (append $before (print "/mnt/" $name)) }}
   {{- end }}
 {{- end }}
-{{- toYaml (mergeOverwrite (dict "cluster" $cluster "node" $node) .Values.settings) }}
+{{- $all := dict "cluster" $cluster }}
+{{- with $node }}
+  {{- $_ := set $all "node" . }}
+{{- end }}
+{{- toYaml (mergeOverwrite $all .Values.settings) }}
 {{ end }}

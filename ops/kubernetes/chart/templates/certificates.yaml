@@ -1,4 +1,4 @@
-{{- if and .Values.tls.enabled .Values.tls.certManager }}
+{{- if eq (include "silkkv.issuer" .) "cert-manager" }}
 # Two unrelated CAs: whoever has a certificate from silkkv-node-ca is a node.
 apiVersion: cert-manager.io/v1
 kind: Issuer

@@ -32,6 +32,6 @@ spec:
     - name: client
       port: 7400
       targetPort: client
-      {{- if not .Values.tls.enabled }}
+      {{- if not (include "silkkv.tls" .) }}
       appProtocol: kubernetes.io/h2c
       {{- end }}

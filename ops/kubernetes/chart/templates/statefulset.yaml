@@ -1,3 +1,4 @@
+{{- $tls := include "silkkv.tls" . }}
 {{- $further := include "silkkv.furtherVolumes" . | fromYaml }}
 {{- $config := dict "node.yaml" (include "silkkv.nodeYaml" .) }}
 {{- $configName := include "silkkv.configName" (list "silkkv" $config) }}
@@ -13,7 +14,7 @@ metadata:
 spec:
   serviceName: silkkv-nodes
   replicas: {{ .Values.replicas }}
-  # All at once: the first node is not ready before a second one is there.
+  # All at once: no founder is ready before all three are there.
   podManagementPolicy: Parallel
   # With Parallel, a rolling update stops a pod while another is down. The script roll does not.
   updateStrategy: {type: OnDelete}
@@ -29,7 +30,7 @@ spec:
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "7402"
-        {{- if .Values.tls.enabled }}
+        {{- if $tls }}
         prometheus.io/scheme: https
         {{- end }}
     spec:
@@ -72,6 +73,8 @@ spec:
       containers:
         - name: node
           {{- include "silkkv.container" . | nindent 10 }}
+          # The script roll shows why a node refuses to start.
+          terminationMessagePolicy: FallbackToLogsOnError
           env:
             - name: SILKKV_NODE_ID
               valueFrom:
@@ -82,13 +85,14 @@ spec:
             # With it, a pod that node.yaml does not list joins through those that it does.
             - name: SILKKV_NODE_ADDRESS
               value: $(SILKKV_NODE_ID).silkkv-nodes.$(POD_NAMESPACE).svc:7400
-            # Only the founders heed it.
-            - name: SILKKV_CLUSTER_BOOTSTRAP
-              value: {{ .Values.cluster.bootstrap | quote }}
             # Without a CPU limit the node would size threads and Raft groups for the whole host.
             - name: SILKKV_CPUS
               value: {{ .Values.cpus | quote }}
-            {{- if .Values.tls.enabled }}
+            {{- if not (and $tls (eq .Values.tls.mode "require")) }}
+            # Plaintext was asked for, or the cluster runs with it.
+            - {name: SILKKV_NODE_ALLOW_NON_LOOPBACK, value: "true"}
+            {{- end }}
+            {{- if $tls }}
             - {name: SILKKV_TLS_CERT, value: /run/silkkv/node/tls.crt}
             - {name: SILKKV_TLS_KEY, value: /run/silkkv/node/tls.key}
             - {name: SILKKV_TLS_CA, value: /run/silkkv/node/ca.crt}
@@ -106,34 +110,22 @@ spec:
             - {name: client, containerPort: 7400}
             - {name: raft, containerPort: 7401}
             - {name: http, containerPort: 7402}
-          # With TLS the probes come from inside the pod: the HTTPS port looks up the name of every
-          # other caller, so a DNS outage would fail the kubelet's own probes on all pods at once.
+          # The probes come from inside the pod: the HTTPS port looks up the name of every other
+          # caller, so a DNS outage would fail the kubelet's own probes on all pods at once.
           # Answered before tables are opened and logs replayed; those only delay readiness.
           startupProbe:
-            {{- if .Values.tls.enabled }}
             exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /livez]}
             timeoutSeconds: 2
-            {{- else }}
-            httpGet: {path: /livez, port: http}
-            {{- end }}
             periodSeconds: 2
             failureThreshold: 60
           # Fails on a fault that the node cannot get over; a node that waits for others is alive.
           livenessProbe:
-            {{- if .Values.tls.enabled }}
             exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /livez]}
-            {{- else }}
-            httpGet: {path: /livez, port: http}
-            {{- end }}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            {{- if .Values.tls.enabled }}
             exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /readyz]}
-            {{- else }}
-            httpGet: {path: /readyz, port: http}
-            {{- end }}
             periodSeconds: 5
             timeoutSeconds: 3
           resources: {{- toYaml .Values.resources | nindent 12 }}
@@ -146,7 +138,7 @@ spec:
             # The node wants an empty directory, and the root of a volume may have lost+found.
             - {name: {{ $name }}, mountPath: /mnt/{{ $name }}, subPath: silkkv}
             {{- end }}
-            {{- if .Values.tls.enabled }}
+            {{- if $tls }}
             # Whole directories: a subPath would never show a renewal.
             - {name: node-tls, mountPath: /run/silkkv/node, readOnly: true}
             - {name: root-tls, mountPath: /run/silkkv/root, readOnly: true}
@@ -156,7 +148,7 @@ spec:
           configMap: {name: {{ $configName }}}
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
-        {{- if .Values.tls.enabled }}
+        {{- if $tls }}
         # 288 is 0440: readable through fsGroup.
         - name: node-tls
           secret: {secretName: silkkv-node, defaultMode: 288}

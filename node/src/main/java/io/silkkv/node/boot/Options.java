@@ -39,9 +39,8 @@ public final class Options {
         config.get(Setting.CLUSTER_SPLIT_AT).isEmpty()
             ? SplitPoints.evenly(config.get(Setting.CLUSTER_SHARDS))
             : SplitPoints.parse(config.get(Setting.CLUSTER_SPLIT_AT));
-    // Founders must derive the same groups, in whatever order they list each other. A node that
-    // joins
-    // may have the members of the meta group first.
+    // Founders must derive the same groups, in whatever order they list each other.
+    // A node that joins may have the members of the meta group first.
     Comparator<NodeInfo> order =
         config.get(Setting.CLUSTER_JOIN) ? (a, b) -> 0 : Comparator.comparing(NodeInfo::nodeId);
     List<NodeInfo> nodes =

@@ -112,7 +112,7 @@ public final class NodeConfig {
         : get(Setting.CLUSTER_SEEDS);
   }
 
-  /** Whether it says all that a start needs, without a look at the disk or at a member. */
+  /** Whether it names this node and the founders, so that no member needs to be asked. */
   public boolean isComplete() {
     return listed().isPresent() && seeds().isEmpty();
   }
@@ -123,8 +123,9 @@ public final class NodeConfig {
    * @param members where the shard map can be read
    */
   public NodeConfig completed(UUID clusterId, String nodeId, List<Member> members) {
+    Values all = isAuto(Setting.CLUSTER_ID) ? values.with(Setting.CLUSTER_ID, clusterId) : values;
     if (isComplete()) {
-      return this;
+      return new NodeConfig(all, given, capacity, warnings);
     }
     Member at = self();
     Member self =
@@ -132,10 +133,7 @@ public final class NodeConfig {
     List<Member> nodes =
         Stream.concat(members.stream().filter(one -> !one.id().equals(self.id())), Stream.of(self))
             .toList();
-    Values all = values.with(Setting.NODE_ID, self.id()).with(Setting.CLUSTER_NODES, nodes);
-    if (isAuto(Setting.CLUSTER_ID)) {
-      all = all.with(Setting.CLUSTER_ID, clusterId);
-    }
+    all = all.with(Setting.NODE_ID, self.id()).with(Setting.CLUSTER_NODES, nodes);
     if (!seeds().isEmpty()) {
       all = all.with(Setting.CLUSTER_SEEDS, List.of()).with(Setting.CLUSTER_JOIN, true);
       // It may share its settings with the founders, as pods do.

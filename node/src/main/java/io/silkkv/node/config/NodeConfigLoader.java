@@ -180,24 +180,9 @@ public final class NodeConfigLoader {
               + seeds.get(0)
               + "; name a running member");
     }
-    if (!seeds.isEmpty() && config.get(Setting.CLUSTER_BOOTSTRAP)) {
-      violations.add(
-          "cluster.bootstrap founds a cluster, and cluster.seeds (--join) joins one; leave one of"
-              + " the two out");
-    }
-    if (config.isComplete() && config.isAuto(Setting.CLUSTER_ID)) {
-      violations.add(
-          "cluster.id must be given for a node of cluster.nodes: a UUID, e.g. from uuidgen, the"
-              + " same on all nodes");
-    }
   }
 
   private void checkCluster(NodeConfig config) {
-    if (config.get(Setting.CLUSTER_BOOTSTRAP) && config.get(Setting.CLUSTER_JOIN)) {
-      violations.add(
-          "cluster.bootstrap and cluster.join are both true, but a node either founds a cluster or"
-              + " joins one; leave one of the two out");
-    }
     List<String> splits = config.get(Setting.CLUSTER_SPLIT_AT);
     int shards = config.get(Setting.CLUSTER_SHARDS);
     attempt("cluster.split-at", () -> SplitPoints.parse(splits));

@@ -201,6 +201,11 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
       if (!over) {
         var definition =
             (ServerMethodDefinition<Q, R>) port.methods().get(method.getFullMethodName());
+        if (definition == null) {
+          over = true;
+          send(port.host(), client, () -> end(Status.UNIMPLEMENTED, new Metadata()));
+          return;
+        }
         context = port.context().get().withCancellation();
         context.run(
             () -> {

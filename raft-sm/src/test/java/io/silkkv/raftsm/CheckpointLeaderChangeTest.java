@@ -202,30 +202,35 @@ class CheckpointLeaderChangeTest {
 
   @Test
   void theOldLeadersCheckpointServesANewLeaderWhoseLogBeginsEarlier() throws IOException {
-    offer("n2", 5, 1_000);
-    peers.awaitRequests(1);
-
-    assertThat(offer("n3", 6, 500)).isEqualTo(InstallSnapshotResult.IN_PROGRESS);
-    peers.give(4, 1_000);
-
-    awaitInstalled(500);
-    assertThat(peers.requests()).extracting(PlayedPeers.Request::from).containsExactly("n2");
+    changeLeadersDuringACopy(500, 1_000);
+    assertThat(peers.copies()).isEqualTo(1);
   }
 
   @Test
   void aNewLeaderWhoseLogBeginsLaterGivesItsOwnCheckpoint() throws IOException {
-    offer("n2", 5, 1_000);
-    peers.awaitRequests(1);
+    changeLeadersDuringACopy(1_500, 1_600);
+    assertThat(peers.copies()).isEqualTo(2);
+  }
 
-    assertThat(offer("n3", 6, 1_500)).isEqualTo(InstallSnapshotResult.IN_PROGRESS);
-    // Two downloads must not write into the same directory.
-    assertThat(peers.requests()).extracting(PlayedPeers.Request::from).containsExactly("n2");
-    peers.give(4, 1_000);
-    peers.awaitRequests(2);
+  /** While n2's shard of index 1,000 is on its way, n3 offers a checkpoint, which is installed. */
+  private void changeLeadersDuringACopy(long firstIndex, long checkpoint) throws IOException {
+    CompletableFuture<Void> copied = new CompletableFuture<>();
+    peers.endCopiesWith(copied);
+    try {
+      offer("n2", 5, 1_000);
+      peers.give(4, 1_000);
+      await(() -> peers.copies() == 1);
+
+      assertThat(offer("n3", 6, firstIndex)).isEqualTo(InstallSnapshotResult.IN_PROGRESS);
+      peers.give(4, checkpoint);
+      peers.awaitRequests(2);
+      // Two downloads must not write into the same directory.
+      assertThat(peers.copies()).isEqualTo(1);
+    } finally {
+      copied.complete(null);
+    }
+    awaitInstalled(firstIndex);
     assertThat(peers.requests()).extracting(PlayedPeers.Request::from).containsExactly("n2", "n3");
-    peers.give(4, 1_600);
-
-    awaitInstalled(1_500);
   }
 
   /** The entry of term 4 begins a segment. At index 1 it also truncates the log. */

@@ -2,11 +2,13 @@ package io.silkkv.ops.it;
 
 import static io.silkkv.ops.it.Invocation.silkkv;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.NodeProcess;
 import io.silkkv.router.FeatureLevel;
@@ -197,14 +199,14 @@ class StoredDataIT {
     Path root = SampleSplit.PENDING.unpack(dir);
     try (TestCluster cluster = TestCluster.notStarted(root, SampleData.STORED_CLUSTER, List.of())) {
       List<String> nodes = cluster.local().spec().nodeIds();
-      for (String node : nodes) {
-        cluster.node(node).start(List.of());
-      }
+      // Which nodes end is open, so it waits for none.
+      assertThatThrownBy(() -> cluster.local().start(List.of(), Duration.ZERO))
+          .isInstanceOf(OpsException.class);
       TestCluster.within(TestCluster.START_LIMIT)
           .until(() -> nodes.stream().anyMatch(node -> !cluster.node(node).isAlive()));
       String ended =
           nodes.stream().filter(node -> !cluster.node(node).isAlive()).findAny().orElseThrow();
-      assertThat(cluster.logged(ended, "silkkv recover")).isTrue();
+      assertThat(cluster.node(ended).logFile()).content().contains("silkkv recover");
       cluster.killAll();
     }
     silkkv("recover", root, "--yes").ends(0, "");

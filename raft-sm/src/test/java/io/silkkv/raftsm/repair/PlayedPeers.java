@@ -51,12 +51,12 @@ public final class PlayedPeers implements PeerCopies {
   }
 
   /** From now on, the copy of a shard begins at once and ends with this. */
-  void endCopiesWith(CompletableFuture<Void> end) {
+  public void endCopiesWith(CompletableFuture<Void> end) {
     copiesEnd = end;
   }
 
   /** How many copies of shards have begun. */
-  int copies() {
+  public int copies() {
     return copies.get();
   }
 
@@ -86,6 +86,7 @@ public final class PlayedPeers implements PeerCopies {
       long shardId, String peerId, long minIndex, Path incoming, boolean urgent)
       throws IOException, InterruptedException {
     resources.files().createDirectories(incoming);
+    LogPosition position = given;
     copies.incrementAndGet();
     copiesEnd.join();
 
@@ -110,7 +111,7 @@ public final class PlayedPeers implements PeerCopies {
                     throw cause;
                   }
                 })) {
-      engine.write(new WriteBatch(), given);
+      engine.write(new WriteBatch(), position);
       return engine.rotate(new byte[0]).join();
     }
   }

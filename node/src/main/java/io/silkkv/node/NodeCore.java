@@ -32,6 +32,7 @@ import io.silkkv.node.cluster.ClusterView;
 import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.config.ClusterSettings;
+import io.silkkv.node.config.ConfigException;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.console.ClusterConsole;
@@ -73,6 +74,7 @@ import io.silkkv.node.recorder.RecordingFiles;
 import io.silkkv.node.rpc.DataPlane;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.runtime.Machine;
+import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.Migration;
 import io.silkkv.node.shard.ReplicaDirectory;
@@ -83,6 +85,8 @@ import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Policy;
 import io.silkkv.router.Shard;
 import io.silkkv.router.names.Addressee;
 import io.silkkv.router.names.ClusterIdentity;
@@ -91,6 +95,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -178,6 +183,7 @@ public final class NodeCore implements AutoCloseable {
     nodeId = config.self().id();
     peerId = volumes.data().identity().peerId();
     maps = volumes.loadMap();
+    checkSettings(faults);
     steps.loaded(volumes, maps);
 
     loop = closers.add("control loop", new ControlLoop(platform));
@@ -214,7 +220,7 @@ public final class NodeCore implements AutoCloseable {
     data = closers.add("request path", dataPlane());
     migration = new Migration(maps, data.mapWriter(), faults);
     watches = closers.add("watches", watchService());
-    access = closers.add("access control", accessControl());
+    access = closers.add("access control", accessControl(faults));
     backups = new LastBackups(data.meta(), loop);
     status = new StatusReport(facts(), replicas, maps, state, data, nanoTime);
     successors = new Successors(maps, peers::recent, data::warm, loop);
@@ -228,6 +234,27 @@ public final class NodeCore implements AutoCloseable {
     vitals = new VitalsService(data.counters(), status, state::health, events::recent, recorder);
     diagnostics = diagnosticsService(recorder);
     services = allServices();
+  }
+
+  /**
+   * Stops a node whose settings would weaken its cluster, before it opens a replica. One without a
+   * map is checked by its first. A later change of the cluster's settings stops no running node.
+   */
+  private void checkSettings(FaultHandler faults) throws IOException {
+    AccessControl.Options.of(config).checkAgainst(volumes.data());
+    ClusterSettings own = ClusterSettings.givenIn(config);
+    new ClusterSettings(maps.map().policy().settings()).admit(own);
+    AtomicBoolean checked = new AtomicBoolean(maps.confirmed());
+    maps.onUpdate(
+        map -> {
+          try {
+            if (!checked.getAndSet(true)) {
+              new ClusterSettings(map.policy().settings()).admit(own);
+            }
+          } catch (ConfigException e) {
+            faults.fatal("its settings do not fit the cluster", e);
+          }
+        });
   }
 
   private ReplicaServer startReplicas(boolean countsLog) throws IOException {
@@ -317,10 +344,18 @@ public final class NodeCore implements AutoCloseable {
     var self = new DataPlane.Self(nodeId, true);
     var made = new DataPlane(self, replicas, maps, channels, Options.rpc(config), state, loop);
     made.readMetaOnlyIf(founding::isOpen);
+    made.endow(endowment());
     state.require("founding id", "known", founding::problem);
     Foreground foreground = made.background().foreground();
     resources.countCalls(foreground::calls);
     return made;
+  }
+
+  private MapBootstrap.Endowment endowment() {
+    List<String> founders = maps.map().nodes().stream().map(NodeInfo::nodeId).toList();
+    return new MapBootstrap.Endowment(
+        ClusterSettings.givenIn(config).founding(founders).storedIn(Policy.DEFAULT),
+        AccessControl.Options.of(config).firstRecords());
   }
 
   private WatchService watchService() {
@@ -330,13 +365,12 @@ public final class NodeCore implements AutoCloseable {
     return WatchService.start(node, config.get(Setting.WATCH_MAX_WATCHES), loop.platform());
   }
 
-  private AccessControl accessControl() throws IOException {
-    var options =
-        new AccessControl.Options(config.get(Setting.ACCESS_ENFORCE), config.get(Setting.TLS_MODE));
+  private AccessControl accessControl(FaultHandler faults) throws IOException {
+    var options = AccessControl.Options.of(config);
     var rules =
         new RulesStore(
             data.meta(), maps, node -> channels.channel(node, Link.SHORT), loop.platform());
-    var made = new AccessControl(options, volumes.data(), rules, loop);
+    var made = new AccessControl(options, volumes.data(), rules, faults, loop);
     state.require("users and roles", "known", made::problem);
     return made;
   }

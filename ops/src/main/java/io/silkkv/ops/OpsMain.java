@@ -35,6 +35,7 @@ import io.silkkv.ops.local.DemoCommand;
 import io.silkkv.ops.local.UpCommand;
 import io.silkkv.ops.placement.DrainCommand;
 import io.silkkv.ops.placement.PlacementCommand;
+import io.silkkv.ops.placement.SettingsCommand;
 import io.silkkv.ops.placement.ShardCommand;
 import io.silkkv.ops.recover.ReaddressCommand;
 import io.silkkv.ops.recover.RecoverCommand;
@@ -134,6 +135,7 @@ public final class OpsMain {
     all.put("slow", () -> new SlowCommand(console, localClock()));
     all.put("options", () -> new OptionsCommand(console));
     all.put("shard", () -> ShardCommand.commandLine(console));
+    all.put("settings", () -> new SettingsCommand(console));
     all.put("placement", () -> PlacementCommand.commandLine(console));
     all.put("drain", () -> new DrainCommand(console));
     all.put("load", () -> new LoadCommand(console, localClock()));

@@ -96,9 +96,13 @@ class AccessCommandsTest {
             "tls.ca=" + nodes.file(),
             "tls.client-auth=optional");
     try (node) {
+      credentials = List.of(ca, "--cert=" + own.cert(), "--key=" + own.key());
+      assertThat(run(2, "auth disable")).contains("read and delete all data", "not confirmed");
+      run(0, "auth disable --yes");
       credentials = List.of(ca);
       assertThat(run(2, "auth enable")).contains("lock you out");
-      run(0, "token create root", "--out=" + dir.resolve("root"));
+      assertThat(run(2, "user remove root")).contains("access control is off", "--prepare");
+      run(0, "token create root --prepare", "--out=" + dir.resolve("root"));
       credentials = root;
       run(0, "auth enable");
       run(0, "role add orders");

@@ -1,5 +1,6 @@
 package io.silkkv.node.access;
 
+import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -13,20 +14,30 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.silkkv.node.config.ConfigException;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
+import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.tls.BearerToken;
+import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.router.tls.Peer;
 import io.silkkv.router.tls.TlsMode;
+import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A node's access control: the gate of its gRPC services and HTTP routes. Thread-safe. */
@@ -34,20 +45,64 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
   /**
    * The node's settings.
    *
-   * @param enforce whether the rules hold even when they are not enabled
+   * @param enforce whether this node enforces the rules at once, and has the cluster enable them
    */
-  public record Options(boolean enforce, TlsMode tls) {}
+  public record Options(boolean enforce, TlsMode tls, ClientAuth clientAuth) {
+    public static Options of(NodeConfig config) {
+      return new Options(
+          config.get(Setting.ACCESS_ENFORCE),
+          config.get(Setting.TLS_MODE),
+          config.get(Setting.TLS_CLIENT_AUTH));
+    }
 
+    /** What a cluster that this node founds keeps in its meta shard: with TLS, enabled rules. */
+    public Map<ByteString, ByteString> firstRecords() {
+      return tls == TlsMode.REQUIRE
+          ? RulesStore.records(Policy.INITIAL.toBuilder().setVersion(1).setEnabled(true).build())
+          : Map.of();
+    }
+
+    /**
+     * Checks these settings against the node's copy of the rules, before it opens a port.
+     *
+     * @throws ConfigException when they would open a protected cluster
+     */
+    public void checkAgainst(DataDirectory directory) throws IOException {
+      checkAgainst(Objects.requireNonNullElse(new RulesFile(directory).read(), Policy.INITIAL));
+    }
+
+    void checkAgainst(AccessRules rules) {
+      if (tls != TlsMode.REQUIRE && (rules.getEnabled() || rules.getCredentialsRequired())) {
+        throw new ConfigException(
+            List.of(
+                "tls.mode is "
+                    + tls
+                    + ", so anybody could pose as a node, but this cluster requires credentials;"
+                    + " start the node with the cluster's tls.* settings and tls.mode=require. To"
+                    + " do without TLS, run 'silkkv auth disable' first"));
+      }
+    }
+  }
+
+  private static final Duration SAFEGUARD_PERIOD = Duration.ofSeconds(2);
+
+  private final ControlLoop loop;
   private final PolicyCache cache;
   private final AuditLog audit;
   private final AccessService service;
   private final Caller.Checks checks;
 
-  public AccessControl(Options options, DataDirectory directory, RulesStore store, ControlLoop loop)
+  public AccessControl(
+      Options options,
+      DataDirectory directory,
+      RulesStore store,
+      FaultHandler faults,
+      ControlLoop loop)
       throws IOException {
+    this.loop = loop;
     Platform platform = loop.platform();
     InstantSource clock = platform.wallClock();
-    this.cache = new PolicyCache(store, new RulesFile(directory), options, loop);
+    this.cache = new PolicyCache(store, new RulesFile(directory), options, faults, loop);
     this.audit =
         new AuditLog(
             directory.mount(),
@@ -62,6 +117,7 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
   /** Begins to follow the rules in the meta shard. */
   public void start() {
     cache.start();
+    loop.blocking("safeguard", SAFEGUARD_PERIOD, service::maySafeguard, service::safeguard);
   }
 
   /** {@code silkkv.v1.Access}. */

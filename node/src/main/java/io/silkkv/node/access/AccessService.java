@@ -10,6 +10,7 @@ import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.TlsMode;
 import io.silkkv.v1.AccessGrpc;
 import io.silkkv.v1.AccessRules;
@@ -39,9 +40,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** {@code silkkv.v1.Access}. Changes wait for other nodes, one by one on their own thread. */
 final class AccessService extends AccessGrpc.AccessImplBase implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AccessService.class);
   private static final int WAITING_CHANGES = 256;
 
   private final RulesStore store;
@@ -90,6 +94,7 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
         RefreshRulesResponse.newBuilder()
             .setTlsRequired(options.tls() == TlsMode.REQUIRE)
             .setEnforcedBySetting(options.enforce())
+            .setCertificateRequired(options.clientAuth() == ClientAuth.REQUIRED)
             .build();
     if (request.hasNewer()) {
       changes.execute(() -> store.storeIfNewer(request.getNewer()));
@@ -134,6 +139,33 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
         out,
         queue(rules -> RuleChanges.addToken(rules, token.id(), stored))
             .thenApply(unreached -> response));
+  }
+
+  /** Whether {@link #safeguard} can have anything to do at this node. */
+  boolean maySafeguard() {
+    Policy policy = cache.policy();
+    return options.tls() == TlsMode.REQUIRE
+        && policy.confirmed()
+        && !policy.rules().getEnabled()
+        && store.meta().ledHere();
+  }
+
+  /** Stores what the {@link Safeguard} asks for. Waits for the other nodes. */
+  void safeguard() {
+    if (!maySafeguard()) {
+      return;
+    }
+    // Before the nodes are asked, so that their answers are newer than a change of the rules.
+    AccessRules rules = cache.policy().rules();
+    AccessRules next = Safeguard.raise(rules, refreshAll().values()).orElse(null);
+    try {
+      if (next != null && store.compareAndSet(rules.getVersion(), next)) {
+        LOG.info("All nodes now require {}", next.getEnabled() ? "roles" : "credentials");
+        var unused = refreshAll();
+      }
+    } catch (CompletionException e) {
+      LOG.debug("the nodes' protection was not stored; the next round will", e);
+    }
   }
 
   private void checkSwitch(boolean on, Caller caller) {

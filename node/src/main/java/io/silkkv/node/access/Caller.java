@@ -102,8 +102,7 @@ public final class Caller {
   public boolean isAdmin() {
     Identity identity = identity();
     User user = validUser(identity);
-    boolean allowed =
-        !identity.policy().enforced() || (user != null && user.lacks(Right.ADMIN) == null);
+    boolean allowed = isUnrestricted(identity) || (user != null && user.lacks(Right.ADMIN) == null);
     return isNode() || (identity.policy().confirmed() && allowed);
   }
 
@@ -134,12 +133,14 @@ public final class Caller {
     Policy policy = identity.policy();
     if (right == Right.NODE) {
       // While plaintext is accepted, a node may come without its certificate.
-      return peer instanceof Peer.Plaintext && !policy.rules().getEnabled()
+      return peer instanceof Peer.Plaintext
+              && !policy.rules().getEnabled()
+              && !policy.rules().getCredentialsRequired()
           ? null
           : deny("permission denied: only nodes may make this call");
     }
     User user = validUser(identity);
-    boolean allowed = !policy.enforced() || (user != null && user.lacks(right) == null);
+    boolean allowed = isUnrestricted(identity) || (user != null && user.lacks(right) == null);
     if (!policy.confirmed() && (!allowed || right == Right.ADMIN)) {
       return NOT_READ_YET;
     }
@@ -165,11 +166,21 @@ public final class Caller {
     if (!identity.policy().confirmed()) {
       return NOT_READ_YET;
     }
-    if (!identity.policy().enforced()) {
+    if (isUnrestricted(identity)) {
       return null;
     }
     User user = validUser(identity);
     return user == null ? unauthenticated(identity) : lacking(user, user.lacks(request));
+  }
+
+  /** Without roles, the cluster may still ask for credentials that this node's TLS does not. */
+  private boolean isUnrestricted(Identity identity) {
+    Policy policy = identity.policy();
+    return !policy.enforced()
+        && (!policy.rules().getCredentialsRequired()
+            || peer instanceof Peer.Client
+            || peer instanceof Peer.Node
+            || validUser(identity) != null);
   }
 
   /** Whether a role makes its calls background. */
@@ -242,7 +253,10 @@ public final class Caller {
           ? "the certificate names user "
               + AuditLog.brief(identity.name())
               + ", who does not exist; see 'silkkv user add'"
-          : "access control is on: send a client certificate or a token";
+          : (identity.policy().enforced()
+                  ? "access control is on"
+                  : "the cluster needs credentials")
+              + ": send a client certificate or a token";
     }
     if (token.id().isEmpty()) {
       return "the token is malformed; use the line that 'silkkv token create' prints";

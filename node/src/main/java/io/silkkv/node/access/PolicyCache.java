@@ -1,5 +1,7 @@
 package io.silkkv.node.access;
 
+import io.silkkv.node.config.ConfigException;
+import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.MetaFollower;
 import io.silkkv.router.tls.TlsMode;
@@ -26,6 +28,7 @@ final class PolicyCache {
   private final RulesStore store;
   private final RulesFile file;
   private final AccessControl.Options options;
+  private final FaultHandler faults;
   private final LongSupplier nanoTime;
   private final MetaFollower follower;
   private final Executor lane;
@@ -37,11 +40,17 @@ final class PolicyCache {
   /** What the file holds. */
   private volatile @Nullable AccessRules saved;
 
-  PolicyCache(RulesStore store, RulesFile file, AccessControl.Options options, ControlLoop loop)
+  PolicyCache(
+      RulesStore store,
+      RulesFile file,
+      AccessControl.Options options,
+      FaultHandler faults,
+      ControlLoop loop)
       throws IOException {
     this.store = store;
     this.file = file;
     this.options = options;
+    this.faults = faults;
     this.nanoTime = loop.nanoTime();
     this.readNanos = nanoTime.getAsLong();
     this.saved = file.read();
@@ -49,11 +58,6 @@ final class PolicyCache {
     boolean tls = options.tls() != TlsMode.OFF;
     boolean enforced = options.enforce() || (saved == null ? tls : saved.getEnabled());
     this.policy = new Policy(saved == null ? Policy.INITIAL : saved, enforced, !tls && !enforced);
-    if (policy.rules().getEnabled() && options.tls() != TlsMode.REQUIRE) {
-      LOG.warn(
-          "Access control is on, so plaintext callers are refused, nodes too;"
-              + " set tls.mode to require, and run 'silkkv auth disable' before you lower it");
-    }
     this.lane = loop.lane();
     this.follower = new MetaFollower(PERIOD, () -> policy.confirmed(), this::read, loop);
   }
@@ -79,6 +83,10 @@ final class PolicyCache {
   }
 
   private CompletableFuture<Void> read() {
+    if (!store.maps().confirmed()) {
+      // The first rules are written with the first map. Until then, their absence means nothing.
+      return CompletableFuture.failedFuture(new IllegalStateException("there is no shard map yet"));
+    }
     AccessRules known = policy.rules();
     CompletableFuture<Boolean> changed =
         policy.confirmed()
@@ -102,6 +110,11 @@ final class PolicyCache {
     }
     policy = new Policy(rules, options.enforce() || rules.getEnabled(), true);
     save(rules);
+    try {
+      options.checkAgainst(rules);
+    } catch (ConfigException e) {
+      faults.fatal("its settings would open the cluster", e);
+    }
   }
 
   private void save(AccessRules rules) {

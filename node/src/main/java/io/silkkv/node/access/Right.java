@@ -43,7 +43,7 @@ enum Right {
     need(ADMIN, "silkkv.v1.Admin", "RecordBackup");
     need(NODE, "silkkv.v1.Admin", "JoinCluster");
     need(MONITOR, "silkkv.v1.Placement", "ExplainPlacement");
-    need(ADMIN, "silkkv.v1.Placement", "SetPlacementPaused", "ReleasePlacement");
+    need(ADMIN, "silkkv.v1.Placement", "SetPlacementPaused", "ReleasePlacement", "ChangeSettings");
     need(NODE, "silkkv.v1.Placement", "GetFigures");
 
     need(USER, "silkkv.v1.Access", "WhoAmI");

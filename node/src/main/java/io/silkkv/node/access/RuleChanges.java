@@ -84,7 +84,8 @@ final class RuleChanges {
 
   private void change(ChangeRulesRequest request) {
     switch (request.getChangeCase()) {
-      case SET_ENABLED -> rules.setEnabled(request.getSetEnabled());
+      case SET_ENABLED ->
+          rules.setEnabled(request.getSetEnabled()).setCredentialsRequired(request.getSetEnabled());
       case ADD_USER -> addUser(request.getAddUser().getUser(), request.getAddUser().getRolesList());
       case REMOVE_USER -> removeUser(request.getRemoveUser());
       case GRANT_ROLES ->

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's copy of the rules. With it, a node that starts without a quorum can be monitored, and
- * one that starts without TLS stays closed.
+ * one that starts without TLS is refused.
  *
  * <pre>
  * ACCESS = sha256:byte{32} silkkv.v1.AccessRules

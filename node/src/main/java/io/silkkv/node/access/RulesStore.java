@@ -15,6 +15,7 @@ import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.RefreshRulesRequest;
 import io.silkkv.v1.RefreshRulesResponse;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -88,12 +89,18 @@ public record RulesStore(
     Condition unchanged =
         expected == 0
             ? new Condition.Absent(key)
-            : new Condition.ValueEquals(key, digits(expected));
-    WriteBatch both =
-        new WriteBatch()
-            .put(key, digits(next.getVersion()))
-            .put(slice(RULES), slice(next.toByteString()));
+            : new Condition.ValueEquals(key, slice(digits(expected)));
+    WriteBatch both = new WriteBatch();
+    records(next).forEach((name, value) -> both.put(slice(name), slice(value)));
     return await(meta.compareAndSet(unchanged, both));
+  }
+
+  /** The keys and values that hold rules, in a fixed order. */
+  static Map<ByteString, ByteString> records(AccessRules rules) {
+    Map<ByteString, ByteString> records = new LinkedHashMap<>();
+    records.put(VERSION, digits(rules.getVersion()));
+    records.put(RULES, rules.toByteString());
+    return records;
   }
 
   /** Does nothing unless this node leads. */
@@ -124,8 +131,8 @@ public record RulesStore(
     return asked;
   }
 
-  private static Slice digits(long version) {
-    return slice(ByteString.copyFromUtf8(Long.toString(version)));
+  private static ByteString digits(long version) {
+    return ByteString.copyFromUtf8(Long.toString(version));
   }
 
   private static Slice slice(ByteString bytes) {

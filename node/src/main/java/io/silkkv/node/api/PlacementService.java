@@ -12,6 +12,8 @@ import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Holds;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.ChangeSettingsRequest;
+import io.silkkv.v1.ChangeSettingsResponse;
 import io.silkkv.v1.ExplainPlacementRequest;
 import io.silkkv.v1.GetFiguresRequest;
 import io.silkkv.v1.GetFiguresResponse;
@@ -129,6 +131,28 @@ public final class PlacementService extends PlacementGrpc.PlacementImplBase {
       next = Holds.release(next, shardId);
     }
     return next;
+  }
+
+  @Override
+  public void changeSettings(
+      ChangeSettingsRequest request, StreamObserver<ChangeSettingsResponse> out) {
+    membership.answer(
+        membership.change(
+            map -> {
+              ClusterSettings now = new ClusterSettings(map.policy().settings());
+              ClusterSettings next = now.commanded(request.getValuesMap());
+              return next.equals(now) || !(request.getAcceptLosses() || now.losses(next).isEmpty())
+                  ? map
+                  : map.withPolicy(next.storedIn(map.policy()));
+            }),
+        out,
+        map -> {
+          ClusterSettings now = new ClusterSettings(map.policy().settings());
+          return ChangeSettingsResponse.newBuilder()
+              .addAllLosses(now.losses(now.commanded(request.getValuesMap())))
+              .putAllSettings(now.inForce())
+              .build();
+        });
   }
 
   @Override

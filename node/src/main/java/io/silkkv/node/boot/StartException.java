@@ -2,6 +2,7 @@ package io.silkkv.node.boot;
 
 import io.silkkv.engine.NativeLibraryException;
 import io.silkkv.engine.api.EngineException;
+import io.silkkv.node.config.ConfigException;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.storage.DataDirectoryException;
 import io.silkkv.raftsm.log.LogDamagedException;
@@ -41,7 +42,7 @@ public final class StartException extends RuntimeException {
         case LOCKED, UNMOUNTED -> saying(IN_USE, failure);
         case FOREIGN, TOO_NEW, WIPED, CORRUPT -> saying(BAD_INPUT, failure);
       };
-    } else if (failure instanceof NativeLibraryException) {
+    } else if (failure instanceof NativeLibraryException || failure instanceof ConfigException) {
       return saying(BAD_INPUT, failure);
     } else if (failure instanceof AccessDeniedException denied) {
       return new StartException(

@@ -6,7 +6,7 @@ import java.util.List;
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  ConfigException(List<String> violations) {
+  public ConfigException(List<String> violations) {
     super(
         violations.size() == 1
             ? violations.get(0)

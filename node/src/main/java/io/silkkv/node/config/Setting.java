@@ -58,15 +58,14 @@ public final class Setting<T> extends Declaration<T> {
           "cluster.id",
           NodeTypes.ID,
           config -> new UUID(0, 0),
-          "UUID of the cluster. Set the same value on all nodes in cluster.nodes; a"
-              + " node that joins later learns it.");
+          "UUID of the cluster; never required. `auto`: founding draws it, and a node that joins learns it.");
   public static final Setting<Boolean> CLUSTER_BOOTSTRAP =
       of(
           "cluster.bootstrap",
           flag(),
           "false",
-          "Allows a node with an empty data directory to create the cluster. Turn it"
-              + " off after the first start.");
+          "Lets the listed nodes found a cluster if all of them are empty and have the same list. It"
+              + " can stay on: an empty node that finds the cluster joins it.");
   public static final Setting<Boolean> CLUSTER_JOIN =
       of(
           "cluster.join",
@@ -113,7 +112,11 @@ public final class Setting<T> extends Declaration<T> {
               + " automatic splits.");
 
   public static final Setting<Integer> CLUSTER_REPLICAS =
-      of("cluster.replicas", count(1, 7), "3", "Number of replicas of each shard.");
+      of(
+          "cluster.replicas",
+          count(1, 7),
+          "3",
+          "Number of replicas of each shard. Only `silkkv settings` lowers it later.");
 
   public static final Setting<List<NodeConfig.Member>> CLUSTER_NODES =
       of(
@@ -663,7 +666,8 @@ public final class Setting<T> extends Declaration<T> {
           "access.enforce",
           flag(),
           "false",
-          "Enforces users and roles from the first start. Needs TLS.");
+          "Turns access control on for the whole cluster, until `silkkv auth disable`. A cluster"
+              + " that is founded with TLS has it on anyway.");
 
   public static final Setting<Optional<Path>> TLS_CERT =
       of("tls.cert", PATH.optional(""), "", "PEM certificate of this node.");

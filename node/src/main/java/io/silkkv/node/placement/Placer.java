@@ -4,7 +4,6 @@ import io.silkkv.node.config.ClusterSettings;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.health.Verdicts;
 import io.silkkv.router.NodeInfo;
-import io.silkkv.router.Policy;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.placement.Figures;
 import io.silkkv.router.placement.GroupFigures;
@@ -23,6 +22,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +89,7 @@ public final class Placer {
     }
     ClusterSettings stored = new ClusterSettings(map.policy().settings());
     Soundings soundings = polls.poll(map, seen.statuses.keySet(), question(map, stored), now);
-    ClusterSettings.Agreement agreement = stored.hear(given(soundings, seen));
+    ClusterSettings.Agreement agreement = stored.hear(given(soundings, seen), members(map));
     PlacementSettings settings =
         settings(agreement.settings(), polls.hasAsked(seen.statuses.keySet()));
     Figures figures =
@@ -162,21 +162,19 @@ public final class Placer {
   }
 
   private static ShardMap with(ShardMap map, ClusterSettings settings) {
-    if (settings.texts().equals(map.policy().settings())) {
-      return map;
-    }
-    Policy policy =
-        map.policy()
-            .withSettings(settings.texts())
-            .withReplicas(settings.get(Setting.CLUSTER_REPLICAS))
-            .withKeepTogether(settings.get(Setting.CLUSTER_KEEP_TOGETHER));
-    return map.withPolicy(policy);
+    return settings.texts().equals(map.policy().settings())
+        ? map
+        : map.withPolicy(settings.storedIn(map.policy()));
+  }
+
+  private static Set<String> members(ShardMap map) {
+    return map.nodes().stream().map(NodeInfo::nodeId).collect(Collectors.toSet());
   }
 
   /** Nothing is placed before each node could tell its zone and its settings. */
   private PlacementSettings settings(ClusterSettings cluster, boolean allAsked) {
     return new PlacementSettings(
-        allAsked && cluster.get(Setting.PLACEMENT_AUTOMATIC),
+        allAsked && !cluster.awaitsFounders() && cluster.get(Setting.PLACEMENT_AUTOMATIC),
         cluster.get(Setting.PLACEMENT_SPLIT_BYTES),
         cluster.get(Setting.PLACEMENT_SPLIT_LOAD),
         Duration.ofMillis(cluster.get(Setting.PLACEMENT_DEAD_AFTER_MILLIS)),

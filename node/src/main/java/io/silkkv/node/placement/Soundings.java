@@ -39,10 +39,13 @@ final class Soundings {
     return byNode;
   }
 
-  /** The zone that a node is configured with; until it has said so, the one in the map. */
+  /**
+   * The zone that a node is configured with, or else the one in the map: a single node without a
+   * zone would stop the spreading of all replicas.
+   */
   String zone(NodeInfo node) {
     GetFiguresResponse figures = byNode.get(node.nodeId());
-    return figures == null ? node.zone() : figures.getZone();
+    return figures == null || figures.getZone().isEmpty() ? node.zone() : figures.getZone();
   }
 
   List<ReplicaFigures> replicas(long shardId) {

@@ -305,6 +305,11 @@ public final class DataPlane implements AutoCloseable {
     mayReadMeta = allowed;
   }
 
+  /** See {@link MapBootstrap#endow}. */
+  public void endow(MapBootstrap.Endowment endowment) {
+    bootstrap.endow(endowment);
+  }
+
   /** Begins to read the shard map and to end calls whose deadline passes. */
   public void start() {
     bootstrap.start();

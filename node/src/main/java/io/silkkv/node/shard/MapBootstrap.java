@@ -10,6 +10,7 @@ import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Plural;
 import io.silkkv.router.ShardMap;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -43,12 +44,22 @@ public final class MapBootstrap {
   private final LongSupplier nanoTime;
   private final MetaFollower follower;
 
+  private volatile Endowment endowment = new Endowment(io.silkkv.router.Policy.DEFAULT, Map.of());
+
   // Below: confined to the control loop's thread.
   private long lastWordNanos;
   private ByteString lastTaken = ByteString.EMPTY;
 
   /** Who creates the map of a new cluster, and how often an old one is read again. */
   public record Policy(boolean createCluster, Duration refresh) {}
+
+  /**
+   * What a new cluster begins with. One write stores it with the first map, so no node ever sees
+   * the cluster without it.
+   *
+   * @param records further keys of the meta shard
+   */
+  public record Endowment(io.silkkv.router.Policy policy, Map<ByteString, ByteString> records) {}
 
   public MapBootstrap(ShardMapHolder maps, MetaStore meta, Policy policy, ControlLoop loop) {
     this.maps = maps;
@@ -60,6 +71,11 @@ public final class MapBootstrap {
     this.nanoTime = loop.nanoTime();
     this.follower = new MetaFollower(policy.refresh(), maps::usable, this::read, loop);
     this.lastWordNanos = nanoTime.getAsLong();
+  }
+
+  /** Call it before {@link #start}. */
+  public void endow(Endowment given) {
+    endowment = given;
   }
 
   /** Begins to read, and goes on until the loop ends. */
@@ -122,7 +138,13 @@ public final class MapBootstrap {
     Slice key = Slice.wrap(MAP_KEY.toByteArray());
     UUID id = Objects.requireNonNullElseGet(maps.foundingId(), loop.platform()::newId);
     ShardMap first = maps.map().foundedAs(id);
-    WriteBatch batch = new WriteBatch().put(key, Slice.wrap(first.toProto().toByteArray()));
+    var stored = first.toProto().toBuilder().setPolicy(endowment.policy().toProto()).build();
+    WriteBatch batch = new WriteBatch().put(key, Slice.wrap(stored.toByteArray()));
+    endowment
+        .records()
+        .forEach(
+            (name, value) ->
+                batch.put(Slice.wrap(name.toByteArray()), Slice.wrap(value.toByteArray())));
     // Another founder's map may have come first.
     return loop.within(WRITE_LIMIT, meta.compareAndSet(new Condition.Absent(key), batch))
         .thenRun(this::refreshSoon);

@@ -101,7 +101,7 @@ class AccessControlTest {
       root silkkv.v1.Admin/ RecordBackup
       node silkkv.v1.Admin/ JoinCluster
       watcher silkkv.v1.Placement/ ExplainPlacement
-      root silkkv.v1.Placement/ SetPlacementPaused ReleasePlacement
+      root silkkv.v1.Placement/ SetPlacementPaused ReleasePlacement ChangeSettings
       node silkkv.v1.Placement/ GetFigures
       ann silkkv.v1.Access/ WhoAmI
       root silkkv.v1.Access/ GetRules ChangeRules CreateToken
@@ -170,7 +170,6 @@ class AccessControlTest {
           users {key: 'bob' value {roles: 'app'}}
           users {key: 'guest' value {}}}
         """);
-    nodes.change("set_enabled: true");
   }
 
   @AfterAll

@@ -1,5 +1,6 @@
 package io.silkkv.node.access;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -48,7 +49,7 @@ final class SecureNodes implements AutoCloseable {
   SecureNodes(Path dir, int count) throws IOException {
     this.dir = dir;
     this.count = count;
-    this.port = TestPorts.inARow(3 * count);
+    this.port = TestPorts.inARow(3 * (count + 1));
     this.nodeCa = TestAuthority.create(dir, "nodes");
     this.clientCa = TestAuthority.create(dir, "clients");
   }
@@ -75,16 +76,31 @@ final class SecureNodes implements AutoCloseable {
     Path file = Files.writeString(dir.resolve("node.yaml"), yaml);
     for (int i = 0; i < count; i++) {
       List<String> all = new ArrayList<>(List.of(settings));
-      all.addAll(List.of("node.id=n" + i, "node.data-dir=" + data(i)));
-      running.add(
-          KvNode.start(
-              NodeConfigLoader.load(file, Map.of(), all, Capacity.SMALL),
-              new FaultHandler(code -> {}),
-              System::nanoTime));
+      all.add("node.id=n" + i);
+      launch(file, i, all, new FaultHandler(code -> {}));
     }
     for (KvNode node : running) {
       node.ready().get();
     }
+  }
+
+  /** Starts one more node, whose number is their count, and does not wait for it. */
+  KvNode join(FaultHandler faults, String... settings) throws IOException {
+    String yaml = Files.readString(dir.resolve("node.yaml"));
+    Path file =
+        Files.writeString(dir.resolve("joiner.yaml"), yaml.substring(0, yaml.indexOf("cluster:")));
+    List<String> all = new ArrayList<>(List.of(settings));
+    all.addAll(List.of("node.address=" + address(count, 0), "cluster.seeds=" + address(0, 0)));
+    return launch(file, count, all, faults);
+  }
+
+  @CanIgnoreReturnValue
+  private KvNode launch(Path file, int node, List<String> settings, FaultHandler faults) {
+    settings.add("node.data-dir=" + data(node));
+    var config = NodeConfigLoader.load(file, Map.of(), settings, Capacity.SMALL);
+    KvNode started = KvNode.start(config, faults, System::nanoTime);
+    running.add(started);
+    return started;
   }
 
   /** Port 0 is for gRPC, 1 for Raft, 2 for HTTP. */

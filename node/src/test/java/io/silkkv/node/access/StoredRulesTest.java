@@ -24,7 +24,8 @@ class StoredRulesTest {
       nodes.stop();
       // As after a recovery from a replica that had missed the last changes.
       try (DataDirectory data = DataDirectory.openStopped(new LocalMount(), nodes.data(0))) {
-        new RulesFile(data).write(Protos.rules("add_user {user: 'bob'}", "set_enabled: true"));
+        new RulesFile(data)
+            .write(Protos.rules("add_role: 'r'", "add_user {user: 'bob'}", "set_enabled: true"));
       }
 
       nodes.start();

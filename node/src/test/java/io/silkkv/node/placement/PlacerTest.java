@@ -122,8 +122,10 @@ class PlacerTest {
 
   @Test
   void nothingIsPlacedBeforeTheNodesHaveToldTheirSettings() {
-    map = map.withPolicy(map.policy().withReplicas(4));
-    says("n2").putSettings("placement.automatic", "false").putSettings("cluster.replicas", "4");
+    var given = Map.of("placement.automatic", "false", "cluster.replicas", "4");
+    ClusterSettings first = new ClusterSettings(given).founding(up);
+    map = map.withPolicy(first.storedIn(map.policy()).withReplicas(4));
+    up.forEach(node -> says(node).putAllSettings(given));
     answers = new CompletableFuture<>();
     run(100);
     answers.complete(null);
@@ -153,8 +155,9 @@ class PlacerTest {
   @ParameterizedTest
   @CsvSource({"placement.automatic=true, 600", "placement.rest-millis=90s, 90"})
   void aMovedShardRestsBeforeItIsMovedAgain(String setting, int seconds) {
+    var given = ClusterSettings.givenIn(Configs.with(setting)).texts();
+    up.forEach(node -> says(node).putAllSettings(given));
     says("n1")
-        .putAllSettings(ClusterSettings.givenIn(Configs.with(setting)).texts())
         .addReplicasBuilder()
         .setShardId(2)
         .setRangeVersion(map.shards().get(0).epoch().rangeVersion())
@@ -177,22 +180,31 @@ class PlacerTest {
   @Test
   void aDisputeIsShownAndChangesNothing() {
     says("n1").putSettings("cluster.replicas", "1");
-    says("n2").putSettings("cluster.replicas", "3");
     run(100);
 
     assertThat(events).isEmpty();
     assertThat(placer.report(false).getNotesList())
         .filteredOn(PlacementNote::getImportant)
         .singleElement()
-        .satisfies(note -> assertThat(note.getText()).contains("1 on n1; 3 on n2"));
+        .satisfies(note -> assertThat(note.getText()).contains("stays 3", "1 on n1"));
+  }
+
+  @Test
+  void aNodeThatOmitsItsZoneStaysInIt() {
+    says("n1").setZone("a");
+    run(5);
+    says("n1").clearZone();
+    run(5);
+
+    assertThat(map.node("n1").zone()).isEqualTo("a");
   }
 
   @Test
   void figuresOfAnotherRangeSplitNothingAndALostPlanLeavesNoTrace() {
     long version = map.shards().get(0).epoch().rangeVersion();
+    up.forEach(node -> says(node).putSettings("cluster.keep-together", "none"));
     ReplicaFigures.Builder figures =
         says("n1")
-            .putSettings("cluster.keep-together", "none")
             .addReplicasBuilder()
             .setShardId(2)
             .setRangeVersion(version + 1)

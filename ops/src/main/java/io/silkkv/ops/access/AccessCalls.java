@@ -22,7 +22,10 @@ final class AccessCalls {
   /** Makes a change, and prints {@code done}. */
   static void change(
       Console console, ConnectionOptions cluster, ChangeRulesRequest.Builder change, String done) {
-    List<String> unreached = ask(cluster, access -> access.change(change));
+    report(console, ask(cluster, access -> access.change(change)), done);
+  }
+
+  static void report(Console console, List<String> unreached, String done) {
     console.out().println(done);
     for (String node : unreached) {
       console.report("node " + node + " did not confirm; it follows when it reaches the others");

@@ -1,6 +1,7 @@
 package io.silkkv.ops.access;
 
 import io.silkkv.ops.admin.ConnectionOptions;
+import io.silkkv.ops.base.Confirmation;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.Table;
 import io.silkkv.v1.ChangeRulesRequest;
@@ -34,7 +35,11 @@ public final class AuthCommand {
       name = "disable",
       description = "Gives all permissions to whoever can connect. Users and roles are kept.",
       mixinStandardHelpOptions = true)
-  void disable(@Mixin ConnectionOptions cluster) {
+  void disable(@Mixin ConnectionOptions cluster, @Mixin Confirmation confirmation) {
+    console.report(
+        "whoever can connect, removed users too, could read and delete all data, and nodes could"
+            + " start without TLS");
+    confirmation.ask(console, "Turn access control off?");
     var change = ChangeRulesRequest.newBuilder().setSetEnabled(false);
     AccessCalls.change(console, cluster, change, "access control is off");
   }

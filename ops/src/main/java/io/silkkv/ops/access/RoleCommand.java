@@ -130,51 +130,48 @@ public final class RoleCommand {
       name = "add",
       description = "Adds a role without permissions.",
       mixinStandardHelpOptions = true)
-  void add(@Mixin ConnectionOptions cluster, @Parameters(paramLabel = "ROLE") String role) {
+  void add(@Mixin ChangeOptions cluster, @Parameters(paramLabel = "ROLE") String role) {
     var change = ChangeRulesRequest.newBuilder().setAddRole(role);
-    AccessCalls.change(console, cluster, change, "added role " + role);
+    cluster.change(console, change, "added role " + role);
   }
 
   @Command(
       name = "remove",
       description = "Removes a role, also from its users.",
       mixinStandardHelpOptions = true)
-  void remove(@Mixin ConnectionOptions cluster, @Parameters(paramLabel = "ROLE") String role) {
+  void remove(@Mixin ChangeOptions cluster, @Parameters(paramLabel = "ROLE") String role) {
     var change = ChangeRulesRequest.newBuilder().setRemoveRole(role);
-    AccessCalls.change(console, cluster, change, "removed role " + role);
+    cluster.change(console, change, "removed role " + role);
   }
 
   @Command(
       name = "grant",
       description = "Gives a role a permission on a prefix.",
       mixinStandardHelpOptions = true)
-  void grant(@Mixin ConnectionOptions cluster, @Mixin GrantArguments arguments) {
+  void grant(@Mixin ChangeOptions cluster, @Mixin GrantArguments arguments) {
     RoleGrant grant = arguments.parse();
     String done = "granted " + text(grant.getGrant()) + " to role " + grant.getRole();
-    AccessCalls.change(
-        console, cluster, ChangeRulesRequest.newBuilder().setGrantPrefix(grant), done);
+    cluster.change(console, ChangeRulesRequest.newBuilder().setGrantPrefix(grant), done);
   }
 
   @Command(
       name = "revoke",
       description = "Takes back a permission on exactly this prefix.",
       mixinStandardHelpOptions = true)
-  void revoke(@Mixin ConnectionOptions cluster, @Mixin GrantArguments arguments) {
+  void revoke(@Mixin ChangeOptions cluster, @Mixin GrantArguments arguments) {
     RoleGrant grant = arguments.parse();
     String done = "revoked " + text(grant.getGrant()) + " from role " + grant.getRole();
-    AccessCalls.change(
-        console, cluster, ChangeRulesRequest.newBuilder().setRevokePrefix(grant), done);
+    cluster.change(console, ChangeRulesRequest.newBuilder().setRevokePrefix(grant), done);
   }
 
   @Command(
       name = "limit",
       description = "Replaces the limits that the users of a role share.",
       mixinStandardHelpOptions = true)
-  void limit(@Mixin ConnectionOptions cluster, @Mixin LimitArguments arguments) {
+  void limit(@Mixin ChangeOptions cluster, @Mixin LimitArguments arguments) {
     LimitedRole limited = arguments.parse();
     String done = "limits of role " + limited.getRole() + ": " + text(limited.getLimits());
-    AccessCalls.change(
-        console, cluster, ChangeRulesRequest.newBuilder().setLimitRole(limited), done);
+    cluster.change(console, ChangeRulesRequest.newBuilder().setLimitRole(limited), done);
   }
 
   @Command(

@@ -44,7 +44,7 @@ public final class TokenCommand {
       description = "Makes a token and prints it, once: the cluster keeps only its hash.",
       mixinStandardHelpOptions = true)
   void create(
-      @Mixin ConnectionOptions cluster,
+      @Mixin ChangeOptions cluster,
       @Option(
               names = "--ttl",
               paramLabel = "TIME",
@@ -60,8 +60,7 @@ public final class TokenCommand {
     int seconds = ttl == null ? 0 : seconds(ttl);
     Supplier<String> create =
         () -> {
-          CreateTokenResponse made =
-              AccessCalls.ask(cluster, access -> access.createToken(user, seconds));
+          CreateTokenResponse made = cluster.ask(access -> access.createToken(user, seconds));
           console.err().println("created token " + made.getId() + " for user " + user);
           return made.getToken();
         };
@@ -106,13 +105,13 @@ public final class TokenCommand {
       description = "Revokes a token, also on open connections.",
       mixinStandardHelpOptions = true)
   void revoke(
-      @Mixin ConnectionOptions cluster,
+      @Mixin ChangeOptions cluster,
       @Parameters(
               paramLabel = "ID",
               description = "From 'silkkv token list'; a token is silkkv_ID_SECRET.")
           String id) {
     var change = ChangeRulesRequest.newBuilder().setRevokeToken(id);
-    AccessCalls.change(console, cluster, change, "revoked token " + id);
+    cluster.change(console, change, "revoked token " + id);
   }
 
   @Command(

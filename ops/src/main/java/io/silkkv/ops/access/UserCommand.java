@@ -27,32 +27,31 @@ public final class UserCommand {
 
   @Command(name = "add", description = "Adds a user.", mixinStandardHelpOptions = true)
   void add(
-      @Mixin ConnectionOptions cluster,
+      @Mixin ChangeOptions cluster,
       @Option(names = "--role", paramLabel = "ROLE", split = ",", description = "Its roles.")
           @Nullable List<String> roles,
       @Parameters(paramLabel = "USER") String user) {
     var change =
         ChangeRulesRequest.newBuilder().setAddUser(of(user, roles == null ? List.of() : roles));
-    AccessCalls.change(console, cluster, change, "added user " + user);
+    cluster.change(console, change, "added user " + user);
   }
 
   @Command(
       name = "remove",
       description = "Removes a user and its tokens.",
       mixinStandardHelpOptions = true)
-  void remove(@Mixin ConnectionOptions cluster, @Parameters(paramLabel = "USER") String user) {
+  void remove(@Mixin ChangeOptions cluster, @Parameters(paramLabel = "USER") String user) {
     var change = ChangeRulesRequest.newBuilder().setRemoveUser(user);
-    AccessCalls.change(console, cluster, change, "removed user " + user);
+    cluster.change(console, change, "removed user " + user);
   }
 
   @Command(name = "grant", description = "Gives roles to a user.", mixinStandardHelpOptions = true)
   void grant(
-      @Mixin ConnectionOptions cluster,
+      @Mixin ChangeOptions cluster,
       @Parameters(index = "0", paramLabel = "USER") String user,
       @Parameters(index = "1..*", arity = "1..*", paramLabel = "ROLE") List<String> roles) {
     var change = ChangeRulesRequest.newBuilder().setGrantRoles(of(user, roles));
-    AccessCalls.change(
-        console, cluster, change, "granted " + String.join(", ", roles) + " to user " + user);
+    cluster.change(console, change, "granted " + String.join(", ", roles) + " to user " + user);
   }
 
   @Command(
@@ -60,12 +59,11 @@ public final class UserCommand {
       description = "Takes roles from a user.",
       mixinStandardHelpOptions = true)
   void revoke(
-      @Mixin ConnectionOptions cluster,
+      @Mixin ChangeOptions cluster,
       @Parameters(index = "0", paramLabel = "USER") String user,
       @Parameters(index = "1..*", arity = "1..*", paramLabel = "ROLE") List<String> roles) {
     var change = ChangeRulesRequest.newBuilder().setRevokeRoles(of(user, roles));
-    AccessCalls.change(
-        console, cluster, change, "revoked " + String.join(", ", roles) + " from user " + user);
+    cluster.change(console, change, "revoked " + String.join(", ", roles) + " from user " + user);
   }
 
   @Command(

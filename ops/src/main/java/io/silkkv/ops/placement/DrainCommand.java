@@ -113,7 +113,7 @@ public final class DrainCommand implements Callable<Integer> {
         + " and holds replicas of "
         + ShardText.ids(holds.stream().map(Shard::shardId).toList())
         + (stuck
-            ? "; no other node can take them: add one, lower cluster.replicas, or use --leaders-only"
+            ? "; no other node can take them: add one, lower cluster.replicas with 'silkkv settings', or use --leaders-only"
             : "");
   }
 

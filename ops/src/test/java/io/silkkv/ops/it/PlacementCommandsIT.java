@@ -57,6 +57,21 @@ class PlacementCommandsIT {
   }
 
   @Test
+  void aSettingIsWeakenedOnlyAfterItsLossIsAccepted(@TempDir Path dir) throws Exception {
+    try (TestCluster cluster = start(dir, "2:/")) {
+      awaitText("2:/", "settings", cluster);
+      silkkv("settings", "cluster.replica=1", cluster).ends(2, "no setting 'cluster.replica'");
+      silkkv("settings", "cluster.replicas=1", cluster).ends(2, "one lost disk loses data");
+      assertThat(cluster.admin().map().shards().policy().replicas()).isEqualTo(3);
+
+      silkkv("settings", "cluster.replicas=1", "--yes", cluster).ends(0, "cluster.replicas");
+      awaitMap(cluster, map -> map.policy().replicas() == 1);
+      silkkv("settings", "placement.split-bytes=1GiB", cluster).ends(0, "1GiB");
+      awaitText("stays 1GiB, although it is configured as 256KiB on n1", "status", cluster);
+    }
+  }
+
+  @Test
   void aPauseHoldsSplitsBackAndAReleaseAllowsAMerge(@TempDir Path dir) throws Exception {
     try (TestCluster cluster = start(dir, "2:/")) {
       awaitText("paused", "placement", "pause", cluster);

@@ -494,10 +494,10 @@ class GatewayIT {
             "tls.ca=" + authority.file(),
             "tls.client-auth=optional")) {
       String target = " --endpoint " + secure.endpoint() + " --cacert=" + authority.file();
-      run("token create root --out=" + dir.resolve("root") + target);
+      String asNode = " --cert=" + own.cert() + " --key=" + own.key();
+      run("token create root --out=" + dir.resolve("root") + target + asNode);
       for (String command :
           List.of(
-              "auth enable",
               "role add view",
               "role grant view read redis/",
               "role add cache",

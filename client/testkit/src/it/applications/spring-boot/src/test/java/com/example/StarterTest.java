@@ -247,7 +247,7 @@ class StarterTest {
         """
         new='openssl req -x509 -nodes -days 1 -newkey ec -pkeyopt ec_paramgen_curve:P-256'
         $new -subj /CN=$0-ca -keyout $0-ca.key -out $0-ca.crt &&
-        $new -subj /CN=n1 -keyout $0.key -out $0.crt -CA $0-ca.crt -CAkey $0-ca.key \\
+        $new -subj /CN=root -keyout $0.key -out $0.crt -CA $0-ca.crt -CAkey $0-ca.key \\
           -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:127.0.0.1
         """;
     Process openssl = new ProcessBuilder("sh", "-c", script, name).directory(dir.toFile()).start();

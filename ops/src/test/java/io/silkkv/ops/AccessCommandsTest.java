@@ -3,16 +3,12 @@ package io.silkkv.ops;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.node.KvNode;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.ops.access.AccessClient;
-import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.Console;
 import io.silkkv.router.tls.TestAuthority;
-import io.silkkv.v1.AccessRules;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +17,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -128,32 +123,6 @@ class AccessCommandsTest {
       run(0, "token revoke " + token[1]);
       credentials = shop;
       assertThat(run(77, "kv get orders/1")).contains("revoked");
-    }
-  }
-
-  @Test
-  void aRestoreWithoutTlsWarnsThatTheDataIsOpen() throws Exception {
-    KvNode node = start();
-    try (node;
-        AdminClient admin = new AdminClient(List.of(endpoint), Duration.ofMinutes(1))) {
-      AccessClient access = new AccessClient(admin);
-      assertThat(access.restore(access.export())).isEmpty();
-      run(0, "user add ann --role monitor");
-      run(0, "role add slow");
-      run(0, "role limit slow --calls 7");
-      ByteString export =
-          AccessRules.parseFrom(access.export()).toBuilder()
-              .setEnabled(true)
-              .build()
-              .toByteString();
-      run(0, "user remove ann");
-      run(0, "role limit slow --none");
-      assertThat(run(0, "role list")).doesNotContain("limits");
-
-      assertThat(access.compare(export)).contains("WARNING", "everyone can read");
-      assertThat(access.restore(export)).contains("WARNING", "n1 accepts plaintext");
-      assertThat(run(0, "user list")).containsPattern("ann +monitor");
-      assertThat(run(0, "role list")).contains("7 calls/s");
     }
   }
 

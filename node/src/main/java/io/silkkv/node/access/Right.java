@@ -51,7 +51,7 @@ enum Right {
     need(NODE, "silkkv.v1.Access", "RefreshRules");
     need(ADMIN, "silkkv.v1.Backup", "Hold", "Export");
     routine("silkkv.v1.Backup", "Mark", "Pin", "Release", "Digest", "Read", "Renew", "Drop");
-    routine("silkkv.v1.Backup", "Describe", "GetContinuity");
+    routine("silkkv.v1.Backup", "Describe", "GetContinuity", "GetMarkers", "AddMarker");
     need(ADMIN, "silkkv.v1.Ingest", "Commit");
     routine("silkkv.v1.Ingest", "GetLimits", "Upload", "Discard");
     need(NODE, "silkkv.v1.Transfer", "GetRoster", "GetProgress", "ReadFile", "DigestFile");

@@ -127,6 +127,15 @@ class AccessCommandsTest {
   }
 
   @Test
+  void withoutTlsAChangeIsOnlyAPreparation() throws Exception {
+    KvNode node = start();
+    try (node) {
+      assertThat(run(0, "user add ann")).contains("keeps nobody out");
+      assertThat(run(0, "user remove ann --prepare")).doesNotContain("keeps nobody out");
+    }
+  }
+
+  @Test
   void bulkCommandsRunInTheBackgroundUnlessToldOtherwise() throws Exception {
     String load = "load " + Files.writeString(dir.resolve("records.tsv"), "a\t1\n");
     KvNode node = start();

@@ -87,7 +87,7 @@ class EmbeddedSilkKvIT {
     TestAuthority nodes = TestAuthority.create(dir, "nodes");
     TestAuthority clients = TestAuthority.create(dir, "clients");
     TestAuthority.Issued own = nodes.issue("n1");
-    TestAuthority.Issued user = clients.issue("ada");
+    TestAuthority.Issued user = clients.issue("root");
     Map<String, String> settings =
         Map.of(
             "tls.cert", own.cert().toString(),

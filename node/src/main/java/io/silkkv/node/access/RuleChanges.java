@@ -84,8 +84,8 @@ final class RuleChanges {
 
   private void change(ChangeRulesRequest request) {
     switch (request.getChangeCase()) {
-      case SET_ENABLED ->
-          rules.setEnabled(request.getSetEnabled()).setCredentialsRequired(request.getSetEnabled());
+      // Roles ask for more than credentials, and without roles the operator wants neither.
+      case SET_ENABLED -> rules.setEnabled(request.getSetEnabled()).setCredentialsRequired(false);
       case ADD_USER -> addUser(request.getAddUser().getUser(), request.getAddUser().getRolesList());
       case REMOVE_USER -> removeUser(request.getRemoveUser());
       case GRANT_ROLES ->

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * The settings that hold for a whole cluster. The shard map stores them, so they do not depend on
- * which node coordinates. No single node's configuration changes one:
+ * which node coordinates. No single node's configuration weakens one:
  *
  * <ul>
  *   <li>A new cluster takes what all its founders give.
@@ -43,6 +43,7 @@ public record ClusterSettings(Map<String, String> texts) {
   private static final List<Setting<?>> SHARED =
       List.of(
           Setting.CLUSTER_KEEP_TOGETHER,
+          Setting.CLUSTER_LEASE_READS,
           Setting.CLUSTER_REPLICAS,
           Setting.PLACEMENT_AUTOMATIC,
           Setting.PLACEMENT_SPLIT_BYTES,
@@ -143,7 +144,7 @@ public record ClusterSettings(Map<String, String> texts) {
     }
     List<String> disputes = new ArrayList<>();
     for (Setting<?> setting : SHARED) {
-      ClusterSettings wanted = next.taking(setting, byNode.values());
+      ClusterSettings wanted = next.taking(setting, voters(setting, byNode.values()));
       if (2 * byNode.size() > members.size()
           && !listed(COMMANDED).contains(setting.key())
           && next.losses(wanted).isEmpty()) {
@@ -152,6 +153,15 @@ public record ClusterSettings(Map<String, String> texts) {
       next.dispute(setting, byNode).ifPresent(disputes::add);
     }
     return new Agreement(next, List.copyOf(disputes));
+  }
+
+  /** More replicas endanger nothing, so there a node that omits the setting has no say. */
+  private static List<ClusterSettings> voters(
+      Setting<?> setting, Collection<ClusterSettings> nodes) {
+    return nodes.stream()
+        .filter(
+            node -> !setting.equals(Setting.CLUSTER_REPLICAS) || node.given(setting).isPresent())
+        .toList();
   }
 
   private ClusterSettings hearFounders(Map<String, ClusterSettings> byNode, Set<String> members) {
@@ -268,6 +278,11 @@ public record ClusterSettings(Map<String, String> texts) {
                 Setting.PLACEMENT_AUTOMATIC,
                 get(Setting.PLACEMENT_AUTOMATIC),
                 "lost replicas are not replaced"),
+            loss(
+                next,
+                Setting.CLUSTER_LEASE_READS,
+                next.get(Setting.CLUSTER_LEASE_READS),
+                "a leader whose clocks stand still, as in a paused VM, can answer reads with old values"),
             longerWait(next, Setting.PLACEMENT_DEAD_AFTER_MILLIS),
             longerWait(next, Setting.PLACEMENT_WINDOW_MILLIS),
             loss(

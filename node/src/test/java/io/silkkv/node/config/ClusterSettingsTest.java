@@ -48,7 +48,7 @@ class ClusterSettingsTest {
   @ValueSource(
       strings = {
         "cluster.replicas=1",
-        "cluster.replicas=5",
+        "cluster.lease-reads=true",
         "cluster.keep-together=none",
         "placement.automatic=false",
         "placement.split-bytes=16KiB",
@@ -76,6 +76,7 @@ class ClusterSettingsTest {
     "'', cluster.replicas=2",
     "cluster.replicas=5, cluster.replicas=3",
     "cluster.keep-together=1:/, cluster.keep-together=none",
+    "'', cluster.lease-reads=true",
     "'', placement.automatic=false",
     "'', placement.dead-after-millis=7d",
     "'', placement.window-millis=7d"
@@ -93,6 +94,13 @@ class ClusterSettingsTest {
     ClusterSettings founded = hear(waiting, weaker, weaker).settings();
     assertThat(founded.awaitsFounders()).isFalse();
     assertThat(founded.inForce()).containsAllEntriesOf(of(weaker).texts());
+  }
+
+  @Test
+  void oneNodeRaisesTheReplicasUnlessAnotherObjects() {
+    String five = "cluster.replicas=5";
+    assertThat(hear(NOTHING, "", "", five).settings()).isEqualTo(of(five));
+    assertThat(hear(NOTHING, "", "cluster.replicas=3", five).settings()).isEqualTo(NOTHING);
   }
 
   @Test

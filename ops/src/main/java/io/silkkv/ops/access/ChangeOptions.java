@@ -22,15 +22,19 @@ final class ChangeOptions {
       description = "Make the change although access control is off, for a later 'auth enable'.")
   private boolean prepare;
 
-  <R> R ask(Function<AccessClient, R> change) {
+  <R> R ask(Console console, Function<AccessClient, R> change) {
     return AccessCalls.ask(
         cluster,
         access -> {
-          if (!prepare && cluster.credentials().tls().isPresent() && !access.rules().getEnabled()) {
-            throw new OpsException(
-                ExitCode.BAD_INPUT,
-                "access control is off, so this change would keep nobody out, and was not made; run"
-                    + " 'silkkv auth enable' first, or add --prepare to make it for later");
+          if (!prepare && !access.rules().getEnabled()) {
+            if (cluster.credentials().tls().isPresent()) {
+              throw new OpsException(
+                  ExitCode.BAD_INPUT,
+                  "access control is off, so this change would keep nobody out, and was not made; run"
+                      + " 'silkkv auth enable' first, or add --prepare to make it for later");
+            }
+            console.report(
+                "this keeps nobody out until the cluster has TLS and 'silkkv auth enable' has run");
           }
           return change.apply(access);
         });
@@ -38,6 +42,6 @@ final class ChangeOptions {
 
   /** Makes a change, and prints {@code done}. */
   void change(Console console, ChangeRulesRequest.Builder change, String done) {
-    AccessCalls.report(console, ask(access -> access.change(change)), done);
+    AccessCalls.report(console, ask(console, access -> access.change(change)), done);
   }
 }

@@ -60,7 +60,8 @@ public final class TokenCommand {
     int seconds = ttl == null ? 0 : seconds(ttl);
     Supplier<String> create =
         () -> {
-          CreateTokenResponse made = cluster.ask(access -> access.createToken(user, seconds));
+          CreateTokenResponse made =
+              cluster.ask(console, access -> access.createToken(user, seconds));
           console.err().println("created token " + made.getId() + " for user " + user);
           return made.getToken();
         };

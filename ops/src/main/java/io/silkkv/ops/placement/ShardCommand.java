@@ -11,7 +11,9 @@ import io.silkkv.ops.base.Table;
 import io.silkkv.ops.status.ShardText;
 import io.silkkv.router.KeyText;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +120,10 @@ public final class ShardCommand implements Runnable {
     @Override
     public final Integer call() {
       try (AdminClient admin = options.connect()) {
+        String from = from();
+        if (to() == null && from != null) {
+          loss(admin.map().shards(), from).ifPresent(console::report);
+        }
         options.decide(console, () -> admin.changeReplicas(shard, to(), from()));
         return options.await(
             console,
@@ -125,6 +131,25 @@ public final class ShardCommand implements Runnable {
             is(shard),
             map -> ChangeProgress.ofReplicas(map.shards(), shard, to(), from()));
       }
+    }
+
+    /** What the shard loses with its replica on a node; empty if that one is surplus. */
+    private Optional<String> loss(ShardMap map, String node) {
+      return Optional.ofNullable(map.byId(shard))
+          .filter(found -> found.replicaOn(node) != null)
+          .map(found -> found.replicas().size() - 1)
+          .filter(left -> left > 0 && left < map.policy().replicas())
+          .map(
+              left ->
+                  "shard "
+                      + shard
+                      + " would keep "
+                      + left
+                      + " of "
+                      + map.policy().replicas()
+                      + " replicas, so "
+                      + (left == 1 ? "one lost disk loses its data" : "fewer nodes may fail")
+                      + "; none is added until 'silkkv placement release'");
     }
   }
 

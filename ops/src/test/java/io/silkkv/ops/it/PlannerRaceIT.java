@@ -46,7 +46,8 @@ class PlannerRaceIT {
 
       for (int time = 0; time < 2; time++) {
         silkkv("shard", "split", DATA_SHARD, "m", cluster).ends(0, "the new shard is 3");
-        silkkv("shard", "remove-replica", 1, "n3", cluster).ends(0, "done");
+        silkkv("shard", "remove-replica", 1, "n3", cluster)
+            .ends(0, time == 0 ? "would keep 2 of 3 replicas" : "done");
       }
       silkkv("shard", "remove-replica", 1, "n9", cluster).ends(ExitCode.BAD_INPUT, "no node 'n9'");
     }

@@ -3,16 +3,12 @@ package io.silkkv.ops;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.node.KvNode;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.ops.access.AccessClient;
-import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.Console;
 import io.silkkv.router.tls.TestAuthority;
-import io.silkkv.v1.AccessRules;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +17,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -96,9 +91,13 @@ class AccessCommandsTest {
             "tls.ca=" + nodes.file(),
             "tls.client-auth=optional");
     try (node) {
+      credentials = List.of(ca, "--cert=" + own.cert(), "--key=" + own.key());
+      assertThat(run(2, "auth disable")).contains("read and delete all data", "not confirmed");
+      run(0, "auth disable --yes");
       credentials = List.of(ca);
       assertThat(run(2, "auth enable")).contains("lock you out");
-      run(0, "token create root", "--out=" + dir.resolve("root"));
+      assertThat(run(2, "user remove root")).contains("access control is off", "--prepare");
+      run(0, "token create root --prepare", "--out=" + dir.resolve("root"));
       credentials = root;
       run(0, "auth enable");
       run(0, "role add orders");
@@ -128,28 +127,11 @@ class AccessCommandsTest {
   }
 
   @Test
-  void aRestoreWithoutTlsWarnsThatTheDataIsOpen() throws Exception {
+  void withoutTlsAChangeIsOnlyAPreparation() throws Exception {
     KvNode node = start();
-    try (node;
-        AdminClient admin = new AdminClient(List.of(endpoint), Duration.ofMinutes(1))) {
-      AccessClient access = new AccessClient(admin);
-      assertThat(access.restore(access.export())).isEmpty();
-      run(0, "user add ann --role monitor");
-      run(0, "role add slow");
-      run(0, "role limit slow --calls 7");
-      ByteString export =
-          AccessRules.parseFrom(access.export()).toBuilder()
-              .setEnabled(true)
-              .build()
-              .toByteString();
-      run(0, "user remove ann");
-      run(0, "role limit slow --none");
-      assertThat(run(0, "role list")).doesNotContain("limits");
-
-      assertThat(access.compare(export)).contains("WARNING", "everyone can read");
-      assertThat(access.restore(export)).contains("WARNING", "n1 accepts plaintext");
-      assertThat(run(0, "user list")).containsPattern("ann +monitor");
-      assertThat(run(0, "role list")).contains("7 calls/s");
+    try (node) {
+      assertThat(run(0, "user add ann")).contains("keeps nobody out");
+      assertThat(run(0, "user remove ann --prepare")).doesNotContain("keeps nobody out");
     }
   }
 

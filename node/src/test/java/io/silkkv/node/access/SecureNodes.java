@@ -1,5 +1,6 @@
 package io.silkkv.node.access;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -49,7 +50,7 @@ final class SecureNodes implements AutoCloseable {
   SecureNodes(Path dir, int count) throws IOException {
     this.dir = dir;
     this.count = count;
-    this.port = TestPorts.inARow(3 * count);
+    this.port = TestPorts.inARow(3 * (count + 1));
     this.nodeCa = TestAuthority.create(dir, "nodes");
     this.clientCa = TestAuthority.create(dir, "clients");
   }
@@ -90,6 +91,25 @@ final class SecureNodes implements AutoCloseable {
     for (KvNode node : running) {
       node.ready().get();
     }
+  }
+
+  /** Starts one more node, whose number is their count, and does not wait for it. */
+  KvNode join(FaultHandler faults, String... settings) throws IOException {
+    String yaml = Files.readString(dir.resolve("node.yaml"));
+    Path file =
+        Files.writeString(dir.resolve("joiner.yaml"), yaml.substring(0, yaml.indexOf("cluster:")));
+    List<String> all = new ArrayList<>(List.of(settings));
+    all.addAll(List.of("node.address=" + address(count, 0), "cluster.seeds=" + address(0, 0)));
+    return launch(file, count, all, faults);
+  }
+
+  @CanIgnoreReturnValue
+  private KvNode launch(Path file, int node, List<String> settings, FaultHandler faults) {
+    settings.add("node.data-dir=" + data(node));
+    var config = NodeConfigLoader.load(file, Map.of(), settings, Capacity.SMALL);
+    KvNode started = KvNode.start(config, faults, System::nanoTime);
+    running.add(started);
+    return started;
   }
 
   /** Port 0 is for gRPC, 1 for Raft, 2 for HTTP. */

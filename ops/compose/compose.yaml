@@ -90,8 +90,8 @@ services:
       - --listen=0.0.0.0:6379
       # For the image's health check.
       - --metrics=127.0.0.1:7402
-      - --tls-cert=/etc/silkkv/tls/gateway.crt
-      - --tls-key=/etc/silkkv/tls/gateway.key
+      - --tls-cert=/etc/silkkv/tls/gateway.resp.crt
+      - --tls-key=/etc/silkkv/tls/gateway.resp.key
       - --auth=required
     depends_on: [n1, n2, n3]
     ports: ["127.0.0.1:6379:6379"]

@@ -26,7 +26,7 @@ spec:
         - name: certs
           image: silkkv
           imagePullPolicy: IfNotPresent
-          args: [certs, kubernetes, --dir=/tmp/certs]
+          args: [certs, kubernetes]
           resources:
             requests: {cpu: 100m, memory: 256Mi}
             limits: {memory: 256Mi}

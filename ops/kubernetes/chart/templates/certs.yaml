@@ -30,7 +30,7 @@ spec:
       containers:
         - name: certs
           {{- include "silkkv.container" . | nindent 10 }}
-          args: [certs, kubernetes, --dir=/tmp/certs]
+          args: [certs, kubernetes]
           resources:
             requests: {cpu: 100m, memory: 256Mi}
             limits: {memory: 256Mi}

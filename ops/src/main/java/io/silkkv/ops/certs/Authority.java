@@ -90,9 +90,12 @@ final class Authority {
     X509CertificateHolder own = new X509CertificateHolder(certificate.getEncoded());
     Instant end = now.plus(life).isBefore(expiry()) ? now.plus(life) : expiry();
     KeyPurposeId[] purposes =
-        subject.holder() == Holder.NODE
-            ? new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}
-            : new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth};
+        switch (subject.holder()) {
+          case NODE ->
+              new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
+          case CLIENT -> new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth};
+          case GATEWAY -> new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth};
+        };
     X509v3CertificateBuilder draft =
         draft(own.getSubject(), commonName(subject.name()), publicKey, now, end)
             .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))

@@ -25,13 +25,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Two CAs and what they have issued; the only place that knows the names of their files.
+ * The CAs and what they have issued; the only place that knows the names of their files.
  *
  * <pre>
  * ca.crt          ca.key            the CA of nodes
  * client-ca.crt   client-ca.key     the CA of clients
+ * gateway-ca.crt  gateway-ca.key    the CA of gateways, once there is one
  * node.ID.crt     node.ID.key
  * client.USER.crt client.USER.key
+ * gateway.ID.crt  gateway.ID.key
  * </pre>
  *
  * <p>During a rotation a CA's file has several certificates. The one that fits the key signs. A
@@ -71,7 +73,7 @@ public final class CertificateDirectory {
     return dir.resolve(holder.caName() + ".crt");
   }
 
-  private Path caKey(Holder holder) {
+  Path caKey(Holder holder) {
     return dir.resolve(holder.caName() + ".key");
   }
 
@@ -92,21 +94,8 @@ public final class CertificateDirectory {
   public List<Path> init(Duration caLife) {
     return collect(
         written -> {
-          if (!Files.isDirectory(dir)) {
-            Files.createDirectories(dir);
-          }
-          for (Holder holder : Holder.values()) {
-            if (Files.exists(ca(holder))) {
-              continue;
-            }
-            if (Files.exists(caKey(holder))) {
-              throw bad(
-                  caKey(holder) + " has no " + ca(holder) + "; put that back, or delete the key");
-            }
-            Authority ca = Authority.create(holder, clock.instant(), caLife);
-            PemWriter.write(caKey(holder), ca.key());
-            PemWriter.write(ca(holder), List.of(ca.certificate()));
-            written.addAll(List.of(ca(holder), caKey(holder)));
+          for (Holder holder : holders()) {
+            written.addAll(provideCa(holder, caLife));
           }
           if (!Files.exists(certificate(ROOT))) {
             written.addAll(issue(ROOT, Duration.ofDays(LEAF_DAYS)));
@@ -114,10 +103,37 @@ public final class CertificateDirectory {
         });
   }
 
+  /** Those that have a CA, or must have one. */
+  private List<Holder> holders() {
+    return Stream.of(Holder.values())
+        .filter(holder -> holder != Holder.GATEWAY || Files.exists(ca(holder)))
+        .toList();
+  }
+
+  private List<Path> provideCa(Holder holder, Duration life)
+      throws GeneralSecurityException, IOException {
+    if (Files.exists(ca(holder))) {
+      return List.of();
+    }
+    if (Files.exists(caKey(holder))) {
+      throw bad(caKey(holder) + " has no " + ca(holder) + "; put that back, or delete the key");
+    }
+    if (!Files.isDirectory(dir)) {
+      Files.createDirectories(dir);
+    }
+    Authority ca = Authority.create(holder, clock.instant(), life);
+    PemWriter.write(caKey(holder), ca.key());
+    PemWriter.write(ca(holder), List.of(ca.certificate()));
+    return List.of(ca(holder), caKey(holder));
+  }
+
   /** Makes a new key and its certificate, in place of any that the subject has. */
   public List<Path> issue(Subject subject, Duration life) {
     return collect(
         written -> {
+          if (subject.holder() == Holder.GATEWAY) {
+            written.addAll(provideCa(Holder.GATEWAY, Duration.ofDays(CA_DAYS)));
+          }
           KeyPair keys = Authority.newKeys();
           X509Certificate issued =
               signer(subject.holder()).issue(subject, keys.getPublic(), clock.instant(), life);
@@ -145,7 +161,7 @@ public final class CertificateDirectory {
         });
   }
 
-  /** Issues all certificates of nodes and clients again. Keys stay, so only one file changes. */
+  /** Issues all certificates but the CAs' again. Keys stay, so only one file changes. */
   public List<Path> renew(Duration life) {
     return collect(
         written -> {
@@ -159,7 +175,7 @@ public final class CertificateDirectory {
                       + "; delete it or issue it anew");
             }
           }
-          for (Holder holder : Holder.values()) {
+          for (Holder holder : holders()) {
             for (Path file : leaves(holder)) {
               renew(holder, file, life);
               written.add(file);
@@ -182,7 +198,7 @@ public final class CertificateDirectory {
   public List<Path> rotateCa(Duration life) {
     return collect(
         written -> {
-          for (Holder holder : Holder.values()) {
+          for (Holder holder : holders()) {
             List<X509Certificate> bundle = new ArrayList<>(trusted(holder));
             Authority ca = Authority.create(holder, clock.instant(), life);
             bundle.add(0, ca.certificate());
@@ -199,7 +215,7 @@ public final class CertificateDirectory {
     return collect(
         written -> {
           Map<Holder, X509Certificate> kept = new EnumMap<>(Holder.class);
-          for (Holder holder : Holder.values()) {
+          for (Holder holder : holders()) {
             X509Certificate ca = signer(holder).certificate();
             for (Path file : leaves(holder)) {
               if (!Authority.hasIssued(ca, leaf(file))) {
@@ -223,7 +239,7 @@ public final class CertificateDirectory {
   public List<Entry> list() {
     return collect(
         entries -> {
-          for (Holder holder : Holder.values()) {
+          for (Holder holder : holders()) {
             List<X509Certificate> cas = trusted(holder);
             for (X509Certificate ca : cas) {
               entries.add(new Entry(ca(holder), Subject.of(holder, ca), expiry(ca), age(ca)));

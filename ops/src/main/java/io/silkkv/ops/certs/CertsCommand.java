@@ -1,5 +1,7 @@
 package io.silkkv.ops.certs;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -7,6 +9,7 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Table;
 import io.silkkv.ops.base.Units;
 import io.silkkv.ops.certs.CertificateDirectory.State;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -23,7 +26,7 @@ import picocli.CommandLine.ScopeType;
 /** A small CA for those who have none. */
 @Command(
     name = "certs",
-    description = "Makes CAs, and certificates for nodes and clients.",
+    description = "Makes CAs, and certificates for nodes, clients and gateways.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     footer = {
@@ -122,6 +125,53 @@ public final class CertsCommand {
         "These are the user's --cert and --key. Permissions come from 'silkkv user'.");
   }
 
+  @Command(
+      name = "gateway",
+      description =
+          "Makes a Redis gateway's key and certificate, which give no rights in the cluster.",
+      mixinStandardHelpOptions = true)
+  void gateway(
+      @Mixin Life life,
+      @Option(names = "--force", description = FORCE) boolean force,
+      @Parameters(index = "0", paramLabel = "ID", description = "A name for the gateway.")
+          String id,
+      @Parameters(
+              index = "1..*",
+              arity = "1..*",
+              split = ",",
+              hideParamSyntax = true,
+              paramLabel = "HOST...",
+              description =
+                  "DNS names and IP addresses by which Redis clients reach it. localhost and 127.0.0.1 are added.")
+          List<String> hosts) {
+    report(
+        issue(Subject.gateway(id, hosts), life, force),
+        "These are the gateway's --tls-cert and --tls-key. Its clients trust "
+            + directory().ca(Holder.GATEWAY)
+            + ".");
+  }
+
+  @Command(
+      name = "kubernetes",
+      description =
+          "In a pod: makes the Secrets silkkv-node and silkkv-root, and those of their CAs. Keeps what exists. They last as long as the CAs, unless --days is given.",
+      mixinStandardHelpOptions = true)
+  void kubernetes(@Mixin Life life) throws InterruptedException {
+    Duration days = life.or(CertificateDirectory.CA_DAYS);
+    try {
+      NamespaceSecrets secrets = NamespaceSecrets.ofThisPod(console.environment());
+      Path scratch = Files.createTempDirectory(console.temporaryDirectory(), "silkkv-certs");
+      try {
+        PodCertificates.provide(secrets, scratch, clock, days)
+            .forEach(name -> console.out().println("created the Secret " + name));
+      } finally {
+        MoreFiles.deleteRecursively(scratch, RecursiveDeleteOption.ALLOW_INSECURE);
+      }
+    } catch (IOException e) {
+      throw new OpsException(ExitCode.UNAVAILABLE, "cannot make the Secrets: " + e, e);
+    }
+  }
+
   private List<Path> issue(Subject subject, Life life, boolean force) {
     Path file = directory().certificate(subject);
     if (!force && Files.exists(file)) {
@@ -134,7 +184,8 @@ public final class CertsCommand {
 
   @Command(
       name = "renew",
-      description = "Issues all certificates of nodes and clients again, for the same keys.",
+      description =
+          "Issues all certificates of nodes, clients and gateways again, for the same keys.",
       mixinStandardHelpOptions = true)
   void renew(@Mixin Life life) {
     report(

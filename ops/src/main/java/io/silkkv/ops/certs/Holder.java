@@ -1,9 +1,10 @@
 package io.silkkv.ops.certs;
 
-/** Who a certificate is for. Each has its own CA, so that no client can pass for a node. */
+/** Who a certificate is for. Each has its own CA, so that nobody else can pass for a node. */
 public enum Holder {
   NODE("node", "ca"),
-  CLIENT("client", "client-ca");
+  CLIENT("client", "client-ca"),
+  GATEWAY("gateway", "gateway-ca");
 
   private final String word;
   private final String caName;

@@ -31,6 +31,15 @@ public record Subject(Holder holder, String name, List<String> hosts) {
 
   /** A node that is reached under these hosts, and over loopback. */
   public static Subject node(String id, List<String> hosts) {
+    return server(Holder.NODE, id, hosts);
+  }
+
+  /** A gateway for Redis clients that is reached under these hosts, and over loopback. */
+  public static Subject gateway(String name, List<String> hosts) {
+    return server(Holder.GATEWAY, name, hosts);
+  }
+
+  private static Subject server(Holder holder, String name, List<String> hosts) {
     for (String host : hosts) {
       if (!IPAddress.isValid(host) && !DNS_NAME.matcher(host).matches()) {
         throw new OpsException(
@@ -41,8 +50,8 @@ public record Subject(Holder holder, String name, List<String> hosts) {
       }
     }
     return new Subject(
-        Holder.NODE,
-        checked(id),
+        holder,
+        checked(name),
         Stream.concat(hosts.stream(), Stream.of("localhost", "127.0.0.1")).distinct().toList());
   }
 

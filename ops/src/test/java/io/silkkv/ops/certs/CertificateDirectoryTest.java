@@ -44,6 +44,21 @@ class CertificateDirectoryTest {
   }
 
   @Test
+  void aGatewayHasItsOwnCaAndCannotCall() throws Exception {
+    Subject gateway = Subject.gateway("g1", List.of("redis.example"));
+    CertificateDirectory certs = onDay(0);
+
+    assertThat(certs.issue(gateway, YEAR)).contains(certs.ca(Holder.GATEWAY));
+    assertThat(certs.renew(YEAR)).contains(certs.certificate(gateway));
+
+    X509Certificate issued = Pem.certificates(certs.certificate(gateway)).get(0);
+    assertThat(Holder.values())
+        .filteredOn(holder -> Authority.hasIssued(Pem.certificates(certs.ca(holder)).get(0), issued))
+        .containsExactly(Holder.GATEWAY);
+    assertThat(issued.getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.1");
+  }
+
+  @Test
   void keysArePrivateAndAClientCannotServe() throws Exception {
     for (String name : List.of("ca", "client-ca", "node.n1", "client.root")) {
       assertThat(Files.getPosixFilePermissions(dir.resolve(name + ".key")))

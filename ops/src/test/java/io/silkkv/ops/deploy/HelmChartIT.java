@@ -10,6 +10,7 @@ import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.Tool;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
+import io.silkkv.router.tls.TlsMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,29 +27,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("system")
 @Needs(Tool.HELM)
 class HelmChartIT {
-  private static final String CHART =
-      "ops/kubernetes/chart --set cluster.id=0c1d2e3f-5111-4b1b-8000-000000000003 ";
+  private static final String CHART = "ops/kubernetes/chart ";
   private static final String FOLLOWER =
       "backup.follower.enabled=true,backup.follower.destination=s3://my-bucket/prod-points";
   private static final String NIGHTLY =
       "backup.nightly.enabled=true,backup.nightly.destination=s3://my-bucket/prod";
-  private static final String ALL = FOLLOWER + "," + NIGHTLY + ",tls.enabled=true";
+  private static final String ALL = FOLLOWER + "," + NIGHTLY;
   private static final String NODES = "StatefulSet/silkkv";
-
-  /** Without a cluster: Helm renders what it would apply, and kubectl knows that all is ready. */
-  private static final String NO_CLUSTER =
-      """
-      helm() { command helm template "${@:2}" >"$1.yaml"; }
-      kubectl() {
-        case "$*" in
-          "apply -f "*) test -f "$3" ;;
-          *"get statefulset silkkv"*) echo "3 1 1 new" ;;
-          *"get pods"*) printf 'silkkv-%s new ready=True started=true\\n' 0 1 2 ;;
-          *) return 1 ;;
-        esac
-      }
-      export -f kubectl
-      """;
 
   @TempDir private Path dir;
 
@@ -61,10 +46,8 @@ class HelmChartIT {
   @CsvSource(
       delimiter = '|',
       value = {
-        "cluster.bootstrap=false | .",
-        "cluster.bootstrap=true | first-start",
-        "tls.enabled=true | tls",
-        "tls.enabled=true,cluster.bootstrap=true | tls-first-start",
+        "replicas=3 | .",
+        "tls.certManager=true | tls",
         FOLLOWER + " | . follow",
         NIGHTLY + " | . backup"
       })
@@ -75,38 +58,37 @@ class HelmChartIT {
     Rendered manifests = Rendered.of(run(0, kustomize));
     // Helm stores its release in the namespace, which must therefore exist before.
     manifests.objects().remove("Namespace/silkkv");
+    // The chart names the Job by a hash instead.
+    Map<String, String> expected = manifests.values();
+    expected.remove("Job/silkkv-certs.spec.ttlSecondsAfterFinished");
     Map<String, String> chart = render(values).values();
     chart.keySet().removeIf(path -> path.matches("ConfigMap/.*\\.helm\\.sh/resource-policy"));
 
-    assertThat(chart).containsExactlyInAnyOrderEntriesOf(manifests.values());
+    assertThat(chart).containsExactlyInAnyOrderEntriesOf(expected);
   }
 
   @Test
-  void theManualFoundsAClusterAndThenTurnsBootstrapOff() throws Exception {
+  void theValuesOfTheManualTakeEffect() throws Exception {
     Files.writeString(dir.resolve("silkkv.yaml"), sample("yaml"));
 
-    assertThat(run(0, NO_CLUSTER + sample("sh"))).contains("all 3 pods are current and ready");
+    Rendered installed = Rendered.of(run(0, "helm template silkkv -n silkkv -f silkkv.yaml " + CHART));
 
-    Rendered installed = Rendered.of(Files.readString(dir.resolve("install.yaml")));
-    Rendered upgraded = Rendered.of(Files.readString(dir.resolve("upgrade.yaml")));
-    assertThat(config(installed).get(Setting.CLUSTER_BOOTSTRAP)).isTrue();
-    assertThat(config(upgraded).get(Setting.CLUSTER_BOOTSTRAP)).isFalse();
-    assertThat(config(upgraded).get(Setting.REQUESTS_SLOW_MILLIS)).isEqualTo(250);
-    assertThat(environment(upgraded.get(NODES))).containsEntry("SILKKV_CPUS", "4");
-    JsonElement node = at(upgraded.get(NODES), "spec.template.spec.containers.0");
+    assertThat(config(installed).get(Setting.REQUESTS_SLOW_MILLIS)).isEqualTo(250);
+    assertThat(environment(installed.get(NODES))).containsEntry("SILKKV_CPUS", "4");
+    JsonElement node = at(installed.get(NODES), "spec.template.spec.containers.0");
     assertThat(at(node, "image").getAsString()).startsWith("registry.example.com/silkkv:");
     assertThat(at(node, "resources.limits.memory").getAsString()).isEqualTo("8Gi");
-    JsonElement claim = at(upgraded.get(NODES), "spec.volumeClaimTemplates.0.spec");
+    JsonElement claim = at(installed.get(NODES), "spec.volumeClaimTemplates.0.spec");
     assertThat(at(claim, "storageClassName").getAsString()).isEqualTo("fast");
     assertThat(at(claim, "resources.requests.storage").getAsString()).isEqualTo("200Gi");
-    assertThat(upgraded.objects()).containsKey("Deployment/silkkv-follow");
+    assertThat(installed.objects()).containsKey("Deployment/silkkv-follow");
   }
 
   @Test
   void everyObjectFitsTheSchemaWithAllValuesSet() throws Exception {
     String values =
         ALL
-            + ",tls.certManager=false,volumes.log.enabled=true,volumes.extra.count=2,replicas=5"
+            + ",volumes.log.enabled=true,volumes.extra.count=2,replicas=5"
             + ",separateMachines=false,nodeSelector.disk=nvme,tolerations[0].operator=Exists"
             + ",image.pullSecrets[0]=registry,backup.nightly.keep=7";
     run(0, "helm lint --strict " + CHART + "--set '" + values + "'");
@@ -121,12 +103,13 @@ class HelmChartIT {
     assertThat(chart.values().keySet())
         .noneMatch(path -> path.contains("podAntiAffinity"))
         .filteredOn(path -> path.endsWith("imagePullSecrets.0.name"))
-        .hasSize(3);
+        .hasSize(4);
   }
 
-  @Test
-  void anotherNamespaceIsInEveryName() throws Exception {
-    Rendered chart = Rendered.of(run(0, "helm template kv -n shop " + CHART + "--set " + ALL));
+  @ParameterizedTest
+  @CsvSource({"tls.certManager=true", "tls.certManager=false"})
+  void anotherNamespaceIsInEveryName(String issuer) throws Exception {
+    Rendered chart = Rendered.of(run(0, "helm template kv -n shop " + CHART + "--set " + ALL + "," + issuer));
 
     assertThat(chart.values().values())
         .noneMatch(value -> value.matches(".*(silkkv|nodes)\\.silkkv\\b.*"));
@@ -181,6 +164,25 @@ class HelmChartIT {
     assertThat(config(chart).get(Setting.ACCESS_ENFORCE)).isFalse();
     assertThat(chart.get("Deployment/silkkv-follow").toString().contains("SILKKV_CACERT"))
         .isEqualTo(backupsUseTls);
+  }
+
+  @Test
+  void withoutValuesOnlyUsersGetIn() throws Exception {
+    NodeConfig config = config(Rendered.of(run(0, "helm template silkkv " + CHART)));
+
+    assertThat(config.authenticatesAll()).isTrue();
+    assertThat(config.get(Setting.NODE_ALLOW_NON_LOOPBACK)).isFalse();
+    assertThat(config.isAuto(Setting.CLUSTER_ID)).isTrue();
+  }
+
+  @Test
+  void plaintextAndAClusterIdCanBeAskedFor() throws Exception {
+    String id = "0c1d2e3f-5111-4b1b-8000-000000000003";
+    Rendered chart = render(ALL + ",tls.enabled=false,cluster.bootstrap=false,cluster.id=" + id);
+
+    assertThat(config(chart).get(Setting.TLS_MODE)).isEqualTo(TlsMode.OFF);
+    assertThat(config(chart).get(Setting.CLUSTER_ID)).hasToString(id);
+    assertThat(chart.objects().toString()).doesNotContain("silkkv-certs", "SILKKV_CACERT");
   }
 
   @Test

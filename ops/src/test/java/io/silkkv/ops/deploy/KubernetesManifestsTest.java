@@ -13,7 +13,10 @@ import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1Namespace;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
+import io.kubernetes.client.openapi.models.V1Role;
+import io.kubernetes.client.openapi.models.V1RoleBinding;
 import io.kubernetes.client.openapi.models.V1Service;
+import io.kubernetes.client.openapi.models.V1ServiceAccount;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfig;
@@ -30,33 +33,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The manifests against Kubernetes' schema, against each other, and against the node. */
 class KubernetesManifestsTest {
   private static final Path DIRECTORY = Path.of("kubernetes/base");
-  private static final Path FIRST_START =
-      DIRECTORY.resolveSibling("first-start/kustomization.yaml");
+  private static final String RBAC = "rbac.authorization.k8s.io/v1/";
   private static final Map<String, Class<?>> MODELS =
-      Map.of(
-          "v1/Namespace",
-          V1Namespace.class,
-          "batch/v1/CronJob",
-          V1CronJob.class,
-          "batch/v1/Job",
-          V1Job.class,
-          "apps/v1/Deployment",
-          V1Deployment.class,
-          "v1/Service",
-          V1Service.class,
-          "apps/v1/StatefulSet",
-          V1StatefulSet.class,
-          "policy/v1/PodDisruptionBudget",
-          V1PodDisruptionBudget.class,
-          "networking.k8s.io/v1/NetworkPolicy",
-          V1NetworkPolicy.class);
-
-  @TempDir private Path dir;
+      Map.ofEntries(
+          Map.entry("v1/Namespace", V1Namespace.class),
+          Map.entry("batch/v1/CronJob", V1CronJob.class),
+          Map.entry("batch/v1/Job", V1Job.class),
+          Map.entry("apps/v1/Deployment", V1Deployment.class),
+          Map.entry("v1/Service", V1Service.class),
+          Map.entry("v1/ServiceAccount", V1ServiceAccount.class),
+          Map.entry(RBAC + "Role", V1Role.class),
+          Map.entry(RBAC + "RoleBinding", V1RoleBinding.class),
+          Map.entry("apps/v1/StatefulSet", V1StatefulSet.class),
+          Map.entry("policy/v1/PodDisruptionBudget", V1PodDisruptionBudget.class),
+          Map.entry("networking.k8s.io/v1/NetworkPolicy", V1NetworkPolicy.class));
 
   private static List<JsonObject> manifests() throws IOException {
     List<JsonObject> manifests = new ArrayList<>();
@@ -96,7 +90,7 @@ class KubernetesManifestsTest {
     assertThat(manifests)
         .extracting(manifest -> text(manifest, "kind"))
         .containsExactlyInAnyOrder(
-            "Namespace",
+            "Namespace", "Job", "ServiceAccount", "Role", "RoleBinding",
             "Service",
             "Service",
             "StatefulSet",
@@ -167,7 +161,7 @@ class KubernetesManifestsTest {
               Stream.concat(named.stream(), Stream.of("kustomization.yaml", "node.yaml")).toList());
     }
     // Kustomize takes a base that contains its overlay for a cycle.
-    assertThat(strings(YamlFiles.one(FIRST_START), "resources")).containsExactly("../base");
+    assertThat(strings(YamlFiles.one(DIRECTORY.resolveSibling("tls/kustomization.yaml")), "resources")).contains("../base");
     assertThat(strings(YamlFiles.one(DIRECTORY.resolveSibling("kustomization.yaml")), "resources"))
         .containsExactly("base");
   }
@@ -189,7 +183,8 @@ class KubernetesManifestsTest {
     }
     assertThat(text(pods, "spec.serviceName")).isEqualTo("silkkv-nodes");
     for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
-      assertThat(ports).contains(text(container, probe + ".httpGet.port"));
+      assertThat(text(container, probe + ".exec.command.1"))
+          .isEqualTo(text(find(stream(container, "ports"), "name", "http"), "containerPort"));
     }
     List<String> volumes =
         Stream.concat(
@@ -229,7 +224,8 @@ class KubernetesManifestsTest {
     for (int i = 0; i < replicas; i++) {
       NodeConfig config = load(file, "silkkv-" + i, environment(pods));
       assertThat(config.get(Setting.CLUSTER_NODES)).hasSize(replicas);
-      assertThat(config.get(Setting.CLUSTER_BOOTSTRAP)).isFalse();
+      assertThat(config.get(Setting.CLUSTER_BOOTSTRAP)).isTrue();
+      assertThat(config.authenticatesAll()).isTrue();
       assertThat(config.self().address().toString())
           .isEqualTo(
               "silkkv-" + i + ".silkkv-nodes." + text(kustomization(), "namespace") + ".svc:7400");
@@ -240,8 +236,7 @@ class KubernetesManifestsTest {
 
   @Test
   void laterPodsJoinThroughTheFoundersWithTheSameSettings() throws IOException {
-    Map<String, String> environment = new HashMap<>(environment(manifest("StatefulSet", "silkkv")));
-    environment.put("SILKKV_CLUSTER_BOOTSTRAP", "true");
+    Map<String, String> environment = environment(manifest("StatefulSet", "silkkv"));
     NodeConfig founder = load(configFile(), "silkkv-0", environment);
     NodeConfig later = load(configFile(), "silkkv-3", environment);
 
@@ -251,29 +246,17 @@ class KubernetesManifestsTest {
   }
 
   @Test
-  void theFirstStartFoundsTheCluster() throws IOException {
-    String patch = text(YamlFiles.one(FIRST_START), "patches.0.patch");
-    Path file = Files.writeString(dir.resolve("patch.yaml"), patch);
-    JsonObject patched = YamlFiles.one(file);
-    JsonObject pods = manifest("StatefulSet", "silkkv");
-    assertThat(text(patched, "spec.template.spec.containers.0.name"))
-        .isEqualTo(text(pods, "spec.template.spec.containers.0.name"));
-    assertThat(environment(patched)).containsExactly(Map.entry("SILKKV_CLUSTER_BOOTSTRAP", "true"));
-    assertThat(environment(pods)).containsEntry("SILKKV_CLUSTER_BOOTSTRAP", "false");
-  }
-
-  @Test
   void theTlsOverlaySecuresThePodsWithTheSecretsThatItOrders() throws IOException {
-    JsonObject patch = YamlFiles.one(DIRECTORY.resolveSibling("tls/statefulset.yaml"));
-    NodeConfig config = load(configFile(), "silkkv-0", environment(patch));
+    JsonObject pods = manifest("StatefulSet", "silkkv");
+    NodeConfig config = load(configFile(), "silkkv-0", environment(pods));
     assertThat(config.get(Setting.ACCESS_ENFORCE)).isTrue();
 
-    JsonElement node = certificateAt(patch, config.get(Setting.TLS_CERT).orElseThrow());
+    JsonElement node = certificateAt(pods, config.get(Setting.TLS_CERT).orElseThrow());
     assertThat(strings(node, "dnsNames"))
         .contains(config.self().address().host().replace("silkkv-0", "*"), "silkkv.silkkv.svc");
     assertThat(strings(node, "usages")).contains("server auth", "client auth");
-    assertThat(certificateAt(patch, config.get(Setting.TLS_CA).orElseThrow())).isEqualTo(node);
-    JsonElement root = certificateAt(patch, config.get(Setting.TLS_CLIENT_CA).orElseThrow());
+    assertThat(certificateAt(pods, config.get(Setting.TLS_CA).orElseThrow())).isEqualTo(node);
+    JsonElement root = certificateAt(pods, config.get(Setting.TLS_CLIENT_CA).orElseThrow());
     assertThat(text(root, "commonName")).isEqualTo("root");
     assertThat(at(root, "issuerRef")).isNotEqualTo(at(node, "issuerRef"));
   }

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +20,8 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The pods as local processes, with the manifests' configuration and environment and the image's
@@ -45,29 +43,18 @@ class KubernetesScaleIT {
     pods.values().forEach(pod -> pod.destroyForcibly().onExit().join());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aFourthPodJoinsByItselfAndComesBackAfterARestart(boolean tls) throws Exception {
+  @Test
+  void aFourthPodJoinsByItselfAndComesBackAfterARestart() throws Exception {
     mountFiles();
-    List<JsonElement> layers = new ArrayList<>();
-    layers.add(YamlFiles.one(MANIFESTS.resolve("base/statefulset.yaml")));
-    if (tls) {
-      layers.add(YamlFiles.one(MANIFESTS.resolve("tls/statefulset.yaml")));
-    }
-    Path overlay = MANIFESTS.resolve(tls ? "tls-first-start" : "first-start");
-    String patch =
-        at(YamlFiles.one(overlay.resolve("kustomization.yaml")), "patches.0.patch").getAsString();
-    List<JsonElement> firstStart = new ArrayList<>(layers);
-    firstStart.add(YamlFiles.one(Files.writeString(root.resolve("patch.yaml"), patch)));
 
     // All at once, as podManagementPolicy says: the fourth must wait for the founders.
     for (int pod = 0; pod < 4; pod++) {
-      start(pod, firstStart);
+      start(pod);
     }
     awaitReady(3);
 
     pods.get(3).destroyForcibly().waitFor();
-    start(3, layers);
+    start(3);
     awaitReady(3);
   }
 
@@ -98,7 +85,7 @@ class KubernetesScaleIT {
     return "127.74.0." + (pod + 1);
   }
 
-  private void start(int pod, List<JsonElement> layers) throws IOException {
+  private void start(int pod) throws IOException {
     assertThat(Files.readString(Path.of("docker/Dockerfile")))
         .contains("CMD [\"node\", \"--config\", \"/etc/silkkv/node.yaml\"]");
     ProcessBuilder process =
@@ -115,10 +102,9 @@ class KubernetesScaleIT {
         environment.getOrDefault(JAVA_OPTS, "") + " -Djdk.net.hosts.file=" + root.resolve("hosts");
     // Kubernetes would restart a pod that gives up.
     environment.put("SILKKV_CLUSTER_SEED_WAIT_MILLIS", "3m");
-    for (JsonElement layer : layers) {
-      for (JsonElement variable : at(layer, CONTAINER + ".env").getAsJsonArray()) {
-        environment.put(at(variable, "name").getAsString(), value(variable, pod, environment));
-      }
+    JsonElement manifest = YamlFiles.one(MANIFESTS.resolve("base/statefulset.yaml"));
+    for (JsonElement variable : at(manifest, CONTAINER + ".env").getAsJsonArray()) {
+      environment.put(at(variable, "name").getAsString(), value(variable, pod, environment));
     }
     environment.merge(JAVA_OPTS, options, (ofPod, ofTest) -> ofPod + " " + ofTest);
     process.redirectOutput(root.resolve(pod + ".out").toFile());

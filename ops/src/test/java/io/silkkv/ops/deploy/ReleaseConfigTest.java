@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The configuration and the systemd unit of a release, against the node. */
 class ReleaseConfigTest {
@@ -30,7 +32,7 @@ class ReleaseConfigTest {
   @Test
   void settingsInCommentsExistAndShowTheirDefaults(@TempDir Path dir) throws IOException {
     String text = Files.readString(FILE).replaceAll("(?m)^  # ([a-z-]+: )", "  $1");
-    assertThat(text).contains("\n  bootstrap: false");
+    assertThat(text).contains("\n  join: false");
     NodeConfig uncommented = load(Files.writeString(dir.resolve("node.yaml"), text));
     for (Setting<?> setting : Setting.values()) {
       Object value = uncommented.get(setting);
@@ -42,7 +44,7 @@ class ReleaseConfigTest {
   void theImageFoundsASingleNodeButNotForAMemberThatLacksItsFile() {
     Path file = Path.of("docker/node.yaml");
     Map<String, String> image =
-        Map.of("SILKKV_NODE_DATA_DIR", "/data", "SILKKV_NODE_LISTEN_HOST", "0.0.0.0");
+        Map.of("SILKKV_NODE_DATA_DIR", "/data");
 
     NodeConfig config = NodeConfigLoader.load(file, image, List.of(), Capacity.SMALL);
 
@@ -51,6 +53,16 @@ class ReleaseConfigTest {
     assertThatThrownBy(
             () -> NodeConfigLoader.load(file, image, List.of("node.id=n1"), Capacity.SMALL))
         .hasMessageContaining("not one of cluster.nodes");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"release/node.yaml, n1", "docker/node.yaml, single", "compose/node.yaml, n1", "kubernetes/base/node.yaml, silkkv-0"})
+  void noShippedFileFixesTheClusterIdOrListensEverywhereWithoutTls(Path file, String node) throws IOException {
+    List<String> everywhere = List.of("node.id=" + node, "node.data-dir=/data", "node.listen-host=0.0.0.0");
+
+    assertThat(YamlFiles.one(file).getAsJsonObject("cluster").keySet()).contains("bootstrap").doesNotContain("id");
+    assertThatThrownBy(() -> NodeConfigLoader.load(file, Map.of(), everywhere, Capacity.SMALL))
+        .hasMessageContaining("anybody could connect");
   }
 
   @Test

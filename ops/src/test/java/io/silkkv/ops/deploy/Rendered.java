@@ -21,7 +21,8 @@ record Rendered(Map<String, JsonObject> objects) {
   private static final Set<String> UNORDERED = Set.of("env", "volumes", "volumeMounts");
 
   static Rendered of(String yaml) {
-    String text = yaml;
+    // Only the chart can give a Job a hash.
+    String text = yaml.replaceAll("silkkv-certs-\\w{10}\\b", "silkkv-certs");
     for (JsonObject object : YamlFiles.parse("rendered", yaml)) {
       if (key(object).startsWith("ConfigMap/")) {
         String name = at(object, "metadata.name").getAsString();

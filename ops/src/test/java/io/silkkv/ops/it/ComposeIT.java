@@ -16,12 +16,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of compose, as the manual tells it. It publishes the ports of compose.yaml. */
+/** The image and the files of Compose, as they are shipped. It publishes the ports of compose.yaml. */
 @Tag("system")
 @Needs({Tool.CONTAINERS, Tool.COMPOSE})
 class ComposeIT {
   /** Apart from a cluster that the user may have. */
   private static final String PROJECT = "silkkv-readme-it";
+
+  private static final String SINGLE = PROJECT + "-single";
 
   private static final long LIMIT_MINUTES = 5;
 
@@ -41,16 +43,43 @@ class ComposeIT {
       }
       """;
 
+  /** Calls without credentials, in plaintext and with TLS. */
+  private static final String STRANGER =
+      """
+      silkkv kv get city/paris --deadline 60 || codes=$?
+      silkkv user add mallory --role admin --deadline 60 --cacert ca.crt || codes+=" $?"
+      echo "a stranger gets $codes"
+      """;
+
+  private static final String REFUSED = "a stranger gets 77 77";
+
+  /** Without the services whose images come from a registry. */
+  private static final String PROFILES =
+      """
+      docker compose --profile resp up -d --no-deps resp
+      docker compose --profile monitoring run --rm --no-deps prometheus-user
+      docker compose exec n1 silkkv user list --deadline 60
+      until docker compose exec -T resp /opt/silkkv/bin/silkkv-ready; do sleep 1; done
+      echo "keys of the gateway: $(docker compose exec -T resp sh -c 'echo /etc/silkkv/tls/*.key')."
+      docker compose exec -T resp cat /etc/silkkv/tls/gateway-ca.crt > gateway-ca.crt
+      printf '%s\\r\\n' 'GET a' "AUTH $(<root.token)" PING QUIT \\
+        | openssl s_client -quiet -verify_return_error -CAfile gateway-ca.crt 127.0.0.1:6379 || true
+      docker compose rm -sf resp
+      """;
+
   @TempDir private Path dir;
+  private String image = "";
 
   @BeforeEach
   void buildImage() throws Exception {
-    String unused = Image.build();
+    image = Image.build();
+    String unused = run("mkdir ops; cp -r '" + Checkout.file("ops/compose") + "' ops");
   }
 
   @AfterEach
   void removeContainers() throws Exception {
-    String unused = run("cd compose && docker compose -f compose.yaml -f compose.tls.yaml down -v");
+    String unused = run("docker rm -f " + SINGLE + "; docker volume rm -f " + SINGLE + "\n"
+                + "cd ops/compose; docker compose --profile resp --profile monitoring down -v");
   }
 
   /** Runs in a terminal, as a user does: some commands look for one. */
@@ -59,9 +88,11 @@ class ComposeIT {
     Path out = dir.resolve("out");
     ProcessBuilder builder =
         new ProcessBuilder("script", "-qec", "bash " + file, "/dev/null")
+            .directory(dir.toFile())
             .redirectErrorStream(true)
             .redirectOutput(out.toFile());
     builder.environment().put("COMPOSE_PROJECT_NAME", PROJECT);
+    builder.environment().merge("PATH", Checkout.file("ops/target/dist/bin").toString(), (path, own) -> own + ":" + path);
     Process process = builder.start();
     assertThat(process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)).isTrue();
     String output = Files.readString(out);
@@ -70,46 +101,67 @@ class ComposeIT {
   }
 
   @Test
-  void theExampleOfTheReadmeWorksAsWritten() throws Exception {
-    follow("Compose");
-  }
-
-  @Test
-  void theExampleWithTlsWorksAsWritten() throws Exception {
-    follow("Compose with TLS");
-  }
-
-  @Test
-  void oneCommandRunsASingleNode() throws Exception {
-    String example = Manual.example("containers.md", "A single node");
-    String name = PROJECT + "-single";
-    String put = "bin/silkkv kv put --deadline 60 from outside\n";
-    try {
-      String output = run(example.replace("my-silkkv", name) + "SILKKV_REBUILD=no " + put);
-      assertThat(output).contains("version 1", "version 2");
-    } finally {
-      String unused = run("docker rm -f " + name + "; docker volume rm " + name);
-    }
-  }
-
-  private void follow(String heading) throws Exception {
+  void theExampleOfTheManualWorksAsWrittenAndLetsInOnlyUsers() throws Exception {
     List<String> commands = new ArrayList<>();
     List<String> printed = new ArrayList<>();
-    for (String line : Manual.example("containers.md", heading).lines().toList()) {
+    for (String line : Manual.example("containers.md", "Compose").lines().toList()) {
       if (line.startsWith("$ ")) {
-        commands.add(line.substring(2).replace("cd ops/", "cd "));
+        commands.add(line.substring(2));
       } else {
         printed.add(line);
       }
     }
-    assertThat(commands).contains("cd compose", "docker compose up -d");
     assertThat(printed).hasSize(3);
-    List<String> lines =
-        run(String.join("\n", commands))
-            .replaceAll(CONTROL, "")
-            .lines()
-            .map(String::strip)
-            .toList();
-    assertThat(lines).containsSubsequence(printed);
+    commands.add(commands.indexOf("docker compose kill n1"), STRANGER + "\n" + PROFILES);
+
+    String output = run(String.join("\n", commands)).replaceAll(CONTROL, "");
+
+    assertThat(output.lines().map(String::strip)).containsSubsequence(printed);
+    assertThat(output)
+        .contains(REFUSED, "docker compose exec -T n1 silkkv token create root")
+        .containsSubsequence("-NOAUTH", "+OK", "+PONG")
+        .contains("keys of the gateway: /etc/silkkv/tls/gateway.resp.key.")
+        .containsPattern("prometheus +monitor");
+  }
+
+  @Test
+  void oneCommandRunsASingleNodeThatLetsInOnlyUsers() throws Exception {
+    String example = Manual.example("containers.md", "A single node");
+    String asLogged =
+        """
+        rm ca.crt root.token
+        docker logs my-silkkv 2>&1 | sed -n 's/^connect:   //p' > connect
+        bash -e connect
+        """;
+
+    String output = run((example + STRANGER + asLogged).replace("my-silkkv", SINGLE));
+
+    assertThat(output).contains("version 1", "48.85,2.35", REFUSED);
+  }
+
+  @Test
+  void dataThatWasServedInPlaintextGetsTlsOnlyOnRequest() throws Exception {
+    String steps =
+        """
+        start() {
+          docker rm -f NAME
+          docker run --name NAME -m 1280m -v NAME:/var/lib/silkkv -p 127.0.0.1:7400:7400 "$@" IMAGE
+        }
+        quick=(-d -e SILKKV_NODE_WARM_UP_MILLIS=0)
+        start "${quick[@]}" -e SILKKV_NODE_ALLOW_NON_LOOPBACK=true
+        docker exec NAME silkkv kv put --deadline 60 city/paris 48.85,2.35
+        silkkv kv put --deadline 60 from outside
+        start || echo "ended with $?"
+        start "${quick[@]}" -e SILKKV_TLS_MODE=require
+        docker exec NAME silkkv kv get --deadline 60 city/paris
+        start "${quick[@]}"
+        docker exec NAME silkkv kv get --deadline 60 from
+        docker exec NAME cat certs/ca.crt > ca.crt
+        """;
+
+    String output = run(steps.replace("NAME", SINGLE).replace("IMAGE", image) + STRANGER);
+
+    assertThat(output)
+        .containsSubsequence("SILKKV_TLS_MODE=allow", "ended with 2", "48.85,2.35", "outside", REFUSED);
   }
 }

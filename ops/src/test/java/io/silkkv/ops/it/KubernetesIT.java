@@ -17,18 +17,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the manual on a real Kubernetes of one machine, while a pod writes. */
 @Tag("soak")
-@Needs({Tool.ROOT, Tool.CONTAINERS, Tool.KUBERNETES, Tool.S3_SERVER})
+@Needs({Tool.ROOT, Tool.CONTAINERS, Tool.KUBERNETES, Tool.HELM, Tool.S3_SERVER})
 @Timeout(1_800)
 class KubernetesIT {
   /** Three pods on one small machine. Nothing else differs from the manifests. */
   private static final String FIT_ONE_MACHINE =
       """
-      sed -i 's/requests: {cpu: "1"/requests: {cpu: 100m/' ops/kubernetes/{base/statefulset,backup/cronjob}.yaml
-      sed -i 's|topologyKey: kubernetes.io/hostname|topologyKey: no-such-label|' ops/kubernetes/base/statefulset.yaml
+      sed -i 's/requests: {cpu: "1"/requests: {cpu: 100m/' ops/kubernetes/{base/statefulset,backup/cronjob,chart/values}.yaml
+      sed -i 's|topologyKey: kubernetes.io/hostname|topologyKey: no-such-label|' ops/kubernetes/{base,chart/templates}/statefulset.yaml
       """;
 
   private static final String START_LOAD =
       """
+      ops/kubernetes/roll | grep 'kubectl -n' | bash -e
+      kubectl create secret generic load --from-file ca.crt --from-file root.token
       kubectl create configmap load --from-file PodLoad.class
       kubectl create -f - <<EOF
       apiVersion: v1
@@ -40,8 +42,8 @@ class KubernetesIT {
           - name: load
             image: IMAGE
             command: [java, -Xmx128m, -XX:TieredStopAtLevel=1, -cp, "/load:/opt/silkkv/lib/*", io.silkkv.ops.it.PodLoad]
-            volumeMounts: [{name: load, mountPath: /load/io/silkkv/ops/it}]
-        volumes: [{name: load, configMap: {name: load}}]
+            volumeMounts: [{name: load, mountPath: /load/io/silkkv/ops/it}, {name: secret, mountPath: /secret}]
+        volumes: [{name: load, configMap: {name: load}}, {name: secret, secret: {secretName: load}}]
       EOF
       kubectl wait --for condition=Ready pod/load --timeout 5m
       """;
@@ -69,10 +71,33 @@ class KubernetesIT {
 
   private static final String IN_POD = "kubectl -n silkkv exec silkkv-0 -- ";
 
+  private static final String STRANGER =
+      IN_POD + "env SILKKV_CERT= SILKKV_KEY= silkkv kv get a --deadline 60 || echo a stranger gets $?";
+
+  /** A cluster without TLS, whose values do not say so any more. Its pods need not run. */
+  private static final String UPGRADE_PLAINTEXT =
+      """
+      helm install old ops/kubernetes/chart -n old --create-namespace --set tls.enabled=false,nodeSelector.disk=none
+      helm upgrade old ops/kubernetes/chart -n old --reset-values --set nodeSelector.disk=none
+      """;
+
   @TempDir private Path dir;
+
+  private interface Steps {
+    void take(String image) throws Exception;
+  }
 
   @Test
   void noCallFailsAndNoWriteIsLost() throws Exception {
+    onKubernetes(this::followTheManual);
+  }
+
+  @Test
+  void helmInstallsASecureClusterAndUpgradesKeepWhatRuns() throws Exception {
+    onKubernetes(image -> installTheChart());
+  }
+
+  private void onKubernetes(Steps steps) throws Exception {
     String image = Image.build();
     Path log = dir.resolve("kubernetes.log");
     Process kubernetes =
@@ -87,7 +112,8 @@ class KubernetesIT {
       TestCluster.within(Duration.ofMinutes(10))
           .until(() -> Files.exists(dir.resolve("k8s/ready")) || !kubernetes.isAlive());
       assertThat(kubernetes.isAlive()).as(Files.readString(log)).isTrue();
-      followTheManual(image);
+      run("mkdir ops; cp -r '" + Checkout.file("ops/kubernetes") + "' ops\n" + FIT_ONE_MACHINE, "");
+      steps.take(image);
     } finally {
       kubernetes.getOutputStream().close();
       kubernetes.waitFor();
@@ -95,8 +121,8 @@ class KubernetesIT {
   }
 
   private void followTheManual(String image) throws Exception {
-    run("mkdir ops; cp -r '" + Checkout.file("ops/kubernetes") + "' ops\n" + FIT_ONE_MACHINE, "");
     run(Manual.example("containers.md", "Kubernetes"), "silkkv-2");
+    run(STRANGER, "a stranger gets 77");
     try (InputStream load = PodLoad.class.getResourceAsStream("PodLoad.class")) {
       Files.copy(Objects.requireNonNull(load), dir.resolve("PodLoad.class"));
     }
@@ -122,6 +148,18 @@ class KubernetesIT {
 
     run(IN_POD + "silkkv kv put stop now", "");
     run("kubectl logs --follow load", "puts are kept");
+  }
+
+  private void installTheChart() throws Exception {
+    run(Manual.example("containers.md", "Helm"), "silkkv token create root");
+    run(IN_POD + "silkkv kv put a kept --deadline 60", "version");
+    run(STRANGER, "a stranger gets 77");
+    run("helm upgrade silkkv ops/kubernetes/chart -n silkkv", "They need TLS and a token");
+    run(UPGRADE_PLAINTEXT + "kubectl -n old get statefulset silkkv -o yaml | grep -c TLS || true", "roll after each.\n0\n");
+
+    // As if its data had been served in plaintext.
+    run(IN_POD + "rm data/.tls; kubectl -n silkkv delete pod silkkv-0", "deleted");
+    run("ops/kubernetes/roll > said & until grep 'served without TLS' said; do sleep 1; done; kill $!", "lock its clients out");
   }
 
   private void run(String script, String expected) throws IOException, InterruptedException {

@@ -230,7 +230,7 @@ class MonitoringIT {
     }
   }
 
-  /** The example of compose, for these nodes and quicker. */
+  /** The example of compose, for these nodes without TLS, and quicker. */
   private static Path configuration() throws IOException {
     String targets =
         String.join(
@@ -242,6 +242,7 @@ class MonitoringIT {
     String adapted =
         example
             .replace("5s", "1s")
+            .replaceFirst("(?s)scheme: https.*(static_configs:)", "$1")
             .replace("n1:7402\", \"n2:7402\", \"n3:7402", targets)
             .replace("alerts.yaml", MonitoringFiles.ALERTS.toAbsolutePath().toString());
     assertThat(adapted).contains(targets, "/alerts.yaml");

@@ -2,6 +2,7 @@ package io.silkkv.ops.it;
 
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -16,6 +17,8 @@ public final class PodLoad {
     try (KvClient client =
         KvClient.builder()
             .endpoint("silkkv.silkkv.svc:7400")
+            .tls(Path.of("/secret/ca.crt"))
+            .tokenFile(Path.of("/secret/root.token"))
             .deadline(Duration.ofSeconds(30))
             .build()) {
       int written = 0;

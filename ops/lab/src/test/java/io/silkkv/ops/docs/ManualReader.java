@@ -35,9 +35,7 @@ final class ManualReader implements AutoCloseable {
               "etcdctl() { echo '{\"kvs\":[{\"key\":\"YQ==\",\"value\":\"Yg==\"}]}'; }"),
           entry("silkkv load --ingest", "printf 'key,value\\ntea,3\\n' | gzip > products.csv.gz"),
           entry("redis-cli set", "redis-cli() { command redis-cli -e \"$@\"; }"),
-          entry(
-              "silkkv resp --cacert",
-              "c=~/.silkkv/certs; cp $c/ca.crt .; cp $c/node.n1.crt gateway.crt; cp $c/node.n1.key gateway.key"),
+          entry("silkkv resp --cacert", "cp ~/.silkkv/certs/ca.crt ."),
           entry(
               "openssl pkcs12",
               """

@@ -28,8 +28,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("backup.md#S3", "S3BackupIT"),
               entry("containers.md#A single node", "ComposeIT"),
               entry("containers.md#Compose", "ComposeIT"),
-              entry("containers.md#Compose with TLS", "ComposeIT"),
-              entry("containers.md#Helm", "HelmChartIT"),
+              entry("containers.md#Helm", "KubernetesIT"),
               entry("containers.md#Nightly backups", "KubernetesIT"),
               entry("getting-started.md#The release archive", "FreshCloneIT"),
               entry("grpc.md#Node.js", "NodeJsIT"),
@@ -56,7 +55,6 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
                   "benchmark-method.md", "need a quiet machine for hours; tests run them in small"),
               entry("benchmarks.md", "need a quiet machine for an hour; tests run them in small"),
               entry("containers.md#Kubernetes", "KubernetesIT runs the first block only"),
-              entry("containers.md#Kubernetes with TLS", "needs a cluster of several machines"),
               entry(
                   "java-client.md#Install",
                   "writes to the user's Maven repository; -Doutside fills one of its own"),

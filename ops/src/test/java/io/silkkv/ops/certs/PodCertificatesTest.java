@@ -56,7 +56,8 @@ class PodCertificatesTest {
     assertThat(provide()).isEmpty();
     assertThat(stored).isEqualTo(first);
     X509Certificate node = certificate("silkkv-node", "tls.crt");
-    assertThat(Subject.of(Holder.NODE, node).hosts()).contains("*.silkkv-nodes.shop.svc", "silkkv.shop.svc");
+    assertThat(Subject.of(Holder.NODE, node).hosts())
+        .contains("*.silkkv-nodes.shop.svc", "silkkv.shop.svc");
     assertThat(Authority.hasIssued(certificate("silkkv-node", "ca.crt"), node)).isTrue();
     assertThat(Authority.hasIssued(certificate("silkkv-root", "ca.crt"), node)).isFalse();
   }
@@ -68,7 +69,10 @@ class PodCertificatesTest {
     room = Integer.MAX_VALUE;
 
     assertThat(provide()).containsExactly("silkkv-node", "silkkv-client-ca", "silkkv-root");
-    assertThat(Authority.hasIssued(certificate("silkkv-node-ca", "tls.crt"), certificate("silkkv-node", "tls.crt"))).isTrue();
+    assertThat(
+            Authority.hasIssued(
+                certificate("silkkv-node-ca", "tls.crt"), certificate("silkkv-node", "tls.crt")))
+        .isTrue();
   }
 
   @Test
@@ -89,7 +93,8 @@ class PodCertificatesTest {
 
   private X509Certificate certificate(String secret, String file) throws IOException {
     String base64 = Objects.requireNonNull(stored.get(secret)).get(file).getAsString();
-    return Pem.certificates(Files.write(dir.resolve(file), Base64.getDecoder().decode(base64))).get(0);
+    return Pem.certificates(Files.write(dir.resolve(file), Base64.getDecoder().decode(base64)))
+        .get(0);
   }
 
   private void answer(HttpExchange call) throws IOException {
@@ -99,10 +104,14 @@ class PodCertificatesTest {
     } else if (stored.size() >= room) {
       reply(call, 403, "exceeded quota");
     } else {
-      JsonObject secret = JsonParser.parseString(new String(call.getRequestBody().readAllBytes(), UTF_8)).getAsJsonObject();
+      JsonObject secret =
+          JsonParser.parseString(new String(call.getRequestBody().readAllBytes(), UTF_8))
+              .getAsJsonObject();
       JsonObject data = new JsonObject();
       for (var file : secret.getAsJsonObject("stringData").entrySet()) {
-        data.addProperty(file.getKey(), Base64.getEncoder().encodeToString(file.getValue().getAsString().getBytes(UTF_8)));
+        data.addProperty(
+            file.getKey(),
+            Base64.getEncoder().encodeToString(file.getValue().getAsString().getBytes(UTF_8)));
       }
       stored.put(secret.getAsJsonObject("metadata").get("name").getAsString(), data);
       reply(call, 201, "{}");

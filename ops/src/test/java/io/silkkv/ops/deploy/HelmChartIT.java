@@ -71,7 +71,8 @@ class HelmChartIT {
   void theValuesOfTheManualTakeEffect() throws Exception {
     Files.writeString(dir.resolve("silkkv.yaml"), sample("yaml"));
 
-    Rendered installed = Rendered.of(run(0, "helm template silkkv -n silkkv -f silkkv.yaml " + CHART));
+    Rendered installed =
+        Rendered.of(run(0, "helm template silkkv -n silkkv -f silkkv.yaml " + CHART));
 
     assertThat(config(installed).get(Setting.REQUESTS_SLOW_MILLIS)).isEqualTo(250);
     assertThat(environment(installed.get(NODES))).containsEntry("SILKKV_CPUS", "4");
@@ -109,7 +110,8 @@ class HelmChartIT {
   @ParameterizedTest
   @CsvSource({"tls.certManager=true", "tls.certManager=false"})
   void anotherNamespaceIsInEveryName(String issuer) throws Exception {
-    Rendered chart = Rendered.of(run(0, "helm template kv -n shop " + CHART + "--set " + ALL + "," + issuer));
+    Rendered chart =
+        Rendered.of(run(0, "helm template kv -n shop " + CHART + "--set " + ALL + "," + issuer));
 
     assertThat(chart.values().values())
         .noneMatch(value -> value.matches(".*(silkkv|nodes)\\.silkkv\\b.*"));

@@ -90,7 +90,11 @@ class KubernetesManifestsTest {
     assertThat(manifests)
         .extracting(manifest -> text(manifest, "kind"))
         .containsExactlyInAnyOrder(
-            "Namespace", "Job", "ServiceAccount", "Role", "RoleBinding",
+            "Namespace",
+            "Job",
+            "ServiceAccount",
+            "Role",
+            "RoleBinding",
             "Service",
             "Service",
             "StatefulSet",
@@ -161,7 +165,9 @@ class KubernetesManifestsTest {
               Stream.concat(named.stream(), Stream.of("kustomization.yaml", "node.yaml")).toList());
     }
     // Kustomize takes a base that contains its overlay for a cycle.
-    assertThat(strings(YamlFiles.one(DIRECTORY.resolveSibling("tls/kustomization.yaml")), "resources")).contains("../base");
+    assertThat(
+            strings(YamlFiles.one(DIRECTORY.resolveSibling("tls/kustomization.yaml")), "resources"))
+        .contains("../base");
     assertThat(strings(YamlFiles.one(DIRECTORY.resolveSibling("kustomization.yaml")), "resources"))
         .containsExactly("base");
   }

@@ -43,8 +43,7 @@ class ReleaseConfigTest {
   @Test
   void theImageFoundsASingleNodeButNotForAMemberThatLacksItsFile() {
     Path file = Path.of("docker/node.yaml");
-    Map<String, String> image =
-        Map.of("SILKKV_NODE_DATA_DIR", "/data");
+    Map<String, String> image = Map.of("SILKKV_NODE_DATA_DIR", "/data");
 
     NodeConfig config = NodeConfigLoader.load(file, image, List.of(), Capacity.SMALL);
 
@@ -56,11 +55,20 @@ class ReleaseConfigTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"release/node.yaml, n1", "docker/node.yaml, single", "compose/node.yaml, n1", "kubernetes/base/node.yaml, silkkv-0"})
-  void noShippedFileFixesTheClusterIdOrListensEverywhereWithoutTls(Path file, String node) throws IOException {
-    List<String> everywhere = List.of("node.id=" + node, "node.data-dir=/data", "node.listen-host=0.0.0.0");
+  @CsvSource({
+    "release/node.yaml, n1",
+    "docker/node.yaml, single",
+    "compose/node.yaml, n1",
+    "kubernetes/base/node.yaml, silkkv-0"
+  })
+  void noShippedFileFixesTheClusterIdOrListensEverywhereWithoutTls(Path file, String node)
+      throws IOException {
+    List<String> everywhere =
+        List.of("node.id=" + node, "node.data-dir=/data", "node.listen-host=0.0.0.0");
 
-    assertThat(YamlFiles.one(file).getAsJsonObject("cluster").keySet()).contains("bootstrap").doesNotContain("id");
+    assertThat(YamlFiles.one(file).getAsJsonObject("cluster").keySet())
+        .contains("bootstrap")
+        .doesNotContain("id");
     assertThatThrownBy(() -> NodeConfigLoader.load(file, Map.of(), everywhere, Capacity.SMALL))
         .hasMessageContaining("anybody could connect");
   }

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The image and the files of Compose, as they are shipped. It publishes the ports of compose.yaml. */
+/**
+ * The image and the files of Compose, as they are shipped. It publishes the ports of compose.yaml.
+ */
 @Tag("system")
 @Needs({Tool.CONTAINERS, Tool.COMPOSE})
 class ComposeIT {
@@ -78,7 +80,13 @@ class ComposeIT {
 
   @AfterEach
   void removeContainers() throws Exception {
-    String unused = run("docker rm -f " + SINGLE + "; docker volume rm -f " + SINGLE + "\n"
+    String unused =
+        run(
+            "docker rm -f "
+                + SINGLE
+                + "; docker volume rm -f "
+                + SINGLE
+                + "\n"
                 + "cd ops/compose; docker compose --profile resp --profile monitoring down -v");
   }
 
@@ -92,7 +100,12 @@ class ComposeIT {
             .redirectErrorStream(true)
             .redirectOutput(out.toFile());
     builder.environment().put("COMPOSE_PROJECT_NAME", PROJECT);
-    builder.environment().merge("PATH", Checkout.file("ops/target/dist/bin").toString(), (path, own) -> own + ":" + path);
+    builder
+        .environment()
+        .merge(
+            "PATH",
+            Checkout.file("ops/target/dist/bin").toString(),
+            (path, own) -> own + ":" + path);
     Process process = builder.start();
     assertThat(process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)).isTrue();
     String output = Files.readString(out);
@@ -162,6 +175,7 @@ class ComposeIT {
     String output = run(steps.replace("NAME", SINGLE).replace("IMAGE", image) + STRANGER);
 
     assertThat(output)
-        .containsSubsequence("SILKKV_TLS_MODE=allow", "ended with 2", "48.85,2.35", "outside", REFUSED);
+        .containsSubsequence(
+            "SILKKV_TLS_MODE=allow", "ended with 2", "48.85,2.35", "outside", REFUSED);
   }
 }

@@ -72,7 +72,8 @@ class KubernetesIT {
   private static final String IN_POD = "kubectl -n silkkv exec silkkv-0 -- ";
 
   private static final String STRANGER =
-      IN_POD + "env SILKKV_CERT= SILKKV_KEY= silkkv kv get a --deadline 60 || echo a stranger gets $?";
+      IN_POD
+          + "env SILKKV_CERT= SILKKV_KEY= silkkv kv get a --deadline 60 || echo a stranger gets $?";
 
   /** A cluster without TLS, whose values do not say so any more. Its pods need not run. */
   private static final String UPGRADE_PLAINTEXT =
@@ -155,11 +156,15 @@ class KubernetesIT {
     run(IN_POD + "silkkv kv put a kept --deadline 60", "version");
     run(STRANGER, "a stranger gets 77");
     run("helm upgrade silkkv ops/kubernetes/chart -n silkkv", "They need TLS and a token");
-    run(UPGRADE_PLAINTEXT + "kubectl -n old get statefulset silkkv -o yaml | grep -c TLS || true", "roll after each.\n0\n");
+    run(
+        UPGRADE_PLAINTEXT + "kubectl -n old get statefulset silkkv -o yaml | grep -c TLS || true",
+        "roll after each.\n0\n");
 
     // As if its data had been served in plaintext.
     run(IN_POD + "rm data/.tls; kubectl -n silkkv delete pod silkkv-0", "deleted");
-    run("ops/kubernetes/roll > said & until grep 'served without TLS' said; do sleep 1; done; kill $!", "lock its clients out");
+    run(
+        "ops/kubernetes/roll > said & until grep 'served without TLS' said; do sleep 1; done; kill $!",
+        "lock its clients out");
   }
 
   private void run(String script, String expected) throws IOException, InterruptedException {

@@ -51,6 +51,11 @@
     <fileSet>
       <directory>compose</directory>
       <outputDirectory>share/compose</outputDirectory>
+      <!-- What the manual's example leaves there. -->
+      <excludes>
+        <exclude>*.crt</exclude>
+        <exclude>*.token</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -48,7 +48,7 @@ class ComposeIT {
   /** Calls without credentials, in plaintext and with TLS. */
   private static final String STRANGER =
       """
-      silkkv kv get city/paris --deadline 60 || codes=$?
+      silkkv kv get city/paris --endpoint 127.0.0.1:7400 --deadline 60 || codes=$?
       silkkv user add mallory --role admin --deadline 60 --cacert ca.crt || codes+=" $?"
       echo "a stranger gets $codes"
       """;

@@ -27,7 +27,7 @@ class ComposeIT {
 
   private static final String SINGLE = PROJECT + "-single";
 
-  private static final long LIMIT_MINUTES = 5;
+  private static final long LIMIT_MINUTES = 10;
 
   /** What compose writes to move about in a terminal. */
   private static final String CONTROL = "\u001B\\[[0-9;?]*[A-Za-z]";

@@ -55,9 +55,10 @@ class ComposeIT {
 
   private static final String REFUSED = "a stranger gets 77 77";
 
-  /** Without the services whose images come from a registry. */
+  /** The log, and the profiles without the services whose images come from a registry. */
   private static final String PROFILES =
       """
+      docker compose logs n1
       docker compose --profile resp up -d --no-deps resp
       docker compose --profile monitoring run --rm --no-deps prometheus-user
       docker compose exec n1 silkkv user list --deadline 60

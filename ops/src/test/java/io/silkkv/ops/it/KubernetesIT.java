@@ -29,7 +29,7 @@ class KubernetesIT {
 
   private static final String START_LOAD =
       """
-      ops/kubernetes/roll | grep 'kubectl -n' | bash -e
+      ops/kubernetes/roll | grep 'kubectl -n' | sed 's/token create/& --deadline 60/' | bash -e
       kubectl create secret generic load --from-file ca.crt --from-file root.token
       kubectl create configmap load --from-file PodLoad.class
       kubectl create -f - <<EOF
@@ -147,7 +147,7 @@ class KubernetesIT {
         "kubectl -n silkkv wait --for condition=Complete job/first-backup --timeout 5m",
         "condition met");
 
-    run(IN_POD + "silkkv kv put stop now", "");
+    run(IN_POD + "silkkv kv put stop now --deadline 60", "");
     run("kubectl logs --follow load", "puts are kept");
   }
 

@@ -4,9 +4,11 @@ import io.grpc.Status;
 import io.silkkv.router.CallFailures;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.names.Addressee;
+import io.silkkv.router.names.ClusterPin;
 import io.silkkv.router.tls.ClientTls;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Tells refused credentials, or another cluster, from a node that is merely unreachable. */
@@ -43,6 +45,12 @@ final class Denials {
         ? KvErrors.badField(
             Reason.INVALID_ARGUMENT, CLUSTER_FIELD, address + ": " + CallFailures.describe(failure))
         : find(address, failure);
+  }
+
+  /** Why a client uses none of its endpoints. */
+  static ErrorDetail twoClusters(String first, List<String> foreign) {
+    return KvErrors.badField(
+        Reason.INVALID_ARGUMENT, CLUSTER_FIELD, ClusterPin.twoClusters(first, foreign));
   }
 
   /** The denial behind a failed gRPC call, by the node or by this side; null when it is none. */

@@ -1,11 +1,13 @@
 package io.silkkv.client;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.router.HostPort;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
 import io.silkkv.router.MapChanges;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.names.Addressee;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetShardMapResponse;
@@ -21,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -237,14 +238,28 @@ final class MapLoader {
         new StreamObserver<GetShardMapResponse>() {
           @Override
           public void onNext(GetShardMapResponse response) {
+            if (routes.map() == null) {
+              survey(address, strangers(address, response), known -> take(response, known));
+            } else {
+              take(response, Map.of());
+            }
+          }
+
+          private void take(GetShardMapResponse response, Map<String, GetShardMapResponse> others) {
             try {
               install(address, response);
+              others.forEach(routes::identified);
             } catch (IllegalArgumentException notAMap) {
               // Whatever was wrong with changes, the next answer is a whole map.
               routes.forgetFetched();
               failures.put(address, noMap(address, String.valueOf(notAMap.getMessage())));
               ask(untried, failures);
+              return;
             }
+            routes.doubtNewAddresses();
+            ended();
+            resumeWaiting();
+            loaded.complete(null);
           }
 
           @Override
@@ -282,60 +297,79 @@ final class MapLoader {
     }
     failedRefreshes = 0;
     replaced = null;
-    identify(first);
+    if (!first) {
+      for (String endpoint : routes.unknownEndpoints()) {
+        var unused = identify(endpoint).thenAccept(answer -> routes.identified(endpoint, answer));
+      }
+    }
+  }
+
+  /** The other endpoints, as far as the map of this answer does not list them. */
+  private List<String> strangers(String address, GetShardMapResponse response) {
+    List<String> strangers = new ArrayList<>(endpoints.stream().map(HostPort::toString).toList());
+    strangers.removeIf(address::equals);
+    response.getMap().getNodesList().forEach(node -> strangers.removeIf(node.getAddress()::equals));
+    return strangers;
   }
 
   /**
-   * Ends a refresh, after asking the endpoints that stand in no map whose they are.
+   * Asks endpoints whose they are, before the first map is used. Without that, first attempts might
+   * go nowhere. If one belongs to another cluster, nobody knows which is meant, so the load fails.
    *
-   * @param first whether calls wait for that: without it, their first attempts might go nowhere
+   * @param then gets the answers; a silent endpoint is asked again at the next refresh
    */
-  private void identify(boolean first) {
-    List<String> unknown = routes.unknownEndpoints();
-    Runnable end =
-        () -> {
-          routes.doubtNewAddresses();
-          ended();
-          resumeWaiting();
-          loaded.complete(null);
-        };
-    AtomicInteger missing = new AtomicInteger(first ? unknown.size() + 1 : 1);
-    unknown.forEach(
-        address -> requestMap(address, null, new Identification(address, missing, end)));
-    if (missing.decrementAndGet() == 0) {
-      end.run();
+  private void survey(
+      String first, List<String> strangers, Consumer<Map<String, GetShardMapResponse>> then) {
+    Map<String, GetShardMapResponse> answers = new LinkedHashMap<>();
+    List<String> foreign = new ArrayList<>();
+    List<CompletableFuture<?>> asked = new ArrayList<>();
+    for (String endpoint : strangers) {
+      asked.add(
+          identify(endpoint)
+              .thenAccept(answer -> answers.put(endpoint, answer))
+              .exceptionally(
+                  failure -> {
+                    if (Addressee.isWrongCluster(Status.trailersFromThrowable(failure))) {
+                      foreign.add(endpoint);
+                    }
+                    return null;
+                  }));
     }
+    var unused =
+        CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+            .thenRun(
+                () -> {
+                  if (foreign.isEmpty()) {
+                    then.accept(answers);
+                  } else {
+                    failed(Denials.twoClusters(first, foreign));
+                  }
+                });
   }
 
-  /** Who answers at an address; the last of several answers ends the refresh that asked. */
-  private final class Identification implements StreamObserver<GetShardMapResponse> {
-    private final String address;
-    private final AtomicInteger missing;
-    private final Runnable end;
+  /** The whole map of an endpoint; completes on the I/O thread. */
+  private CompletableFuture<GetShardMapResponse> identify(String endpoint) {
+    CompletableFuture<GetShardMapResponse> answer = new CompletableFuture<>();
+    requestMap(
+        endpoint,
+        null,
+        new StreamObserver<GetShardMapResponse>() {
+          @Override
+          public void onNext(GetShardMapResponse response) {
+            answer.complete(response);
+          }
 
-    Identification(String address, AtomicInteger missing, Runnable end) {
-      this.address = address;
-      this.missing = missing;
-      this.end = end;
-    }
+          @Override
+          public void onError(Throwable failure) {
+            answer.completeExceptionally(failure);
+          }
 
-    @Override
-    public void onNext(GetShardMapResponse response) {
-      routes.identified(address, response);
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      // Unknown as before; the next refresh asks again.
-      onCompleted();
-    }
-
-    @Override
-    public void onCompleted() {
-      if (missing.decrementAndGet() == 0) {
-        end.run();
-      }
-    }
+          @Override
+          public void onCompleted() {
+            // The answer was handled in onNext.
+          }
+        });
+    return answer;
   }
 
   /**

@@ -42,6 +42,30 @@ class KvClientClusterTest {
         .hasMessageContaining("'staging' is not a cluster id");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void endpointsOfTwoClustersReachNeither(boolean otherFirst) {
+    try (FakeCluster other = new FakeCluster(1)) {
+      other.identity = OTHER;
+      String own = cluster.node("n1").address();
+      String foreign = other.node("n1").address();
+      try (KvClient client =
+          KvClient.builder()
+              .endpoint(otherFirst ? foreign : own)
+              .endpoint(otherFirst ? own : foreign)
+              .attemptTimeout(Duration.ofMinutes(1))
+              .deadline(Duration.ofMinutes(1))
+              .build()) {
+        for (int attempt = 0; attempt < 3; attempt++) {
+          assertThatThrownBy(() -> client.put("seat", "ada"))
+              .isInstanceOf(KvException.InvalidRequest.class)
+              .hasMessageContainingAll("different clusters", own, foreign);
+        }
+      }
+      assertThat(cluster.calls() + other.calls()).isZero();
+    }
+  }
+
   @Test
   void aLaterClientStaysWithTheSharedCluster() {
     var id = new AtomicReference<>("");

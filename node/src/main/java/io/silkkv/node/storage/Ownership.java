@@ -26,7 +26,6 @@ import java.util.function.Supplier;
 
 /** Whose a locked {@link DataDirectory} is, and whether a node may start in it. */
 final class Ownership {
-
   private static final Set<String> REPLICA_DIRECTORIES =
       Set.of("raft", "raft-removed", "shards", "witness");
 
@@ -79,8 +78,9 @@ final class Ownership {
           DataDirectoryException.Kind.WIPED,
           "data directory "
               + root
-              + " is empty. If its volume is not mounted, mount it. Otherwise set cluster.bootstrap=true:"
-              + " the node then joins the cluster of the nodes in cluster.nodes, or founds it with them if all are empty");
+              + " is empty. If its volume is not mounted, mount it. Otherwise set"
+              + " cluster.bootstrap=true: the node then joins the cluster of the nodes in"
+              + " cluster.nodes, or founds it with them if all are empty");
     }
     UUID cluster = Objects.requireNonNullElse(owner.clusterId(), DataDirectory.NO_CLUSTER);
     Identity claimed =

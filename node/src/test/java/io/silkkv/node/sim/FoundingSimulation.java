@@ -178,11 +178,10 @@ final class FoundingSimulation {
     world.after(absence, () -> calm = false);
     world.run(absence.plus(world.between(0, 20_000)));
     heal();
+    // Without a majority, the old node may have the value only in its log.
     await(
-        "the old node with its data",
-        () ->
-            OLD.equals(stored(old))
-                && others.stream().allMatch(node -> founding(node).isPresent()));
+        "all nodes in the old cluster",
+        () -> cluster.nodes.stream().allMatch(node -> founding(node).isPresent()));
     world.run(Duration.ofSeconds(30));
     if (acknowledged > before) {
       world.found("a write was acknowledged without a majority of the data");

@@ -61,7 +61,7 @@ class DataDirectoryTest {
   @Test
   void aWipedDirectoryIsRefusedUnlessTheClusterIsNew() {
     assertThatThrownBy(() -> open(N1, Claim.REFUSE))
-        .hasMessageContaining("is empty and cluster.bootstrap is false");
+        .hasMessageContainingAll("is empty", "mount it", "cluster.bootstrap=true");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.silkkv.ops.admin;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -8,6 +9,7 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.CallFailures;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.names.Addressee;
+import io.silkkv.router.names.ClusterPin;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
@@ -77,6 +79,9 @@ final class MapLookup {
       }
       try {
         GetShardMapResponse answer = asked.answer();
+        if (quickest.isEmpty()) {
+          checkOneCluster(asked.address(), answer);
+        }
         quickest = asked.address();
         routes.answered(asked.address(), answer);
         return survey(asked.address(), answer, least);
@@ -103,6 +108,31 @@ final class MapLookup {
             + String.join(", ", failures)
             + "; start a cluster with 'silkkv up', or name a running node with --endpoint or"
             + " SILKKV_ENDPOINT");
+  }
+
+  /** Of two clusters, nobody knows which is meant. The endpoints in the map are that cluster's. */
+  private void checkOneCluster(String first, GetShardMapResponse answer) {
+    Set<String> strangers = new HashSet<>(endpoints);
+    strangers.remove(first);
+    answer.getMap().getNodesList().forEach(node -> strangers.remove(node.getAddress()));
+    // Holds one answer per endpoint at most.
+    BlockingQueue<Asked> answers = new LinkedBlockingQueue<>();
+    strangers.forEach(address -> askForMap(address, routes.at(address), patience(), answers));
+    for (int left = strangers.size(); left > 0; left--) {
+      Asked asked = Uninterruptibles.takeUninterruptibly(answers);
+      try {
+        var unused = asked.answer();
+      } catch (StatusRuntimeException e) {
+        if (Addressee.isWrongCluster(e.getTrailers())) {
+          throw new OpsException(
+              ExitCode.BAD_INPUT, ClusterPin.twoClusters(first, List.of(asked.address())), e);
+        }
+      }
+    }
+  }
+
+  private Duration patience() {
+    return Duration.ofMillis(Math.min(OTHERS_MILLIS, deadline.toMillis()));
   }
 
   /** A call that has ended. */
@@ -138,7 +168,7 @@ final class MapLookup {
     MapSurvey survey = new MapSurvey(first);
     Set<String> asked = new HashSet<>(Set.of(endpoint));
     Set<NodeInfo> relayed = new HashSet<>();
-    Duration limit = Duration.ofMillis(Math.min(OTHERS_MILLIS, deadline.toMillis()));
+    Duration limit = patience();
     // Holds one answer per address and one per node at most.
     BlockingQueue<Asked> answers = new LinkedBlockingQueue<>();
     for (int taken = 1; !survey.complete() || survey.newest().version() < least; taken++) {

@@ -114,7 +114,7 @@ class NodeRefusalIT {
     cluster.wipe("n1");
     OpsException wiped = refusal(cluster);
     assertThat(wiped.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(wiped).hasMessageContaining("is empty and cluster.bootstrap is false");
+    assertThat(wiped).hasMessageContainingAll("is empty", "mount it", "cluster.bootstrap=true");
   }
 
   /** Empties the file with a group's vote and takes away all second records; returns it. */

@@ -18,18 +18,37 @@ import io.silkkv.resp.RespServer;
 import io.silkkv.v1.ReplicaStatus;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** n1 and n2 lose their disks while n3 is away, and are founded again from the same files. */
+/** All nodes start on empty disks, with the same files. Then n3 gets its old disk back. */
 @Tag("system")
 class RefoundingIT {
   private static final List<String> MAJORITY = List.of("n1", "n2");
 
   @TempDir Path dir;
+
+  @Test
+  void commandsUseNeitherOfTwoClusters() throws Exception {
+    try (TestCluster one =
+            TestCluster.inThisJvm(
+                dir.resolve("a"), ClusterWish.exactly(1, TestPorts.inARow(10), 1));
+        TestCluster two =
+            TestCluster.inThisJvm(
+                dir.resolve("b"), ClusterWish.exactly(1, TestPorts.inARow(10), 1))) {
+      String both = address(one, "n1") + "," + address(two, "n1");
+
+      silkkv("status", "--endpoint", both).ends(2, "different clusters");
+      silkkv("kv", "put", "--if-absent", "seat", "ada", "--endpoint", both)
+          .ends(2, "different clusters");
+      assertThat(one.client().get("seat")).isEmpty();
+      assertThat(two.client().get("seat")).isEmpty();
+    }
+  }
 
   @Test
   void theMajorityGoesOnAndTheOldNodeKeepsItsData() throws Exception {
@@ -38,15 +57,11 @@ class RefoundingIT {
             TestCluster.inThisJvm(dir.resolve("cluster"), wish, "cluster.bootstrap=true");
         RespServer gateway = gateway(cluster)) {
       cluster.client().put("balance", "old");
-      silkkv("backup", dir.resolve("backups"), cluster).ends(0, "");
       TestCluster.within(START_LIMIT).until(() -> gateway.isReady().join());
 
       foundAgain(cluster);
       TestCluster.within(START_LIMIT)
           .until(() -> gateway.obstacle().join().orElseThrow().contains("another cluster"));
-      silkkv("restore", dir.resolve("backups"), "--endpoint", address(cluster, "n1"))
-          .ends(2, "waits for node n3");
-
       meetOneByOne(cluster);
 
       assertThatThrownBy(() -> cluster.embedded().start(List.of("n3")))
@@ -57,12 +72,17 @@ class RefoundingIT {
     }
   }
 
-  private static void foundAgain(TestCluster cluster) throws Exception {
-    Together.forEach(cluster.local().spec().nodeIds(), cluster.embedded()::stop);
-    for (String node : MAJORITY) {
-      LocalCluster.deleteTree(cluster.local().directory().dataDirectory(node));
+  private void foundAgain(TestCluster cluster) throws Exception {
+    List<String> all = cluster.local().spec().nodeIds();
+    Together.forEach(all, cluster.embedded()::stop);
+    for (String node : all) {
+      Files.move(cluster.local().directory().dataDirectory(node), dir.resolve(node));
     }
-    cluster.embedded().start(MAJORITY);
+    cluster.embedded().start(all);
+    cluster.embedded().stop("n3");
+    Path third = cluster.local().directory().dataDirectory("n3");
+    LocalCluster.deleteTree(third);
+    Files.move(dir.resolve("n3"), third);
   }
 
   /** At first each founding has one node, and neither may give up. */

@@ -1,5 +1,6 @@
 package io.silkkv.router.names;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,15 @@ public record ClusterPin(AtomicReference<String> id) {
    */
   public @Nullable ClusterIdentity identity() {
     return parse(id.get());
+  }
+
+  /** Why a client uses neither the cluster of one endpoint nor that of some others. */
+  public static String twoClusters(String first, List<String> foreign) {
+    return "the endpoints belong to different clusters: another cluster answers at "
+        + String.join(" and ", foreign)
+        + " than at "
+        + first
+        + ". Give only the endpoints of one cluster";
   }
 
   /** Takes what a node says of its cluster. Returns why it is the wrong one, or null. */

@@ -215,15 +215,15 @@ public final class FirstStart {
   /** Why this node cannot found a cluster with another. */
   private Optional<String> disagreement(Introduction other) {
     String name = "node " + other.getNodeId();
-    String theirs = Introductions.describe(other);
+
     if (!other.getFoundingId().isEmpty()) {
       return Optional.of(
           name
               + " has a cluster of "
-              + theirs
+              + Introductions.describe(other)
               + ", founding "
               + other.getFoundingId()
-              + ". To join it, give --join and cluster.join=true instead of cluster.bootstrap");
+              + ". To join it, give --join with the address of a member");
     }
     if (other.getTicket().isEmpty()) {
       return Optional.of(name + " only joins a cluster; give all founders cluster.bootstrap");
@@ -231,13 +231,17 @@ public final class FirstStart {
     return other.getNodesMap().keySet().equals(own.getNodesMap().keySet())
             && other.getClusterId().equals(own.getClusterId())
         ? Optional.empty()
-        : Optional.of(
-            name
-                + " lists "
-                + theirs
-                + ", but this node lists "
-                + Introductions.describe(own)
-                + ". Give all founders the same cluster.nodes and cluster.id");
+        : Optional.of(bothLists(other));
+  }
+
+  private String bothLists(Introduction other) {
+    return "node "
+        + other.getNodeId()
+        + " lists "
+        + Introductions.describe(other)
+        + ", but this node lists "
+        + Introductions.describe(own)
+        + ". Give all founders the same cluster.nodes and cluster.id";
   }
 
   private void propose(List<Introduction> others) throws IOException {
@@ -250,7 +254,12 @@ public final class FirstStart {
     if (others.stream().map(Introduction::getProposal).allMatch(own.getProposal()::equals)) {
       found(proposal);
     } else {
-      await("the founders " + tickets.keySet() + " have not all reached each other yet");
+      await(
+          others.stream()
+              .filter(other -> !other.getNodesMap().equals(own.getNodesMap()))
+              .findFirst()
+              .map(this::bothLists)
+              .orElse("the founders " + tickets.keySet() + " have not all reached each other yet"));
     }
   }
 

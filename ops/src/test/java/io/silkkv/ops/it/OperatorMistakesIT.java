@@ -21,12 +21,13 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +44,7 @@ class OperatorMistakesIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
   @TempDir Path dir;
-  private final Map<Integer, KvNode> running = new HashMap<>();
+  private final Map<Integer, KvNode> running = new ConcurrentHashMap<>();
   private final List<Integer> exits = new CopyOnWriteArrayList<>();
   private String host = "127.0.0.1";
   private int ports;
@@ -80,7 +81,7 @@ class OperatorMistakesIT {
             "placement.automatic=false",
             "raft.keep-log-entries=10",
             "raft.transfer-rate=256KiB/s");
-    Path file = Files.writeString(dir.resolve("node.yaml"), yaml);
+    Path file = Files.writeString(dir.resolve("node" + machine + ".yaml"), yaml);
     running.put(
         machine,
         KvNode.start(
@@ -90,8 +91,12 @@ class OperatorMistakesIT {
   }
 
   private void startAll(int... machines) throws IOException {
-    for (int machine : machines) {
-      start(machine, "bootstrap", machines);
+    try {
+      Together.all(
+          IntStream.of(machines).boxed().toList(),
+          machine -> start(machine, "bootstrap", machines));
+    } catch (Exception e) {
+      throw new IOException(e);
     }
     for (int machine : machines) {
       assertThat(running.get(machine).ready()).succeedsWithin(LIMIT);

@@ -274,8 +274,10 @@ class RunbooksIT {
 
   private void found(int nodes, String groups) throws IOException {
     IntStream.rangeClosed(1, nodes).forEach(node -> places.put(node, node));
-    for (int node : places.keySet()) {
-      start(node, "cluster.bootstrap=true", groups);
+    try {
+      Together.all(places.keySet(), node -> start(node, "cluster.bootstrap=true", groups));
+    } catch (Exception e) {
+      throw new IOException(e);
     }
     awaitReady();
     for (int node : places.keySet()) {
@@ -301,7 +303,7 @@ class RunbooksIT {
     yaml.append(
         "node: {id: n%s, data-dir: '%s', shutdown-millis: 2000}\nio: {policy: none}\n"
             .formatted(node, data(node)));
-    return Files.writeString(dir.resolve("node.yaml"), yaml);
+    return Files.writeString(dir.resolve("node" + node + ".yaml"), yaml);
   }
 
   private void start(int node, String... settings) throws IOException {

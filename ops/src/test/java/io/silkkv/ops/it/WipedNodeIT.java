@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.LocalCluster;
+import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.Event;
 import java.nio.file.Path;
@@ -19,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class WipedNodeIT {
   @Test
-  void theOtherNodesOrItsShardMapTellItWhatItHad(@TempDir Path dir) throws Exception {
+  void itIsANewPeerOrItsShardMapTellsItWhatItHad(@TempDir Path dir) throws Exception {
     ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, wish, "cluster.bootstrap=true")) {
       cluster.client().put("key", "acknowledged");
-      loseAndRecover(cluster, "n3", "");
+      replaceDisk(cluster, "n3");
 
       cluster.admin().splitShard(DATA_SHARD, ByteString.copyFromUtf8("k"));
       TestCluster.within(TestCluster.START_LIMIT)
@@ -33,6 +34,29 @@ class WipedNodeIT {
           .until(() -> cluster.status("n2").getShardMapVersion() >= version);
       loseAndRecover(cluster, "n2", "raft", "shards", "witness");
     }
+  }
+
+  /** With the configuration of its first start. */
+  private static void replaceDisk(TestCluster cluster, String node) throws Exception {
+    cluster.embedded().stop(node);
+    LocalCluster.deleteTree(cluster.local().directory().dataDirectory(node));
+    cluster.embedded().start(List.of(node));
+
+    String peer = cluster.status(node).getPeerId();
+    assertThat(peer).isNotEqualTo(node);
+    TestCluster.within(TestCluster.START_LIMIT)
+        .until(
+            () ->
+                cluster.admin().map().shards().groups().stream()
+                    .allMatch(
+                        group ->
+                            group.replicaOf(node) == null
+                                && group.replicas().size() == 3
+                                && group.replicas().stream()
+                                    .noneMatch(
+                                        replica -> replica.role() == ReplicaRef.Role.LEARNER)));
+    cluster.lead(node, DATA_SHARD);
+    assertThat(cluster.client().get("key").orElseThrow().valueText()).isEqualTo("acknowledged");
   }
 
   private static void loseAndRecover(TestCluster cluster, String node, String... lost)

@@ -2,7 +2,7 @@ package io.silkkv.ops.chaos.sabotage;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
-import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.node.storage.Identity;
 import java.lang.instrument.Instrumentation;
 import net.bytebuddy.asm.Advice;
 
@@ -24,8 +24,8 @@ public final class StorageAgent {
       case "wiped-node-keeps-its-id" ->
           SabotageAgent.change(
               instrumentation,
-              "io.silkkv.node.storage.Ownership",
-              named("check"),
+              "io.silkkv.node.storage.Identity",
+              named("ofNewPeer"),
               AlwaysFounds.class);
       case "backup-past-its-cut" ->
           SabotageAgent.change(
@@ -47,11 +47,11 @@ public final class StorageAgent {
   public static final class AlwaysFounds {
     private AlwaysFounds() {}
 
-    // What is assigned becomes the method's argument.
+    // What is assigned becomes the method's result.
     @SuppressWarnings("UnusedVariable")
-    @Advice.OnMethodEnter
-    static void enter(@Advice.Argument(value = 3, readOnly = false) DataDirectory.Claim claim) {
-      claim = DataDirectory.Claim.FOUND;
+    @Advice.OnMethodExit
+    static void exit(@Advice.Return(readOnly = false) Identity identity) {
+      identity = new Identity(identity.clusterId(), identity.nodeId(), identity.nodeId());
     }
   }
 

@@ -58,7 +58,7 @@ public final class KvNode implements AutoCloseable {
    * @throws StartException when it cannot start, with what to do about it
    */
   public static KvNode start(NodeConfig config, FaultHandler faults, LongSupplier nanoTime) {
-    return start(config, faults, nanoTime, 0, () -> {}, () -> {});
+    return start(config, faults, nanoTime, new Prelude(Duration.ZERO, 0, () -> {}, () -> {}));
   }
 
   /**
@@ -74,12 +74,21 @@ public final class KvNode implements AutoCloseable {
       int warmUpMillis,
       Runnable locked,
       Runnable warmedUp) {
+    Duration quiet = warmUpMillis == 0 ? FirstStart.BRIEF_QUIET : FirstStart.QUIET;
+    return start(config, faults, nanoTime, new Prelude(quiet, warmUpMillis, locked, warmedUp));
+  }
+
+  /** What comes before the replicas are opened. For {@code quiet}, see {@link FirstStart}. */
+  private record Prelude(Duration quiet, int warmUpMillis, Runnable locked, Runnable warmedUp) {}
+
+  private static KvNode start(
+      NodeConfig config, FaultHandler faults, LongSupplier nanoTime, Prelude prelude) {
     Closers closers = new Closers();
     boolean started = false;
     try {
       OwnNames.await(config.listen(), nanoTime);
       NodeConfig complete = SeedDiscovery.complete(config, nanoTime);
-      KvNode node = new KvNode(complete, faults, nanoTime, warmUpMillis, locked, warmedUp, closers);
+      KvNode node = new KvNode(complete, faults, nanoTime, prelude, closers);
       started = true;
       return node;
     } catch (IOException | RuntimeException e) {
@@ -95,20 +104,17 @@ public final class KvNode implements AutoCloseable {
       NodeConfig given,
       FaultHandler faults,
       LongSupplier nanoTime,
-      int warmUpMillis,
-      Runnable locked,
-      Runnable warmedUp,
+      Prelude prelude,
       Closers closers)
       throws IOException {
     this.closers = closers;
     Host.log(given);
     machine = new LocalMachine(given, nanoTime, closers);
     Host.smallness(machine.cpuLimit().getAsDouble()).ifPresent(LOG::warn);
-    EarlySteps early = new EarlySteps(given, warmUpMillis, locked, warmedUp);
-    // Nodes without a warm-up are those of trials and tests, whose start should be quick.
-    Duration quiet = warmUpMillis == 0 ? Duration.ZERO : FirstStart.QUIET;
+    EarlySteps early = new EarlySteps(given, prelude);
     config =
-        given.completed(Arrival.await(given, machine, quiet, early), given.self().id(), List.of());
+        given.completed(
+            Arrival.await(given, machine, prelude.quiet(), early), given.self().id(), List.of());
     core = new NodeCore(config, machine, faults, closers, early);
     NodeMetrics metrics = closers.add("metrics", new NodeMetrics(core.replicas()));
     metrics.counter(
@@ -133,16 +139,12 @@ public final class KvNode implements AutoCloseable {
   /** Confined to the thread that starts the node. */
   private final class EarlySteps implements StartSteps {
     private final NodeConfig given;
-    private final int warmUpMillis;
-    private final Runnable locked;
-    private final Runnable warmedUp;
+    private final Prelude prelude;
     private @Nullable AdminHttp http;
 
-    EarlySteps(NodeConfig given, int warmUpMillis, Runnable locked, Runnable warmedUp) {
+    EarlySteps(NodeConfig given, Prelude prelude) {
       this.given = given;
-      this.warmUpMillis = warmUpMillis;
-      this.locked = locked;
-      this.warmedUp = warmedUp;
+      this.prelude = prelude;
     }
 
     /** Liveness probes are answered during the rest of the start. */
@@ -151,7 +153,7 @@ public final class KvNode implements AutoCloseable {
       if (http == null) {
         http = closers.add("HTTP", startHttp(given));
         http.allowHosts(given.get(Setting.NODE_HTTP_HOSTS));
-        locked.run();
+        prelude.locked().run();
       }
     }
 
@@ -159,8 +161,9 @@ public final class KvNode implements AutoCloseable {
     public void loaded(NodeVolumes volumes, ShardMapHolder maps) throws IOException {
       Host.loadLibraries(volumes.data().root());
       AddressCheck.run(config, volumes.data(), volumes.logs().root(), maps);
-      Warming.run(config, maps, machine.tls(), warmUpMillis, machine.platform().nanoTime());
-      warmedUp.run();
+      Warming.run(
+          config, maps, machine.tls(), prelude.warmUpMillis(), machine.platform().nanoTime());
+      prelude.warmedUp().run();
     }
   }
 

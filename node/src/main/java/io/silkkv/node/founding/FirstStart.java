@@ -43,6 +43,9 @@ public final class FirstStart {
   /** A running node calls each silent member of its cluster more often than this. */
   public static final Duration QUIET = Duration.ofSeconds(5);
 
+  /** For a node that is asked to start quickly. A founder that waits calls more often than this. */
+  public static final Duration BRIEF_QUIET = PERIOD.multipliedBy(5);
+
   private final DataDirectory directory;
   private final Meetings meetings;
   private final ControlLoop loop;

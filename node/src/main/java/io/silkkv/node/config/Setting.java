@@ -626,8 +626,8 @@ public final class Setting<T> extends Declaration<T> {
           "requests.slow-millis",
           millis(0),
           "100ms",
-          "Calls that take at least this long are logged, with their first key. 0: none, and no"
-              + " key is recorded for `silkkv why` either.");
+          "Calls that take at least this long are logged, with their first key concealed. 0: none,"
+              + " and no key is recorded for `silkkv why` either.");
 
   public static final Setting<Long> DIAGNOSTICS_BYTES =
       of(

@@ -43,7 +43,7 @@ enum Right {
     need(ADMIN, "silkkv.v1.Admin", "RecordBackup");
     need(NODE, "silkkv.v1.Admin", "JoinCluster");
     need(MONITOR, "silkkv.v1.Placement", "ExplainPlacement");
-    need(ADMIN, "silkkv.v1.Placement", "SetPlacementPaused", "ReleasePlacement");
+    need(ADMIN, "silkkv.v1.Placement", "SetPlacementPaused", "ReleasePlacement", "ChangeSettings");
     need(NODE, "silkkv.v1.Placement", "GetFigures");
 
     need(USER, "silkkv.v1.Access", "WhoAmI");
@@ -51,7 +51,7 @@ enum Right {
     need(NODE, "silkkv.v1.Access", "RefreshRules");
     need(ADMIN, "silkkv.v1.Backup", "Hold", "Export");
     routine("silkkv.v1.Backup", "Mark", "Pin", "Release", "Digest", "Read", "Renew", "Drop");
-    routine("silkkv.v1.Backup", "Describe", "GetContinuity");
+    routine("silkkv.v1.Backup", "Describe", "GetContinuity", "GetMarkers", "AddMarker");
     need(ADMIN, "silkkv.v1.Ingest", "Commit");
     routine("silkkv.v1.Ingest", "GetLimits", "Upload", "Discard");
     need(NODE, "silkkv.v1.Transfer", "GetRoster", "GetProgress", "ReadFile", "DigestFile");

@@ -1,5 +1,6 @@
 package io.silkkv.node.access;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -49,7 +50,7 @@ final class SecureNodes implements AutoCloseable {
   SecureNodes(Path dir, int count) throws IOException {
     this.dir = dir;
     this.count = count;
-    this.port = TestPorts.inARow(3 * count);
+    this.port = TestPorts.inARow(3 * (count + 1));
     this.nodeCa = TestAuthority.create(dir, "nodes");
     this.clientCa = TestAuthority.create(dir, "clients");
   }
@@ -74,22 +75,34 @@ final class SecureNodes implements AutoCloseable {
               .formatted(i, address(i, 0), address(i, 1), address(i, 2)));
     }
     Path file = Files.writeString(dir.resolve("node.yaml"), yaml);
-    KvNode[] started = new KvNode[count];
+KvNode[] started = new KvNode[count];
     Together.all(
         IntStream.range(0, count).boxed().toList(),
         i -> {
           List<String> all = new ArrayList<>(List.of(settings));
-          all.addAll(List.of("node.id=n" + i, "node.data-dir=" + data(i)));
-          started[i] =
-              KvNode.start(
-                  NodeConfigLoader.load(file, Map.of(), all, Capacity.SMALL),
-                  new FaultHandler(code -> {}),
-                  System::nanoTime);
+          all.add("node.id=n" + i);
+          started[i] = launch(file, i, all, new FaultHandler(code -> {}));
         });
     running.addAll(List.of(started));
     for (KvNode node : running) {
       node.ready().get();
     }
+  }
+
+  /** Starts one more node, whose number is their count, and does not wait for it. */
+  KvNode join(FaultHandler faults, String... settings) throws IOException {
+    String yaml = Files.readString(dir.resolve("node.yaml"));
+    Path file =
+        Files.writeString(dir.resolve("joiner.yaml"), yaml.substring(0, yaml.indexOf("cluster:")));
+    List<String> all = new ArrayList<>(List.of(settings));
+    all.addAll(List.of("node.address=" + address(count, 0), "cluster.seeds=" + address(0, 0)));
+    KvNode joined = launch(file, count, all, faults); running.add(joined); return joined;
+  }
+
+  private KvNode launch(Path file, int node, List<String> settings, FaultHandler faults) {
+    settings.add("node.data-dir=" + data(node));
+    var config = NodeConfigLoader.load(file, Map.of(), settings, Capacity.SMALL);
+    return KvNode.start(config, faults, System::nanoTime);
   }
 
   /** Port 0 is for gRPC, 1 for Raft, 2 for HTTP. */

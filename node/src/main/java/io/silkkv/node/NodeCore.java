@@ -448,6 +448,7 @@ public final class NodeCore implements AutoCloseable {
         resources.files(),
         volumes.data().root().resolve("shards"),
         disks::room,
+        data.meta(),
         loop);
   }
 

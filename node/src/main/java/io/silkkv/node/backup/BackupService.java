@@ -3,15 +3,18 @@ package io.silkkv.node.backup;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Context;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.shard.MetaStore;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.host.AcceptedLosses;
 import io.silkkv.raftsm.transfer.PinnedFiles;
+import io.silkkv.v1.AddMarkerResponse;
 import io.silkkv.v1.BackupGrpc;
 import io.silkkv.v1.DescribeCutRequest;
 import io.silkkv.v1.DescribeCutResponse;
@@ -23,12 +26,15 @@ import io.silkkv.v1.ExportImageRequest;
 import io.silkkv.v1.ExportImageResponse;
 import io.silkkv.v1.GetContinuityRequest;
 import io.silkkv.v1.GetContinuityResponse;
+import io.silkkv.v1.GetMarkersRequest;
+import io.silkkv.v1.GetMarkersResponse;
 import io.silkkv.v1.HoldWritesRequest;
 import io.silkkv.v1.HoldWritesResponse;
 import io.silkkv.v1.MarkCutRequest;
 import io.silkkv.v1.MarkCutResponse;
 import io.silkkv.v1.PinCutRequest;
 import io.silkkv.v1.PinCutResponse;
+import io.silkkv.v1.PlacedMarker;
 import io.silkkv.v1.ReadImageFileRequest;
 import io.silkkv.v1.ReadImageFileResponse;
 import io.silkkv.v1.ReleaseWritesRequest;
@@ -82,6 +88,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
   private final Digests digests;
   private final ReplicaServer server;
   private final AcceptedLosses losses;
+  private final Markers markers;
   private final String processId = UUID.randomUUID().toString();
 
   /** Polls for marks while writes are held, so it must not wait behind other work. */
@@ -101,6 +108,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
       FileSystem files,
       Path shards,
       LongSupplier room,
+      MetaStore meta,
       ControlLoop loop)
       throws IOException {
     Path images = shards.resolve("backups");
@@ -112,6 +120,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
     this.digests = new Digests(files);
     this.server = server;
     this.losses = new AcceptedLosses(files, shards);
+    this.markers = new Markers(meta);
     this.cuts =
         new Cuts(
             id -> new Cut(server::replica, files, shard -> images.resolve(id + "." + shard)),
@@ -239,6 +248,33 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
   }
 
   @Override
+  public void getMarkers(GetMarkersRequest request, StreamObserver<GetMarkersResponse> out) {
+    answerLater(
+        out,
+        () ->
+            fromMeta(markers.at(request.getPlace()))
+                .thenApply(known -> GetMarkersResponse.newBuilder().addAllMarkers(known).build()));
+  }
+
+  @Override
+  public void addMarker(PlacedMarker request, StreamObserver<AddMarkerResponse> out) {
+    answerLater(
+        out,
+        () ->
+            fromMeta(markers.add(request))
+                .thenApply(done -> AddMarkerResponse.getDefaultInstance()));
+  }
+
+  private static <R> CompletableFuture<R> fromMeta(CompletableFuture<R> work) {
+    return work.exceptionallyCompose(
+        failure ->
+            CompletableFuture.failedFuture(
+                Status.UNAVAILABLE
+                    .withDescription("the meta shard did not answer: " + failure.getMessage())
+                    .asRuntimeException()));
+  }
+
+  @Override
   public void digest(DigestImageFileRequest request, StreamObserver<DigestImageFileResponse> out) {
     Context call = Context.current();
     answerFromFiles(
@@ -355,6 +391,8 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
   private static Status status(Throwable failure) {
     if (failure instanceof CompletionException && failure.getCause() != null) {
       return status(failure.getCause());
+    } else if (failure instanceof StatusRuntimeException known) {
+      return known.getStatus();
     } else if (failure instanceof CutLostException
         || failure instanceof ProposalException
         || failure instanceof EngineClosedException

@@ -1,11 +1,9 @@
 package io.silkkv.ops.access;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.Refusals;
-import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AccessGrpc;
@@ -17,7 +15,6 @@ import io.silkkv.v1.GetRulesRequest;
 import io.silkkv.v1.WhoAmIRequest;
 import io.silkkv.v1.WhoAmIResponse;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -61,60 +58,6 @@ public record AccessClient(AdminClient admin) {
   public ByteString export() {
     AccessRules rules = rules();
     return rules.getVersion() == 0 && !rules.getEnabled() ? ByteString.EMPTY : rules.toByteString();
-  }
-
-  /**
-   * Merges an export into the cluster's rules, and enables them if they were enabled. Idempotent.
-   *
-   * @return what to tell the operator; empty for nothing
-   */
-  public String restore(ByteString export) {
-    if (export.isEmpty()) {
-      return "";
-    }
-    AccessRules rules = parse(export);
-    change(ChangeRulesRequest.newBuilder().setMerge(rules));
-    String restored =
-        String.format(
-            Locale.ROOT,
-            "restored users (%d), roles (%d) and tokens (%d)",
-            rules.getUsersCount(),
-            rules.getRolesCount(),
-            rules.getTokensCount());
-    return rules.getEnabled() && !rules().getEnabled() ? restored + enable() : restored;
-  }
-
-  /** What to tell an operator who restores keys without their export; empty for nothing. */
-  public String compare(ByteString export) {
-    if (export.isEmpty()) {
-      return "";
-    }
-    return parse(export).getEnabled() && !rules().getEnabled()
-        ? "WARNING: access control was on in the backup but is off here, so everyone can read"
-            + " these keys; add users, then run 'silkkv auth enable'"
-        : "the backup's users and roles are not restored: those of this cluster stay";
-  }
-
-  private static AccessRules parse(ByteString export) {
-    try {
-      return AccessRules.parseFrom(export);
-    } catch (InvalidProtocolBufferException e) {
-      throw new OpsException(ExitCode.DAMAGED, "the backup's users and roles are damaged", e);
-    }
-  }
-
-  private String enable() {
-    try {
-      change(ChangeRulesRequest.newBuilder().setSetEnabled(true));
-      return "; access control is on";
-    } catch (OpsException e) {
-      if (e.exitCode() != ExitCode.BAD_INPUT) {
-        throw e;
-      }
-      return "; WARNING: access control was on in the backup but is off here: "
-          + e.getMessage()
-          + "; then run 'silkkv auth enable'";
-    }
   }
 
   private <R> R call(Function<AccessGrpc.AccessBlockingStub, R> call) {

@@ -59,6 +59,8 @@ public final class BackupCommand implements Callable<Integer> {
                 console, options.patience().multipliedBy(CopyOptions.STORE_DEADLINES));
         AdminClient admin = cluster.admin(CopyOptions.ADMIN_DEADLINE);
         ProgressLine line = new ProgressLine(console, () -> watch.line)) {
+      new Recognition(admin, destination.place(console), watch::note)
+          .require(catalog, copy.acceptsNewDestination(), options.patience());
       result =
           new BackupRun(admin, options, console.nanoClock(), InstantSource.system(), watch)
               .into(catalog);

@@ -25,6 +25,16 @@ final class CopyOptions {
       description = "Bytes per second that a backup copies, at most (default: 64MiB).")
   private String rate = "64MiB";
 
+  @Option(
+      names = "--new-destination",
+      description =
+          "Use DEST although the cluster's earlier backups at that path or URL are not there.")
+  private boolean newDestination;
+
+  boolean acceptsNewDestination() {
+    return newDestination;
+  }
+
   BackupRun.Options of(ConnectionOptions cluster) {
     long bytes = ByteSize.parseRate("--rate", rate);
     if (bytes < LOWEST_RATE) {

@@ -109,6 +109,15 @@ final class Destination {
     return new DirectoryStore(UserFiles.path(text));
   }
 
+  /** The same text for each way to type it. Follows no link, which may lead onto the share. */
+  String place(Console console) {
+    String text = place.typed();
+    if (!URL.matcher(text).lookingAt()) {
+      return UserFiles.path(text).toAbsolutePath().normalize().toString();
+    }
+    return S3Location.parse(text, endpoint, region, console.environment()).toString();
+  }
+
   Path scratch(Console console) {
     Path directory = temporary != null ? temporary : console.temporaryDirectory();
     if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {

@@ -76,7 +76,11 @@ final class FollowCommand implements Callable<Integer> {
         AdminClient admin = cluster.admin(CopyOptions.ADMIN_DEADLINE);
         KvClient client = cluster.newClient(CopyOptions.PATIENCE_SECONDS, false)) {
       var followed = new LiveCluster(admin, client, base, catalog.runtime(), console::report);
-      new Follower(catalog, followed, options, new Log(catalog)).run();
+      var follower = new Follower(catalog, followed, options, new Log(catalog));
+      follower.announce();
+      new Recognition(admin, destination.place(console), console::report)
+          .require(catalog, copy.acceptsNewDestination(), base.patience());
+      follower.run();
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }

@@ -22,6 +22,8 @@ import io.silkkv.ops.ingest.KeyRange;
 import io.silkkv.ops.load.Progress;
 import io.silkkv.ops.restore.BackupReader;
 import io.silkkv.ops.restore.Lanes;
+import io.silkkv.ops.restore.LastingRules;
+import io.silkkv.ops.restore.Protection;
 import io.silkkv.ops.restore.Renaming;
 import io.silkkv.ops.restore.Restore;
 import io.silkkv.ops.restore.Selection;
@@ -88,11 +90,15 @@ public final class RestoreCommand implements Callable<Integer> {
   private boolean overwrite;
 
   @Option(
+      names = "--without-access-control",
+      description = "Let a cluster without access control have keys that it protected.")
+  private boolean withoutAccessControl;
+
+  @Option(
       names = "--bump-versions",
       paramLabel = "N",
       description =
-          "Versions go on this far above the largest in DEST. Must exceed the writes to any shard"
-              + " since the last backup (default: 2^32).")
+          "Versions go on this far above the largest that DEST and the time allow (default: 2^32).")
   private long bump = 1L << 32;
 
   @Option(
@@ -119,23 +125,36 @@ public final class RestoreCommand implements Callable<Integer> {
         AdminClient admin = cluster.admin(DEADLINE_SECONDS);
         Selection chosen = what.choose(catalog, clock, console)) {
       Source source = what.source(chosen, console);
+      var rules = LastingRules.of(source.access(), chosen.lastAccess());
+      var protection =
+          new Protection(new AccessClient(admin), rules, withoutAccessControl, this::tell);
+      ClusterClock time = ClusterClock.read(admin, admin.map().shards(), InstantSource.system());
+      time.warning().ifPresent(console::report);
+      // The backup's own cluster knows its later versions, and its own newer rules.
+      boolean isOrigin = isOrigin(admin, source);
+      long seen = isOrigin ? chosen.highestVersion() : chosen.highestVersionBy(time.latest());
       var options =
           Ingester.Options.DEFAULT
-              .withFloor(chosen.highestVersion() + bump)
+              .withFloor(seen + bump)
               .withScratch(scratch)
               .withPatience(admin.deadline());
-      Supplier<Duration> age = what.keepTtl() ? () -> Duration.ZERO : age(source, admin);
+      Supplier<Duration> age = what.keepTtl() ? () -> Duration.ZERO : age(source, time);
       try (var reader =
               new BackupReader(catalog, source, KeyRange.ofPrefix(names.from()), scratch);
           KvClient client = cluster.connect(DEADLINE_SECONDS)) {
         Restore restore = new Restore(reader, admin, client, options, age, lanes);
         if (what.hasPrefix() || overwrite || onlyMissing) {
-          intoLive(restore, reader, names, new AccessClient(admin));
+          // Rules of the cluster's own are newer: a merge would bring revoked tokens back.
+          boolean withRules = overwrite && !isOrigin && !protection.hasOwnRules();
+          intoLive(restore, reader, names, protection, withRules);
         } else {
           catalog.checkComplete(source.backup());
-          intoEmpty(restore, reader, admin);
+          intoEmpty(restore, reader, admin, protection, isOrigin);
         }
         report(restore, source);
+      }
+      if (!what.hasPrefix()) {
+        new Recognition(admin, destination.place(console), console::report).record(catalog);
       }
       if (!what.hasPrefix() && chosen.lastPointDate().isPresent()) {
         new BackupReports(admin, console::report).expectPoints();
@@ -171,10 +190,8 @@ public final class RestoreCommand implements Callable<Integer> {
                 + ByteSize.rounded(totals.bytes()));
   }
 
-  /** Reads the wall clocks once, so that no later jump counts. */
-  private Supplier<Duration> age(Source source, AdminClient admin) throws InterruptedException {
-    ClusterClock time = ClusterClock.read(admin, admin.map().shards(), InstantSource.system());
-    time.warning().ifPresent(console::report);
+  /** By one reading of the wall clocks, so that no later jump counts. */
+  private Supplier<Duration> age(Source source, ClusterClock time) {
     long began = console.nanoClock().getAsLong();
     // A backup that is dated in the future lengthens no lifetime.
     Duration age =
@@ -219,12 +236,25 @@ public final class RestoreCommand implements Callable<Integer> {
     return new Lanes(parallel != null ? parallel : Math.min(USUAL_LANES, most));
   }
 
-  private void intoEmpty(Restore restore, BackupReader reader, AdminClient admin)
+  private static boolean isOrigin(AdminClient admin, Source source) {
+    return admin.map().shards().foundingId().toString().equals(source.backup().foundingId());
+  }
+
+  private void intoEmpty(
+      Restore restore,
+      BackupReader reader,
+      AdminClient admin,
+      Protection protection,
+      boolean isOrigin)
       throws IOException, InterruptedException {
     Source source = reader.source();
     boolean isNew = checking(reader, restore::checkUnused);
-    // Before the keys, so that these are never open to everyone.
-    tell(new AccessClient(admin).restore(source.access()));
+    // What an earlier run has restored may have been revoked since.
+    if (isOrigin || (!isNew && protection.hasOwnRules())) {
+      protection.keepRules();
+    } else {
+      protection.restoreRules();
+    }
     if (!isNew) {
       tell(
           "resuming behind "
@@ -246,23 +276,24 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void tell(String text) {
-    if (!text.isEmpty()) {
-      console.err().println(text);
-    }
+    console.err().println(text);
   }
 
-  private void intoLive(Restore restore, BackupReader reader, Renaming names, AccessClient access)
+  private void intoLive(
+      Restore restore,
+      BackupReader reader,
+      Renaming names,
+      Protection protection,
+      boolean withRules)
       throws IOException, InterruptedException {
+    if (!withRules) {
+      protection.keepRules();
+    }
     // Read twice, so that a damaged backup changes nothing.
     tell(plan(names.to(), checking(reader, () -> restore.compare(names))));
-    // Rules of the cluster's own are newer: a merge would bring revoked tokens back.
-    boolean withUsers = overwrite && access.export().isEmpty();
-    if (!withUsers) {
-      tell(access.compare(reader.source().access()));
-    }
     confirmation.ask(console, "Continue?");
-    if (withUsers) {
-      tell(access.restore(reader.source().access()));
+    if (withRules) {
+      protection.restoreRules();
     }
     writing(
         restore,
@@ -325,9 +356,12 @@ public final class RestoreCommand implements Callable<Integer> {
     try (line) {
       change.run();
     } catch (OpsException | KvException | IOException e) {
-      // A time such as "latest" may choose another point by then.
+      // The newest state may be another by then.
       Source source = reader.source();
-      String same = source.point() == null ? "" : " with --at " + source.taken();
+      String same =
+          source.point() == null
+              ? " with --backup " + source.backup().id()
+              : " with --at " + source.taken();
       console.report("the restore is incomplete; run it again" + same + " once this is fixed:");
       throw e;
     }

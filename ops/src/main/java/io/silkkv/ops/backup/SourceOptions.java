@@ -22,7 +22,7 @@ final class SourceOptions {
       names = "--backup",
       paramLabel = "ID",
       description =
-          "The backup to read (default: the newest). With --at, it only says which cluster is meant.")
+          "Read this backup, and not the newest backup or restore point. With --at, it only says which cluster is meant.")
   private @Nullable String id;
 
   @Option(
@@ -30,7 +30,7 @@ final class SourceOptions {
       paramLabel = "TIME",
       description =
           "Read the last restore point up to this time: 14:07, 'yesterday 14:07', '10m ago',"
-              + " ISO 8601 or Unix time; or 'latest'. Local time unless it names a zone.")
+              + " ISO 8601 or Unix time; or 'latest' for the newest state (default). Local time unless it names a zone.")
   private @Nullable String at;
 
   @Option(names = "--prefix", paramLabel = "TEXT", description = "Only the keys with this prefix.")
@@ -78,14 +78,15 @@ final class SourceOptions {
    * @param clock has the zone of a time that names none
    */
   Selection choose(Catalog catalog, Clock clock, Console console) {
-    if (withoutIngests && at == null) {
+    boolean isBackup = id != null && at == null;
+    if (withoutIngests && isBackup) {
       throw new OpsException(
-          ExitCode.BAD_INPUT, "--without-ingests needs --at; a backup lacks no keys");
+          ExitCode.BAD_INPUT, "--without-ingests is for restore points; a backup lacks no keys");
     }
     Instant time =
         at == null || at.equalsIgnoreCase("latest") ? null : TimeRange.startOf(at, clock);
     Selection chosen =
-        Selection.of(catalog, new Selection.Wish(id, at != null, time), console::report);
+        Selection.of(catalog, new Selection.Wish(id, isBackup, time), console::report);
     Source source = chosen.source();
     console.err().println(source);
     if (time != null) {
@@ -97,8 +98,11 @@ final class SourceOptions {
                   + ", and "
                   + Duration.between(source.taken(), time).toSeconds()
                   + " s older");
-    } else if (at == null && id == null) {
-      // A later point may be from after the mistake, so it is only mentioned.
+    } else if (!isBackup) {
+      console
+          .err()
+          .println("it is the newest state; --at TIME or --backup ID chooses an earlier one");
+    } else {
       chosen
           .lastPointDate()
           .filter(source.taken()::isBefore)

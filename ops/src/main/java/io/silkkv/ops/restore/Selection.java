@@ -1,5 +1,6 @@
 package io.silkkv.ops.restore;
 
+import com.google.protobuf.ByteString;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.History;
 import io.silkkv.ops.backup.catalog.Hold;
@@ -9,13 +10,13 @@ import io.silkkv.ops.backup.catalog.Timeline;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import java.time.Instant;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,9 @@ public final class Selection implements AutoCloseable {
    */
   private static final int ATTEMPTS = 3;
 
+  /** A wrong clock must not use up the 55 bits of a version. */
+  private static final Instant LAST_TIME = Instant.parse("2200-01-01T00:00:00Z");
+
   private final Catalog catalog;
   private final History history;
   private final Points points;
@@ -37,20 +41,35 @@ public final class Selection implements AutoCloseable {
   private final Hold hold;
 
   /**
-   * What a user asks for.
+   * What a user asks for: a backup, the last point up to a time, or else the newest state.
    *
-   * @param backupId null for the newest; beside a point, it only says which cluster is meant
-   * @param time of the point; null for the latest
+   * @param backupId null if the destination must have only one cluster
+   * @param isExact whether that backup itself is meant, and not only its cluster
    */
-  public record Wish(@Nullable String backupId, boolean isPoint, @Nullable Instant time) {}
+  public record Wish(@Nullable String backupId, boolean isExact, @Nullable Instant time) {}
 
   private Selection(Catalog catalog, Wish wish, Consumer<String> notices) {
+    String named = wish.backupId();
+    List<String> ids = catalog.select(named == null ? List.of() : List.of(named));
     this.catalog = catalog;
     this.history = catalog.history();
     this.points = catalog.archive().points();
     this.timeline = new Timeline(catalog, history, points);
-    PointName chosen = wish.isPoint() ? point(wish, notices) : null;
-    String id = chosen == null ? backupId(wish.backupId()) : chosen.base();
+    Instant time = wish.time();
+    PointName chosen = null;
+    String id = ids.get(0);
+    if (!wish.isExact()) {
+      history.unreadable().values().forEach(notices);
+      String cluster = named == null ? null : catalog.read(named).foundingId();
+      if (time != null) {
+        chosen = timeline.at(time, cluster);
+        id = chosen.base();
+      } else {
+        cluster = cluster == null ? onlyCluster(ids) : cluster;
+        chosen = timeline.newestOf(cluster).orElse(null);
+        id = chosen == null ? newestBackup(cluster) : chosen.base();
+      }
+    }
     this.point = chosen;
     this.hold = Hold.toRead(catalog, id, notices);
     try {
@@ -84,36 +103,32 @@ public final class Selection implements AutoCloseable {
     }
   }
 
-  private PointName point(Wish wish, Consumer<String> notices) {
-    String id = wish.backupId();
-    Instant time = wish.time();
-    String foundingId = id == null ? null : catalog.read(backupId(id)).foundingId();
-    history.unreadable().values().forEach(notices);
-    return time == null ? timeline.latest(foundingId) : timeline.at(time, foundingId);
-  }
-
-  private String backupId(@Nullable String named) {
-    List<String> ids = catalog.select(named == null ? List.of() : List.of(named));
-    if (named != null) {
-      return named;
-    }
-    String remedy = "; see 'silkkv backup list', and give --backup ID";
-    Optional<String> doubt = history.doubt();
-    if (doubt.isPresent()) {
-      throw new OpsException(ExitCode.BAD_INPUT, doubt.get() + remedy);
-    }
-    List<Catalog.Summary> newest = history.newest();
-    // The newest may be a scheduled backup of the new, empty cluster.
-    if (newest.size() > 1) {
+  /** The newest state may be a scheduled backup of a new, empty cluster. */
+  private String onlyCluster(List<String> ids) {
+    List<String> clusters =
+        history.backups().stream().map(Catalog.Summary::foundingId).distinct().toList();
+    if (clusters.size() > 1) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
-          catalog + " has backups of several clusters, or of one that was founded again" + remedy);
+          catalog
+              + " has backups of several clusters, or of one that was founded again; see 'silkkv"
+              + " backup list', and give --at latest --backup ID with any backup of the right one");
     }
-    // An unreadable backup with a later id may be the newest. Reading it says what is wrong.
-    return Stream.concat(
-            newest.stream().map(Catalog.Summary::id), history.unreadable().keySet().stream())
-        .max(Comparator.naturalOrder())
-        .orElse(ids.get(0));
+    // If none is readable, reading one says what is wrong.
+    return clusters.isEmpty() ? catalog.read(Collections.max(ids)).foundingId() : clusters.get(0);
+  }
+
+  private String newestBackup(String foundingId) {
+    Optional<String> doubt = history.doubt(foundingId);
+    if (doubt.isPresent()) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, doubt.get() + "; see 'silkkv backup list', and give --backup ID");
+    }
+    return history.newest().stream()
+        .filter(backup -> backup.foundingId().equals(foundingId))
+        .findFirst()
+        .orElseThrow()
+        .id();
   }
 
   public Source source() {
@@ -128,6 +143,27 @@ public final class Selection implements AutoCloseable {
   /** Of the restore points of its cluster; empty if that has none. */
   public Optional<Instant> lastPointDate() {
     return timeline.lastDateOf(source.backup().foundingId());
+  }
+
+  /** Exports of users and roles, among them the newest that the destination has of its cluster. */
+  public List<ByteString> lastAccess() {
+    return timeline.lastAccessOf(source.backup().foundingId());
+  }
+
+  /**
+   * A version above all that clients may have seen, if the cluster itself is gone. One that an
+   * earlier restore has filled may have left no trace in the destination. So the result rises by
+   * one each microsecond, which is faster than a shard takes writes, and is the same for all
+   * choices.
+   */
+  public long highestVersionBy(Instant now) {
+    Instant time = Collections.min(List.of(now, LAST_TIME));
+    Instant since = Collections.min(List.of(timeline.lastDate().orElse(time), time));
+    return micros(time) + Math.max(0, highestVersion() - micros(since));
+  }
+
+  private static long micros(Instant time) {
+    return TimeUnit.MILLISECONDS.toMicros(Math.max(0, time.toEpochMilli()));
   }
 
   /** Clients have also seen the versions of later backups and changes. */

@@ -21,6 +21,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
@@ -210,8 +211,10 @@ class PointInTimeIT {
                   .toList());
       // Compression alone may hide a word, too. Tink's streams begin with the length of their
       // header.
-      assertThat(Files.readAllBytes(object))
-          .startsWith(object.getParent().endsWith("backups") ? '{' : 40);
+      if (!object.getFileName().toString().startsWith(".marker-")) {
+        assertThat(Files.readAllBytes(object))
+            .startsWith(object.getParent().endsWith("backups") ? '{' : 40);
+      }
     }
   }
 
@@ -231,7 +234,7 @@ class PointInTimeIT {
               keys -> keys.contains("safe"));
 
       silkkv("backup", "list", backups).ends(0, "partial");
-      silkkv("backup", "export", backups, "--at=latest").ends(1, "--without-ingests");
+      silkkv("backup", "export", backups).ends(1, "--without-ingests");
       silkkv("restore", backups, live, "--at=latest", "--prefix=bulk/", "-y")
           .ends(1, "ingested from");
       assertThat(silkkv("backup", "export", backups, "--at=latest", "--without-ingests").out())
@@ -242,6 +245,43 @@ class PointInTimeIT {
       silkkv("backup", "export", backups, "--at", follower.nextPoint()).ends(0, "bulk/1");
       assertThat(follower.output()).doesNotContain("gap");
     }
+  }
+
+  @Test
+  void aFollowerWaitsForItsShareAndTheDefaultIsItsLastPoint() throws Exception {
+    Path share = dir.resolve("share");
+    Path local = Files.createDirectory(dir.resolve("local"));
+    mount(Files.createDirectory(share));
+    try (Following follower = new Following(backups, live)) {
+      follower.nextPoint();
+      mount(local);
+      client.put("share/1", "meanwhile");
+      TestCluster.within(TestCluster.START_LIMIT)
+          .until(follower::output, said -> said.contains("unmounted, emptied or replaced"));
+      silkkv("backup", backups, live).ends(3, "--new-destination");
+      silkkv("backup", "follow", backups, live).ends(3, "--new-destination");
+      assertThat(local.resolve("backups")).doesNotExist();
+
+      mount(share);
+      client.put("share/2", "afterwards");
+      follower.nextPoint();
+    }
+    silkkv("backup", "export", backups, "--prefix=share/").ends(0, "exported 2 keys");
+    client.deletePrefix("share/");
+    silkkv("restore", backups, live, "--prefix=share/", "-y").ends(0, "the newest state");
+    assertThat(scan("share/")).isEqualTo("share/1 meanwhile share/2 afterwards");
+
+    mount(local);
+    silkkv("backup", backups, live, "--new-destination").ends(0, "");
+    silkkv("backup", backups, live).ends(0, "");
+    mount(share);
+    silkkv("backup", backups, live).ends(0, "");
+  }
+
+  /** Changes in one step what the destination's path leads to. */
+  private void mount(Path directory) throws IOException {
+    Path link = Files.createSymbolicLink(dir.resolve("link"), directory);
+    Files.move(link, backups, StandardCopyOption.ATOMIC_MOVE);
   }
 
   @Test
@@ -348,7 +388,7 @@ class PointInTimeIT {
   @Test
   void badArgumentsAreExplained() {
     silkkv("restore", dir, live, "--at=teatime").ends(2, "is not a time");
-    silkkv("restore", dir, live, "--at=10m ago").ends(1, "there is no restore point");
+    silkkv("restore", dir, live, "--at=10m ago").ends(1, "there is no backup");
     silkkv("restore", dir, live, "--to-prefix=a").ends(2, "needs --prefix");
     silkkv("restore", dir, live, "--only-missing", "--overwrite").ends(2, "not both");
     silkkv("restore", dir, live, "--parallel=0").ends(2, "must be from 1");

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.client.KvWatch;
 import io.silkkv.client.WatchOptions;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.local.ClusterWish;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +117,86 @@ class RestoreIT {
       assertThat(source.digest().hex()).isEqualTo(digest);
       assertThat(source.client().get("a").orElseThrow().version()).isGreaterThan(2L << 32);
     }
+  }
+
+  @Test
+  void aSecondRestoreOfABackupRepeatsNoVersionAndExpectsItsDestination() throws Exception {
+    Path backups = dir.resolve("backups");
+    long seen;
+    try (TestCluster source = cluster(dir.resolve("source"), 1, 1)) {
+      seen = source.client().put("a", "old");
+      silkkv("backup", backups, source).ends(0, "");
+    }
+    for (String name : List.of("first", "second")) {
+      try (TestCluster target = cluster(dir.resolve(name), 1, 1)) {
+        silkkv("restore", backups, target).ends(0, "restored 1 key");
+        assertThat(target.client().get("a").orElseThrow().version()).isGreaterThan(seen);
+        seen = target.client().put("lock", "held");
+
+        Files.move(backups, dir.resolve("unmounted"));
+        silkkv("backup", backups, target).ends(3, "--new-destination");
+        Files.move(dir.resolve("unmounted"), backups);
+      }
+    }
+  }
+
+  @Test
+  void aRestoreGivesNoMoreAccessThanThereWasLast() throws Exception {
+    Path backups = dir.resolve("backups");
+    try (TestCluster source = secure("source")) {
+      asRoot(source, "kv", "put", "salaries/1", "secret").ends(0, "");
+      asRoot(source, "role", "add", "payroll").ends(0, "");
+      asRoot(source, "role", "grant", "payroll", "read", "salaries/").ends(0, "");
+      for (String user : List.of("kept", "fired")) {
+        asRoot(source, "user", "add", user, "--role=payroll").ends(0, "");
+        asRoot(source, "token", "create", user, "--out", dir.resolve(user)).ends(0, "");
+      }
+      asRoot(source, "backup", backups).ends(0, "");
+      asRoot(source, "user", "remove", "fired").ends(0, "");
+      asRoot(source, "backup", backups).ends(0, "");
+    }
+    String older = "--backup=" + Catalog.at(backups).ids().get(0);
+
+    try (TestCluster open = cluster(dir.resolve("open"), 1, 1)) {
+      for (String way : List.of(older, "--overwrite", "--only-missing", "--prefix=salaries/")) {
+        silkkv("restore", backups, open, way, "-y").ends(2, "--without-access-control");
+      }
+      assertThat(open.client().get("salaries/1")).isEmpty();
+      assertThat(silkkv("user", "list", open).out()).doesNotContain("kept");
+      silkkv("restore", backups, open, "--without-access-control").ends(0, "restored 1 key");
+    }
+    try (TestCluster target = secure("target")) {
+      asRoot(target, "restore", backups, older).ends(0, "revoked later");
+      readAs("kept", target).ends(0, "secret");
+      readAs("fired", target).ends(77, "");
+
+      asRoot(target, "user", "remove", "kept").ends(0, "");
+      asRoot(target, "restore", backups, older).ends(0, "resuming");
+      asRoot(target, "restore", backups, older, "--overwrite", "-y").ends(0, "restored 1 key");
+      readAs("kept", target).ends(77, "");
+    }
+  }
+
+  private TestCluster secure(String name) throws Exception {
+    return cluster(dir.resolve(name), ClusterWish.exactly(1, TestPorts.inARow(10), 1).withTls());
+  }
+
+  private static Invocation asRoot(TestCluster cluster, Object... words) {
+    Credentials root = cluster.credentials();
+    Object[] more = {
+      cluster,
+      "--cacert=" + root.ca(),
+      "--cert=" + root.cert(),
+      "--key=" + root.key(),
+      "--deadline=60"
+    };
+    return silkkv(Stream.concat(Stream.of(words), Stream.of(more)).toArray());
+  }
+
+  private Invocation readAs(String user, TestCluster cluster) {
+    String ca = "--cacert=" + cluster.credentials().ca();
+    return silkkv(
+        "kv", "get", "salaries/1", cluster, ca, "--token-file", dir.resolve(user), "--deadline=60");
   }
 
   @Test

@@ -4,7 +4,11 @@ import static io.silkkv.ops.it.Invocation.silkkv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.client.ScanOptions;
+import io.silkkv.ops.backup.catalog.ArchiveTest;
+import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.PointName;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,10 +25,14 @@ class StoredArchiveIT {
   @ValueSource(strings = {"0.4.0", "0.5.0"})
   void bothStillRestore(String version) throws Exception {
     unpack(version);
-    assertWhole(dir.resolve("plain"));
-    run("backup export", dir.resolve("plain")).ends(0, "\"later\"");
-    run("backup export", dir.resolve("encrypted"), keyFile("key"))
-        .ends(0, "--at reaches later restore points");
+    Path plain = dir.resolve("plain");
+    List<PointName> points = ArchiveTest.pointsOf(Catalog.at(plain));
+    PointName last = points.get(points.size() - 1);
+    assertWhole(plain, "--at=" + last.taken());
+    run("backup export", plain).ends(0, "\"later\"");
+    run("backup export", plain, "--backup=" + last.base()).ends(0, "exported 5 keys");
+    run("backup verify", plain).ends(0, " ok");
+    run("backup verify", dir.resolve("encrypted"), keyFile("key")).ends(0, " ok");
     assertWhole(dir.resolve("encrypted"), keyFile("key"));
   }
 
@@ -53,6 +61,7 @@ class StoredArchiveIT {
     silkkv("backup", "key", "remove", encrypted, keyFile("next"), "--id", old).ends(0, "removed");
 
     silkkv("backup", "list", encrypted, keyFile("key")).ends(77, "wrong key");
+    run("backup verify", encrypted, keyFile("next")).ends(0, " ok");
     assertWhole(encrypted, keyFile("next"));
   }
 
@@ -81,13 +90,11 @@ class StoredArchiveIT {
   }
 
   private static void assertWhole(Object... destination) {
-    run("backup verify", destination).ends(0, " ok");
-    String point = run("backup export --at=latest", destination).out();
+    String point = run("backup export", destination).out();
     assertThat(point.replace('"', '\'').replaceAll("'2076-[^']+Z'", "LATER").lines())
         .containsExactly(
             "{'key':'a/kept','value':'base'}", "{'key':'a/ttl','value':'base','expires_at':LATER}",
             "{'key':'r/2','value':'again'}", "{'key':'z/ttl','value':'change','expires_at':LATER}");
-    run("backup export", destination).ends(0, "exported 5 keys");
   }
 
   private static Invocation run(String command, Object... destination) {

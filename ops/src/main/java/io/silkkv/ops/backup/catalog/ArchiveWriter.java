@@ -22,7 +22,7 @@ public final class ArchiveWriter implements AutoCloseable {
     this.lease = Lease.take(catalog.store(), Lease.Kind.FOLLOW, catalog.runtime());
     boolean begun = false;
     try {
-      catalog.keyring().establish();
+      catalog.establish();
       var unused = lease.look();
       begun = true;
     } catch (IOException e) {

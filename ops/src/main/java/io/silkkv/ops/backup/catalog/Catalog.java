@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * ID                see {@link BackupIds}
  * </pre>
  *
- * {@link Keyring} and {@link Archive} have the other objects.
+ * {@link MarkedStore}, {@link Keyring} and {@link Archive} have the other objects.
  */
 public final class Catalog implements AutoCloseable {
   static final String BACKUPS = "backups";
@@ -47,7 +47,7 @@ public final class Catalog implements AutoCloseable {
   static final Pattern DESCRIPTION = Pattern.compile("(" + BackupIds.PATTERN + ")\\.json");
   private static final int BUFFER_BYTES = 256 << 10;
 
-  private final ObjectStore store;
+  private final MarkedStore store;
   private final CommandRuntime runtime;
   private final Keyring keyring;
 
@@ -73,7 +73,7 @@ public final class Catalog implements AutoCloseable {
   }
 
   public Catalog(ObjectStore store, CommandRuntime runtime, @Nullable BackupKey key) {
-    this.store = store;
+    this.store = new MarkedStore(store);
     this.runtime = runtime;
     this.keyring = new Keyring(this, key);
   }
@@ -271,16 +271,32 @@ public final class Catalog implements AutoCloseable {
     return new DamagedException(store + "/" + path + " " + how);
   }
 
+  /** What tells this destination from others; none before its first write. */
+  public List<String> markers() {
+    var unused = ids();
+    return store.markers();
+  }
+
+  /** Before a write: gives a new destination its secret, if there is a key, and its marker. */
+  public void establish() {
+    // S3 explains a refused listing better than a refused upload.
+    var unused = ids();
+    try {
+      keyring.establish();
+      store.mark(runtime::newId);
+    } catch (IOException e) {
+      throw failure("write to", e);
+    }
+  }
+
   /**
    * Starts a backup.
    *
    * @param notices told when it has to wait for a prune
    */
   public BackupWriter begin(Consumer<String> notices) {
-    // S3 explains a refused listing better than a refused upload.
-    var unused = ids();
+    establish();
     try {
-      keyring.establish();
       Lease lease = Lease.take(store, Lease.Kind.BACKUP, runtime);
       try {
         lease.awaitNoPrune("", notices);
@@ -329,7 +345,8 @@ public final class Catalog implements AutoCloseable {
     if (cause instanceof DamagedException) {
       return new OpsException(
           ExitCode.DAMAGED,
-          cause.getMessage() + "; 'silkkv backup verify' shows which backups are intact",
+          cause.getMessage()
+              + "; 'silkkv backup verify' shows which backups are intact, and 'silkkv backup list' which times",
           cause);
     }
     return new OpsException(

@@ -54,7 +54,15 @@ public final class History {
 
   /** Says why it is unknown which backup of a cluster is the newest, if it is. */
   public Optional<String> doubt() {
-    List<Summary> newest = newest();
+    return doubtAmong(newest());
+  }
+
+  /** The same for one cluster. */
+  public Optional<String> doubt(String foundingId) {
+    return doubtAmong(newest().stream().filter(it -> it.foundingId().equals(foundingId)).toList());
+  }
+
+  private static Optional<String> doubtAmong(List<Summary> newest) {
     for (Summary one : newest) {
       for (Summary other : newest) {
         if (one.foundingId().equals(other.foundingId()) && one.id().compareTo(other.id()) < 0) {

@@ -1,7 +1,9 @@
 package io.silkkv.ops.backup.catalog;
 
+import com.google.protobuf.ByteString;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.v1.RestorePoint;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Timeline {
   private final Catalog catalog;
+  private final History history;
   private final List<Catalog.Summary> backups;
   private final Points points;
 
@@ -31,6 +35,7 @@ public final class Timeline {
   /** Offers no point whose base is not among the backups. */
   public Timeline(Catalog catalog, History history, Points points) {
     this.catalog = catalog;
+    this.history = history;
     this.backups = history.backups();
     this.points = points;
     backups.forEach(backup -> clusters.put(backup.id(), backup.foundingId()));
@@ -81,13 +86,8 @@ public final class Timeline {
     return catalog.archive().tryRead(name).map(point -> Progress.of(name, point, backups));
   }
 
-  /**
-   * The point with the latest state.
-   *
-   * @param foundingId null if there must be points of only one cluster
-   */
-  public PointName latest(@Nullable String foundingId) {
-    String cluster = onlyCluster(requirePoints(foundingId));
+  /** The point with the latest state of a cluster that has points. */
+  private PointName latest(String cluster) {
     PointName latest = latestOf(cluster).orElseThrow();
     // A point whose base is lost may be later still. Reading that base says what is wrong.
     for (PointName stray : points.lastOfRuns(base -> !clusters.containsKey(base))) {
@@ -101,11 +101,109 @@ public final class Timeline {
                     && catalog.read(stray.base()).foundingId().equals(cluster)
                 ? stray
                 : latest;
-      } else if (foundingId == null && stray.base().compareTo(latest.base()) > 0) {
-        var unused = catalog.read(stray.base());
       }
     }
     return latest;
+  }
+
+  /**
+   * The point that has a cluster's newest state; empty if a backup has that. Fails if that state
+   * may be one whose description is lost or unreadable, or if it is in doubt.
+   */
+  public Optional<PointName> newestOf(String foundingId) {
+    List<Catalog.Summary> newest = newestBackupsOf(foundingId);
+    Optional<PointName> point =
+        Optional.of(foundingId)
+            .filter(cluster -> !piecesOf(cluster).isEmpty())
+            .map(this::latest)
+            .filter(latest -> newest.stream().noneMatch(backup -> replaces(backup, latest)));
+    Catalog.Summary backup = newest.get(newest.size() - 1);
+    Instant taken = point.map(PointName::taken).orElse(backup.taken());
+    String lastSeen =
+        point
+            .map(it -> progress(it).map(Progress::lastBackupId).orElse(it.base()))
+            .orElse(backup.id());
+    // Reading such a backup says what is wrong.
+    Stream.concat(
+            history.unreadable().keySet().stream().filter(id -> id.compareTo(lastSeen) > 0),
+            points.lastOfRuns(base -> !clusters.containsKey(base)).stream()
+                .filter(stray -> stray.taken().isAfter(taken))
+                .map(PointName::base))
+        .forEach(catalog::read);
+    return point;
+  }
+
+  private List<Catalog.Summary> newestBackupsOf(String foundingId) {
+    return history.newest().stream().filter(it -> it.foundingId().equals(foundingId)).toList();
+  }
+
+  /**
+   * Writes decide, because a backup may be cut long before it is complete, and a clock may be
+   * wrong. But a backup that came later in every other respect and lacks writes shows that they
+   * were taken back, and only the user knows which past is wanted.
+   */
+  private boolean replaces(Catalog.Summary backup, PointName name) {
+    if (backup.id().compareTo(name.base()) <= 0) {
+      return false;
+    }
+    boolean datedLater = backup.taken().isAfter(name.taken());
+    Progress point = progress(name).orElse(null);
+    if (point == null) {
+      return datedLater;
+    }
+    if (backup.sequences().covers(point.sequences())) {
+      // Between the same writes, users and roles may have changed.
+      return datedLater || name.partial() || !point.sequences().covers(backup.sequences());
+    }
+    if (datedLater && backup.id().compareTo(point.lastBackupId()) > 0) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "backup "
+              + backup.id()
+              + " is dated after the last restore point, but lacks some of its writes: a clock was"
+              + " wrong, or the cluster was put back to an earlier state; give --backup "
+              + backup.id()
+              + " or --at "
+              + name.taken());
+    }
+    return false;
+  }
+
+  /**
+   * The users and roles of a cluster's newest backups, and of the last readable point of each run.
+   * The newest that the destination has are among them.
+   */
+  public List<ByteString> lastAccessOf(String foundingId) {
+    List<ByteString> found = new ArrayList<>();
+    for (Catalog.Summary backup : newestBackupsOf(foundingId)) {
+      catalog.tryRead(backup.id(), problem -> {}).map(Backup::access).ifPresent(found::add);
+    }
+    new ReadAhead(catalog.runtime())
+        .forEach(
+            points.lastOfRuns(base -> foundingId.equals(clusters.get(base))),
+            this::lastReadableUpTo,
+            (name, point) -> point.map(RestorePoint::getAccess).ifPresent(found::add));
+    return found;
+  }
+
+  private Optional<RestorePoint> lastReadableUpTo(PointName last) {
+    Archive archive = catalog.archive();
+    return archive
+        .tryRead(last)
+        .or(
+            () ->
+                archive.pointsOn(last.base()).stream()
+                    .sorted(PointName.ORDER.reversed())
+                    .flatMap(name -> archive.tryRead(name).stream())
+                    .findFirst());
+  }
+
+  /** The last date of any backup or point. */
+  public Optional<Instant> lastDate() {
+    return Stream.concat(
+            backups.stream().map(Catalog.Summary::taken),
+            pieces.stream().map(piece -> piece.last().taken()))
+        .max(Comparator.naturalOrder());
   }
 
   /**
@@ -124,7 +222,7 @@ public final class Timeline {
       throw new OpsException(
           ExitCode.NOT_FOUND, whyNot(candidates, time, foundingId) + "; see 'silkkv backup list'");
     }
-    String unused = onlyCluster(around);
+    requireOneCluster(around);
     return around.size() == 1 ? around.get(0).lastBy(time) : best(around, time);
   }
 
@@ -182,7 +280,7 @@ public final class Timeline {
             : after.isEmpty()
                 ? " is after the last restore point, "
                     + before.get()
-                    + ", which --at latest restores"
+                    + "; --at latest restores the newest state"
                 : " is in a gap between the restore points " + before.get() + " and " + after.get();
     return time
         + where
@@ -213,12 +311,11 @@ public final class Timeline {
     return found;
   }
 
-  private static String onlyCluster(List<Piece> candidates) {
+  private static void requireOneCluster(List<Piece> candidates) {
     if (candidates.stream().map(Piece::foundingId).distinct().count() > 1) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
           "there are restore points of several clusters, or of one that was founded again; add --backup ID with any backup of the right one");
     }
-    return candidates.get(0).foundingId();
   }
 }

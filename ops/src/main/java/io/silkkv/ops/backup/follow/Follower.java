@@ -51,15 +51,23 @@ public record Follower(
   }
 
   /**
+   * Lets the cluster expect points. Comes before any look at the destination, so that its refusal
+   * is not silent either.
+   *
+   * @throws OpsException when the cluster cannot be reached
+   */
+  public void announce() throws InterruptedException {
+    var unused = cluster.continuity();
+    cluster.report(RecordBackupRequest.newBuilder().setExpectsPoints(true).build());
+  }
+
+  /**
    * Runs until the thread is interrupted.
    *
-   * @throws OpsException when the cluster or the destination cannot be reached at the start, or
-   *     later refuses in a way that waiting does not change
+   * @throws OpsException when the destination cannot be reached at the start, or when it or the
+   *     cluster refuses in a way that waiting does not change
    */
   public void run() throws InterruptedException {
-    var unusedNodes = cluster.continuity();
-    // Before the destination, so that its refusal is not silent either.
-    cluster.report(RecordBackupRequest.newBuilder().setExpectsPoints(true).build());
     var unusedIds = catalog.ids();
     Optional<PointName> deadEnd = Optional.empty();
     boolean afterGap = false;

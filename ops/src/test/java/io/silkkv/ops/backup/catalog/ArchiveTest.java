@@ -7,6 +7,8 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.backup.store.DirectoryStore;
 import io.silkkv.ops.backup.store.ObjectStore;
+import io.silkkv.ops.restore.Selection;
+import io.silkkv.ops.restore.Source;
 import io.silkkv.v1.ChangeSegment;
 import io.silkkv.v1.RestorePoint;
 import io.silkkv.v1.SegmentChain;
@@ -54,6 +56,7 @@ public class ArchiveTest {
   private long number;
   private long segments;
   private Duration spacing = Duration.ZERO;
+  private ByteString access = ByteString.EMPTY;
 
   @BeforeEach
   void follow() {
@@ -84,7 +87,7 @@ public class ArchiveTest {
         .containsExactly(afterASkip.taken(), afterAnOutage.taken(), latest.taken());
     assertThat(times.at(afterASkip.taken().minusMillis(1), null)).isEqualTo(first);
     assertThat(times.at(afterASkip.taken(), null)).isEqualTo(afterASkip);
-    assertThat(times.at(now.plus(HOUR), null)).isEqualTo(latest).isEqualTo(times.latest(null));
+    assertThat(times.at(now.plus(HOUR), null)).isEqualTo(latest).isEqualTo(newest());
     assertThatThrownBy(() -> times.at(first.taken().minusMillis(1), null))
         .hasMessageContaining("before the first")
         .hasMessageContaining(first.base());
@@ -97,6 +100,71 @@ public class ArchiveTest {
   }
 
   @Test
+  void theDefaultIsTheNewestBackupOrPoint() {
+    assertThat(byDefault()).isEqualTo(Source.of(catalog.read(base.id())));
+    PointName point = point();
+    assertThat(byDefault()).isEqualTo(Source.of(catalog, point));
+
+    // A nightly job has outlived the follower, on a machine whose clock is behind.
+    write();
+    now = now.minus(HOUR);
+    rebase(false);
+    assertThat(byDefault()).isEqualTo(Source.of(catalog.read(base.id())));
+  }
+
+  @Test
+  void aPointOnAnOlderBaseIsNewerThanABackupBeforeIt() {
+    Backup followed = base;
+    point();
+    SegmentChain changes = chain;
+    rebase(false);
+    base = followed;
+    chain = changes;
+    PointName later = point();
+
+    assertThat(byDefault()).isEqualTo(Source.of(catalog, later));
+  }
+
+  @Test
+  void theDefaultIsNoOlderStateBecauseTheNewestIsUnreadableOrInDoubt() throws IOException {
+    PointName point = point();
+    now = now.plus(HOUR);
+    sequence--;
+    rebase(false);
+    assertThatThrownBy(this::byDefault)
+        .hasMessageContaining("give --backup " + base.id() + " or --at " + point.taken());
+
+    Files.write(dir.resolve(Catalog.descriptionPath(base.id())), new byte[1]);
+    assertThatThrownBy(this::byDefault).hasMessageContaining(base.id() + ".json");
+  }
+
+  @Test
+  void theLastUsersAreFoundBehindADamagedPoint() throws IOException {
+    access = ByteString.copyFromUtf8("after a revocation");
+    point();
+    Files.write(dir.resolve(point().path()), new byte[1]);
+
+    assertThat(timeline().lastAccessOf(cluster)).contains(access);
+  }
+
+  @Test
+  void theVersionsOfARestoreRiseWithTheTimeAlsoIfTheyAreAheadOfIt() {
+    for (long highest : List.of(1L, 1L << 52)) {
+      sequence = highest;
+      rebase(false);
+      try (Selection chosen = select()) {
+        long first = chosen.highestVersionBy(now);
+
+        assertThat(first).isGreaterThanOrEqualTo(Math.max(highest, now.toEpochMilli() * 1000));
+        assertThat(chosen.highestVersionBy(now.plusSeconds(1))).isEqualTo(first + 1_000_000);
+        assertThat(chosen.highestVersionBy(Instant.EPOCH)).isGreaterThanOrEqualTo(highest);
+        assertThat(chosen.highestVersionBy(Instant.parse("9999-01-01T00:00:00Z")))
+            .isLessThan(1L << 54);
+      }
+    }
+  }
+
+  @Test
   void aClockThatIsSetBackDoesNotMoveAMistakeBeforeItsTime() {
     PointName before = point();
     point();
@@ -104,7 +172,7 @@ public class ArchiveTest {
     PointName withTheMistake = point();
 
     assertThat(timeline().at(withTheMistake.taken(), null)).isEqualTo(before);
-    assertThat(timeline().latest(null)).isEqualTo(withTheMistake);
+    assertThat(newest()).isEqualTo(withTheMistake);
   }
 
   @Test
@@ -114,7 +182,7 @@ public class ArchiveTest {
     beginSeries();
     point();
 
-    assertThatThrownBy(() -> timeline().latest(null)).hasMessageContaining("several clusters");
+    assertThatThrownBy(this::byDefault).hasMessageContaining("several clusters");
     assertThat(timeline().at(precious.taken(), null)).isEqualTo(precious);
   }
 
@@ -233,10 +301,9 @@ public class ArchiveTest {
     PointName newest = point();
 
     Files.write(dir.resolve(newest.path()), new byte[1]);
-    assertThat(timeline().latest(null)).isEqualTo(newest);
+    assertThat(newest()).isEqualTo(newest);
     Files.delete(dir.resolve(Catalog.descriptionPath(newest.base())));
-    assertThatThrownBy(() -> timeline().latest(null))
-        .hasMessageContaining(newest.base() + ".json is missing");
+    assertThatThrownBy(this::byDefault).hasMessageContaining(newest.base() + ".json is missing");
   }
 
   @Test
@@ -249,7 +316,7 @@ public class ArchiveTest {
 
     prune(new Retention(1, Duration.ZERO));
 
-    assertThat(timeline().latest(null)).isEqualTo(newest);
+    assertThat(newest()).isEqualTo(newest);
     assertThat(timeline().spans())
         .filteredOn(span -> span.kind() == Span.Kind.RESTORABLE)
         .hasSize(2);
@@ -379,7 +446,7 @@ public class ArchiveTest {
                     getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, recording),
             () -> now);
 
-    assertThat(versions(timeline().latest(null))).containsExactly(21L, 22L);
+    assertThat(versions(newest())).containsExactly(21L, 22L);
     assertThat(catalog.archive().highestVersion(catalog.archive().points())).isEqualTo(22);
 
     assertThat(calls).noneMatch(call -> call.matches("(list|scan|names).changes.*"));
@@ -459,8 +526,7 @@ public class ArchiveTest {
     try (BackupWriter writer = catalog.begin(notice -> {})) {
       var shard =
           new Backup.Shard(2, ByteString.EMPTY, ByteString.EMPTY, sequence, "n1", List.of());
-      base =
-          new Backup(writer.newId(now), now, cluster, cluster, 3, List.of(shard), ByteString.EMPTY);
+      base = new Backup(writer.newId(now), now, cluster, cluster, 3, List.of(shard), access);
       if (byTheFollower) {
         writer.commitAsBase(base.withSpacing(spacing));
       } else {
@@ -484,10 +550,25 @@ public class ArchiveTest {
     write();
     now = now.plus(HOUR);
     var name = new PointName(base.id(), series, number++, now, HOUR, run.run(), false);
-    var point = RestorePoint.newBuilder().setChanges(chain).setNextSegment(segments);
+    var point =
+        RestorePoint.newBuilder().setChanges(chain).setNextSegment(segments).setAccess(access);
     point.addShardsBuilder().getViewBuilder().setSequence(sequence);
     run.publish(name, point.build());
     return name;
+  }
+
+  private PointName newest() {
+    return timeline().newestOf(cluster).orElseThrow();
+  }
+
+  private Selection select() {
+    return Selection.of(catalog, new Selection.Wish(null, false, null), notice -> {});
+  }
+
+  private Source byDefault() {
+    try (Selection chosen = select()) {
+      return chosen.source();
+    }
   }
 
   private Timeline timeline() {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.ops.backup.store.DirectoryStore;
 import io.silkkv.ops.backup.store.ObjectStore;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +53,53 @@ class CatalogTest extends CatalogContract {
 
     assertThat(new Retention(1, Duration.ZERO).expired(catalog, List.of(), notice -> {}))
         .containsExactly(older.id());
+  }
+
+  @Test
+  void aDestinationThatHasGoneIsNeitherEmptyNorWrittenTo(@TempDir Path away) throws IOException {
+    Backup before = take("c", "one");
+    try (BackupWriter running = begin()) {
+      Files.move(dir, away.resolve("share"));
+      Files.createDirectory(dir);
+
+      for (ThrowingCallable use :
+          List.<ThrowingCallable>of(
+              catalog::ids,
+              () -> catalog.read(before.id()),
+              () -> catalog.checkComplete(before),
+              () -> problems(before),
+              () -> catalog.archive().points(),
+              () -> new Pruning(catalog, List.of()).run(),
+              () -> take("c", "two"),
+              () -> running.commit(before))) {
+        assertThatThrownBy(use)
+            .hasMessageContaining("unmounted, emptied or replaced")
+            .isInstanceOfSatisfying(
+                OpsException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.UNAVAILABLE));
+      }
+    }
+    assertThat(dir).isEmptyDirectory();
+
+    Files.delete(dir);
+    Files.move(away.resolve("share"), dir);
+    Backup after = take("c", "two");
+    assertThat(catalog.ids()).containsExactly(before.id(), after.id());
+  }
+
+  @Test
+  void aDestinationWithoutAMarkerIsKnownByItsBackupsUntilItGetsOne() throws IOException {
+    Backup old = take("c", "one");
+    assertThat(catalog.markers()).singleElement().asString().matches("\\.marker-[0-9a-f-]{36}");
+    store.delete("backups/" + catalog.markers().get(0));
+    Catalog reader = Catalog.at(dir);
+    assertThat(reader.markers()).isEmpty();
+
+    Path description = dir.resolve(Catalog.descriptionPath(old.id()));
+    Files.move(description, dir.resolve("aside"));
+    assertThatThrownBy(reader::ids).hasMessageContaining("unmounted");
+    Files.move(dir.resolve("aside"), description);
+    reader.establish();
+    assertThat(Catalog.at(dir).markers()).hasSize(1).isEqualTo(reader.markers());
   }
 
   @Test
@@ -88,7 +138,7 @@ class CatalogTest extends CatalogContract {
     catalog =
         intercepted(
             call -> {
-              if (call.startsWith("put[backups/")) {
+              if (call.matches("put.backups/.*json.*")) {
                 age("locks");
                 assertThat(new Pruning(other, List.of()).run()).contains(new Pruning.Garbage(1, 4));
               }

@@ -185,7 +185,10 @@ final class ArchiveSimulation {
       case SLOW_CUTS -> cluster().tooSlowForPoints = true;
       case WRONG_CLOCK -> setOneClock(victim);
       case INGEST -> cluster().ingest();
-      case LOST_WRITES -> cluster().loseWrites(random.nextBoolean());
+      case LOST_WRITES -> {
+        promises.writesLost = true;
+        cluster().loseWrites(random.nextBoolean());
+      }
       case LOST_OBJECT -> loseObject();
       case FOUNDED_AGAIN -> {
         if (clusters.size() == 1) {
@@ -219,7 +222,9 @@ final class ArchiveSimulation {
 
   private void loseObject() {
     List<String> paths =
-        store.objects.keySet().stream().filter(path -> !path.startsWith("locks/")).toList();
+        store.objects.keySet().stream()
+            .filter(path -> !path.matches("locks/.*|backups/.marker-.*"))
+            .toList();
     if (paths.isEmpty()) {
       return;
     }
@@ -316,12 +321,10 @@ final class ArchiveSimulation {
             }
           }
         };
-    new Follower(
-            catalog,
-            cluster,
-            new Follower.Options(EVERY, Duration.ofMillis(100), BASE_EVERY),
-            listener)
-        .run();
+    var options = new Follower.Options(EVERY, Duration.ofMillis(100), BASE_EVERY);
+    var follower = new Follower(catalog, cluster, options, listener);
+    follower.announce();
+    follower.run();
   }
 
   /** Its user takes minutes to confirm. */

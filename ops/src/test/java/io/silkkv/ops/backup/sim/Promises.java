@@ -21,7 +21,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -41,6 +40,7 @@ final class Promises {
   final List<Instant> ownBackups = new ArrayList<>();
 
   boolean objectsLost;
+  boolean writesLost;
 
   /** How often a clock was set wrong. */
   int wrongClocks;
@@ -94,7 +94,7 @@ final class Promises {
       stored.put(
           path,
           cut(observe(it -> it.archive().read(PointName.parse(name).orElseThrow()).getAccess())));
-    } else if (path.startsWith("backups/")) {
+    } else if (path.endsWith(".json")) {
       stored.put(path, cut(observe(it -> it.read(name.replace(".json", "")).access())));
     }
   }
@@ -106,12 +106,9 @@ final class Promises {
   /** The cuts of a cluster's objects in a folder. */
   private Stream<Cut> present(String folder, ModelCluster cluster) {
     return store.objects.subMap(folder + "/", folder + "/~").keySet().stream()
+        .filter(stored::containsKey)
         .map(stored::get)
         .filter(cut -> cut.cluster() == cluster);
-  }
-
-  Optional<Cut> newestPoint(ModelCluster cluster) {
-    return present("points", cluster).max(Comparator.comparing(Cut::moment));
   }
 
   long backups(ModelCluster cluster) {
@@ -177,7 +174,7 @@ final class Promises {
             .latestOf(foundingId)
             .orElseThrow(() -> new OpsException(ExitCode.NOT_FOUND, "no backup"))
             .id();
-    return Selection.of(catalog, new Selection.Wish(id, true, time), notice -> {});
+    return Selection.of(catalog, new Selection.Wish(id, false, time), notice -> {});
   }
 
   /** Restores the ends of all offered spans, a time within each, and the latest point. */
@@ -224,7 +221,10 @@ final class Promises {
   }
 
   private void checkLatest(Catalog catalog, ModelCluster cluster) {
-    Cut newest = newestPoint(cluster).orElse(null);
+    Cut newest =
+        Stream.concat(present("points", cluster), present("backups", cluster))
+            .max(Comparator.comparing(Cut::moment))
+            .orElse(null);
     if (newest == null) {
       return;
     }
@@ -236,7 +236,10 @@ final class Promises {
           chosen.source() + " instead of " + newest.moment());
       restore(catalog, chosen.source(), "a");
     } catch (OpsException | InterruptedException e) {
-      require(objectsLost, "latest cannot be restored", e.getMessage());
+      // Until the first point after a loss of writes, the user chooses between the two pasts.
+      boolean asks =
+          writesLost && String.valueOf(e.getMessage()).contains("lacks some of its writes");
+      require(objectsLost || asks, "latest cannot be restored", e.getMessage());
     }
   }
 

@@ -216,6 +216,7 @@ public final class BackupCheck implements SideCheck {
               "restore",
               directory.resolve(NAME).toString(),
               "--backup=" + taken.backup().id(),
+              "--without-access-control",
               "--endpoint=" + endpoints.get(0));
       Process restore =
           launcher.command(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();

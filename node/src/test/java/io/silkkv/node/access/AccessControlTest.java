@@ -107,7 +107,7 @@ class AccessControlTest {
       root silkkv.v1.Access/ GetRules ChangeRules CreateToken
       node silkkv.v1.Access/ RefreshRules
       root silkkv.v1.Ingest/ GetLimits Upload Commit Discard
-      root silkkv.v1.Backup/ Hold Mark Pin Release Export Digest Read Renew Drop Describe GetContinuity
+      root silkkv.v1.Backup/ Hold Mark Pin Release Export Digest Read Renew Drop Describe GetContinuity GetMarkers AddMarker
       node silkkv.v1.Transfer/ GetRoster OpenCheckpoint ReadFile ReleaseCheckpoint
       node silkkv.v1.Transfer/ GetProgress DigestFile CheckFile
       watcher silkkv.v1.Transfer/ GetTime

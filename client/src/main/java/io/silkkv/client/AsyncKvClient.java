@@ -140,12 +140,40 @@ public final class AsyncKvClient {
 
   /** See {@link KvClient#deletePrefix(byte[])}. */
   public CompletableFuture<Void> deletePrefix(byte[] prefix) {
-    return deleteRange(prefix, Requests.endOfPrefix(prefix));
+    return submit(() -> Requests.deletePrefix(prefix, deadline(), deadlineNanos))
+        .thenAccept(done -> {});
   }
 
   /** See {@link KvClient#deletePrefix(byte[])}. */
   public CompletableFuture<Void> deletePrefix(String prefix) {
     return deletePrefix(utf8(prefix));
+  }
+
+  /** See {@link KvClient#deleteFrom(byte[])}. */
+  public CompletableFuture<Void> deleteFrom(byte[] start) {
+    return submit(() -> Requests.deleteFrom(start, deadline(), deadlineNanos))
+        .thenAccept(done -> {});
+  }
+
+  /** See {@link KvClient#deleteFrom(byte[])}. */
+  public CompletableFuture<Void> deleteFrom(String start) {
+    return deleteFrom(utf8(start));
+  }
+
+  /** See {@link KvClient#deleteBefore(byte[])}. */
+  public CompletableFuture<Void> deleteBefore(byte[] end) {
+    return submit(() -> Requests.deleteBefore(end, deadline(), deadlineNanos))
+        .thenAccept(done -> {});
+  }
+
+  /** See {@link KvClient#deleteBefore(byte[])}. */
+  public CompletableFuture<Void> deleteBefore(String end) {
+    return deleteBefore(utf8(end));
+  }
+
+  /** See {@link KvClient#deleteAll}. */
+  public CompletableFuture<Void> deleteAll() {
+    return submit(() -> Requests.deleteAll(deadline(), deadlineNanos)).thenAccept(done -> {});
   }
 
   /** See {@link KvClient#write}. */

@@ -7,7 +7,6 @@ import io.silkkv.v1.WriteRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Changes that are made together or not at all, and the conditions under which they are made. For
@@ -16,7 +15,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * more than once, each time as a new write.
  */
 public final class KvBatch {
-  private static final AtomicBoolean warnedOfVersionZero = new AtomicBoolean();
 
   private final WriteRequest.Builder request = WriteRequest.newBuilder();
 
@@ -147,23 +145,12 @@ public final class KvBatch {
     return ifPresent(utf8(key));
   }
 
-  /**
-   * Only if the key is present with this version. Versions start at 1, so a condition on version 0
-   * never holds, and the first one in a JVM logs a warning. Use {@link #ifAbsent} to create a key.
-   */
+  /** Only if the key has this version. Versions start at 1; as in etcd, an absent key has 0. */
   public KvBatch ifVersion(byte[] key, long version) {
-    // No exception: a program may pass 0 for an unknown version, and handle the failed condition.
-    if (version == 0 && !warnedOfVersionZero.getAndSet(true)) {
-      System.getLogger(KvBatch.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              "ifVersion(key, 0) never holds, because versions start at 1. To write only if the"
-                  + " key does not exist, use ifAbsent(key).");
-    }
     return condition(Condition.newBuilder().setKey(copy(key)).setVersionEquals(version));
   }
 
-  /** Only if the key, given as UTF-8, is present with this version. */
+  /** Only if the key, given as UTF-8, has this version. */
   public KvBatch ifVersion(String key, long version) {
     return ifVersion(utf8(key), version);
   }

@@ -187,8 +187,10 @@ public final class KvClient implements AutoCloseable {
    * shards go one after the other, each within the client's deadline, so when this fails some parts
    * may be gone and others not. Trying again does no harm.
    *
-   * @param start first key, inclusive; empty for the first key of the cluster
-   * @param end last key, exclusive; empty for no bound
+   * @param start first key, inclusive
+   * @param end last key, exclusive
+   * @throws KvException.InvalidRequest for an empty bound; see {@link #deleteFrom(byte[])}, {@link
+   *     #deleteBefore(byte[])} and {@link #deleteAll}
    */
   public void deleteRange(byte[] start, byte[] end) {
     core.call(Requests.deleteRange(start, end, deadline(), deadlineNanos));
@@ -199,14 +201,39 @@ public final class KvClient implements AutoCloseable {
     deleteRange(utf8(start), utf8(end));
   }
 
-  /** Removes all keys that start with a prefix; an empty one means all keys. */
+  /** Removes all keys that start with a prefix, which must not be empty; see {@link #deleteAll}. */
   public void deletePrefix(byte[] prefix) {
-    deleteRange(prefix, Requests.endOfPrefix(prefix));
+    core.call(Requests.deletePrefix(prefix, deadline(), deadlineNanos));
   }
 
   /** Removes all keys that start with a prefix. */
   public void deletePrefix(String prefix) {
     deletePrefix(utf8(prefix));
+  }
+
+  /** Removes a key, which must not be empty, and all keys after it. */
+  public void deleteFrom(byte[] start) {
+    core.call(Requests.deleteFrom(start, deadline(), deadlineNanos));
+  }
+
+  /** Removes a key and all keys after it. */
+  public void deleteFrom(String start) {
+    deleteFrom(utf8(start));
+  }
+
+  /** Removes all keys before a key, which must not be empty. */
+  public void deleteBefore(byte[] end) {
+    core.call(Requests.deleteBefore(end, deadline(), deadlineNanos));
+  }
+
+  /** Removes all keys before a key. */
+  public void deleteBefore(String end) {
+    deleteBefore(utf8(end));
+  }
+
+  /** Removes every key of the cluster, shard by shard like {@link #deleteRange(byte[], byte[])}. */
+  public void deleteAll() {
+    core.call(Requests.deleteAll(deadline(), deadlineNanos));
   }
 
   /**

@@ -39,10 +39,20 @@ final class RangeDeletion {
     ByteString reach = KeyOrder.smallerEnd(shard.end(), attempted ? pieceEnd : end);
     attempted = true;
     pieceEnd = reach;
-    Mutation.DeleteRange.Builder range = Mutation.DeleteRange.newBuilder().setStart(start);
-    if (reach != null) {
-      range.setEnd(reach);
-    }
+    return request(start, reach);
+  }
+
+  /**
+   * @param start empty for no bound
+   * @param end null for no bound
+   */
+  static WriteRequest request(ByteString start, @Nullable ByteString end) {
+    Mutation.DeleteRange.Builder range =
+        Mutation.DeleteRange.newBuilder()
+            .setStart(start)
+            .setFromFirst(start.isEmpty())
+            .setEnd(end == null ? ByteString.EMPTY : end)
+            .setToLast(end == null);
     return WriteRequest.newBuilder()
         .addMutations(Mutation.newBuilder().setDeleteRange(range))
         .build();

@@ -1,6 +1,7 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.ErrorDetail;
@@ -68,18 +69,51 @@ final class Requests {
     return single(Mutation.newBuilder().setDelete(delete), deadlineNanos);
   }
 
-  /** Deletes a range, shard by shard. An empty end is no bound. */
   static WriteOperation<Boolean> deleteRange(
       byte[] start, byte[] end, long deadlineNanos, long nanosPerShard) {
-    Mutation.DeleteRange.Builder all =
-        Mutation.DeleteRange.newBuilder()
-            .setStart(ByteString.copyFrom(start))
-            .setEnd(ByteString.copyFrom(end));
-    WriteRequest request =
-        WriteRequest.newBuilder().addMutations(Mutation.newBuilder().setDeleteRange(all)).build();
+    return deletion(
+        bound("start", start, "deleteBefore or deleteAll"),
+        bound("end", end, "deleteFrom or deleteAll"),
+        deadlineNanos,
+        nanosPerShard);
+  }
+
+  static WriteOperation<Boolean> deleteFrom(byte[] start, long deadlineNanos, long nanosPerShard) {
+    return deletion(bound("start", start, "deleteAll"), null, deadlineNanos, nanosPerShard);
+  }
+
+  static WriteOperation<Boolean> deleteBefore(byte[] end, long deadlineNanos, long nanosPerShard) {
+    return deletion(ByteString.EMPTY, bound("end", end, "deleteAll"), deadlineNanos, nanosPerShard);
+  }
+
+  static WriteOperation<Boolean> deleteAll(long deadlineNanos, long nanosPerShard) {
+    return deletion(ByteString.EMPTY, null, deadlineNanos, nanosPerShard);
+  }
+
+  static WriteOperation<Boolean> deletePrefix(
+      byte[] prefix, long deadlineNanos, long nanosPerShard) {
+    ByteString start = bound("prefix", prefix, "deleteAll");
+    return deletion(start, KeyOrder.endOfPrefix(start), deadlineNanos, nanosPerShard);
+  }
+
+  /** Refuses an empty bound, which is what a variable holds that nobody has set. */
+  private static ByteString bound(String field, byte[] key, String calls) {
+    if (key.length == 0) {
+      throw new KvException.InvalidRequest(
+          ErrorReason.INVALID_ARGUMENT,
+          field + " is empty, so nothing was deleted: to delete without a bound, use " + calls,
+          field,
+          false);
+    }
+    return ByteString.copyFrom(key);
+  }
+
+  /** Deletes a range, shard by shard. */
+  private static WriteOperation<Boolean> deletion(
+      ByteString start, @Nullable ByteString end, long deadlineNanos, long nanosPerShard) {
+    WriteRequest request = RangeDeletion.request(start, end);
     refuse(LIMITS.check(request));
-    var range =
-        new RangeDeletion(all.getStart(), end.length == 0 ? null : all.getEnd(), nanosPerShard);
+    var range = new RangeDeletion(start, end, nanosPerShard);
     return new WriteOperation<>(request, range, WriteResponse::getApplied, deadlineNanos);
   }
 
@@ -187,11 +221,5 @@ final class Requests {
 
   static List<byte[]> utf8(String... keys) {
     return Stream.of(keys).map(key -> key.getBytes(StandardCharsets.UTF_8)).toList();
-  }
-
-  /** Empty for no bound. */
-  static byte[] endOfPrefix(byte[] prefix) {
-    ByteString end = ScanOptions.prefix(prefix).end();
-    return end == null ? new byte[0] : end.toByteArray();
   }
 }

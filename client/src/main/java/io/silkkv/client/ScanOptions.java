@@ -63,8 +63,18 @@ public final class ScanOptions {
     return prefix(prefix.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The keys from {@code start} (inclusive) to {@code end} (exclusive). */
+  /**
+   * The keys from {@code start} (inclusive) to {@code end} (exclusive).
+   *
+   * @throws IllegalArgumentException for an empty bound, which would show keys beyond the range
+   */
   public static ScanOptions range(byte[] start, byte[] end) {
+    if (start.length == 0 || end.length == 0) {
+      throw new IllegalArgumentException(
+          "the "
+              + (start.length == 0 ? "start" : "end")
+              + " of a range is empty: for an open range, narrow all() or prefix(...) with from or to");
+    }
     return ALL.from(start).to(end);
   }
 
@@ -73,15 +83,19 @@ public final class ScanOptions {
     return range(start.getBytes(StandardCharsets.UTF_8), end.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Starts at this key, inclusive; an empty key is no bound. */
+  /**
+   * Leaves out the keys before this one. It only narrows the range, so a cursor that is empty or
+   * foreign never shows a key outside of a prefix.
+   */
   public ScanOptions from(byte[] first) {
-    ByteString bound = ByteString.copyFrom(first);
+    ByteString given = ByteString.copyFrom(first);
+    ByteString bound = KeyOrder.compare(given, start) > 0 ? given : start;
     return new ScanOptions(bound, end, reverse, limit, keysOnly, pageBytes, snapshot);
   }
 
-  /** Ends before this key; an empty key is no bound. */
+  /** Leaves out this key and those after it. It only narrows; an empty key changes nothing. */
   public ScanOptions to(byte[] endExclusive) {
-    ByteString bound = endExclusive.length == 0 ? null : ByteString.copyFrom(endExclusive);
+    ByteString bound = KeyOrder.smallerEnd(end, ByteString.copyFrom(endExclusive));
     return new ScanOptions(start, bound, reverse, limit, keysOnly, pageBytes, snapshot);
   }
 

@@ -13,11 +13,13 @@ import io.silkkv.v1.StreamReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,8 +60,50 @@ class KvClientScanTest {
                 .toList());
     client.deletePrefix("r".getBytes(UTF_8));
     assertThat(scan(ScanOptions.prefix("r"))).isEmpty();
-    client.async().deleteRange(new byte[0], new byte[0]).join();
+    client.async().deleteAll().join();
     assertThat(scan(ScanOptions.all())).isEmpty();
+  }
+
+  @Test
+  void anEmptyBoundDeletesNothingAndNamesTheCallForIt() {
+    Map<ThrowingCallable, String> remedies =
+        Map.of(
+            () -> client.deletePrefix(""), "deleteAll",
+            () -> client.deleteRange("", "m"), "deleteBefore",
+            () -> client.deleteRange("m", ""), "deleteFrom",
+            () -> client.deleteFrom(""), "deleteAll",
+            () -> client.deleteBefore(""), "deleteAll",
+            () -> client.async().deletePrefix("").join(), "deleteAll");
+    remedies.forEach((call, remedy) -> assertThatThrownBy(call).hasMessageContaining(remedy));
+    assertThat(scan(ScanOptions.all())).isEqualTo(keys);
+  }
+
+  @Test
+  void anOpenRangeIsDeletedByItsOwnCall() {
+    client.deleteBefore("m1");
+    client.deleteFrom("n2");
+    assertThat(scan(ScanOptions.all())).containsExactly("m1", "m2", "n1");
+    client.async().deleteBefore("m2").join();
+    client.async().deleteFrom("n1").join();
+    assertThat(scan(ScanOptions.all())).containsExactly("m2");
+  }
+
+  @Test
+  void aCursorOnlyNarrowsAPrefix() {
+    ScanOptions prefix = ScanOptions.prefix("g");
+    assertThat(scan(prefix.from(bytes("")).to(bytes("")).reversed())).containsExactly("g2", "g1");
+    assertThat(scan(prefix.from(bytes("a")).to(bytes("z")))).containsExactly("g1", "g2");
+    assertThat(scan(prefix.from(bytes("g2")))).containsExactly("g2");
+    assertThat(scan(prefix.to(bytes("g2")).reversed())).containsExactly("g1");
+    assertThat(scan(prefix.from(bytes("x")))).isEmpty();
+    assertThat(scan(prefix.to(bytes("b")).reversed().snapshot())).isEmpty();
+    assertThat(client.count(prefix.from(bytes("x")))).isZero();
+  }
+
+  @Test
+  void aRangeToScanNeedsBothBounds() {
+    assertThatThrownBy(() -> ScanOptions.range("g", "")).hasMessageContaining("end of a range");
+    assertThatThrownBy(() -> ScanOptions.range("", "g")).hasMessageContaining("start of a range");
   }
 
   @Test

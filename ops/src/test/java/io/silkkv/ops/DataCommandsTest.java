@@ -198,6 +198,32 @@ class DataCommandsTest {
   }
 
   @Test
+  void startAndEndOnlyNarrowAPrefix() {
+    Stream.of("a", "b1", "b2", "c").forEach(key -> run("kv put", key, "1"));
+    String keys = "kv scan --keys-only --prefix b";
+    assertThat(run(keys, "--start", "a", "--end", "").out()).isEqualTo("b1\nb2\n");
+    assertThat(run(keys, "--start", "b2", "--end", "z").out()).isEqualTo("b2\n");
+    assertThat(run(keys, "--start", "c")).isEqualTo(new Result(0, "", ""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kv put k v --if-version 0", "kv txn if-version k 0 put k v"})
+  void versionZeroIsThatOfAnAbsentKey(String command) {
+    assertThat(run(command).exitCode()).isZero();
+    assertThat(run(command).exitCode()).isEqualTo(ExitCode.NOT_FOUND);
+    assertThat(stored()).isEqualTo("k\tv\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kv put k v", "kv incr k", "kv touch k"})
+  void aTtlThatMayBeMonthsIsRefused(String command) {
+    Result result = run(command + " --ttl 6M");
+    assertThat(result.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(result.err()).contains("'6M' may count months or minutes");
+    assertThat(stored()).isEmpty();
+  }
+
+  @Test
   void controlBytesAreEscapedOnATerminalOnly() {
     run("kv put", "ä\7", "\33[m\n");
     assertThat(stored()).isEqualTo("ä\7\t\33[m\\n\n");
@@ -208,12 +234,17 @@ class DataCommandsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true,y,0,[y/N]", "true,n,2,[y/N]", "true,'',2,[y/N]", "false,n,0,warning"})
-  void deletingAllKeysAsksAPersonAndWarnsAScript(
+  @CsvSource({"true,y,0,[y/N]", "true,n,2,[y/N]", "true,'',2,[y/N]", "false,y,2,add --yes"})
+  void deletingAllKeysAsksAPersonAndRefusesAScript(
       boolean person, String answer, int exitCode, String told) {
     terminal = person;
     input = answer;
-    for (List<String> all : List.of(List.of("--prefix", ""), List.of("--range", "", ""))) {
+    for (List<String> all :
+        List.of(
+            List.of("--prefix", ""),
+            List.of("--range", "", ""),
+            List.of("--range", "", "z"),
+            List.of("--range", "a", ""))) {
       run("kv put", "k", "v");
       Result result = run("kv del", all.toArray());
       assertThat(result.exitCode()).isEqualTo(exitCode);

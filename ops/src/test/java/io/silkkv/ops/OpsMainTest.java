@@ -96,7 +96,7 @@ class OpsMainTest {
         "kv put --hex k v|is not an even number of hex digits",
         "kv get --endpoint nonsense k|--endpoint: ",
         "kv get --deadline -1 k|--deadline is -1.0 seconds",
-        "kv scan --prefix a --start b|--prefix names a range already",
+        "kv scan --start a --end=|--end is empty",
         "kv scan --limit -1|--limit must be 0 or more but is -1",
         "load|Missing required parameter: 'FILE'",
         "load /nowhere/x.tsv|load file /nowhere/x.tsv does not exist",

@@ -325,12 +325,29 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   }
 
   private @Nullable ErrorDetail checkRange(String field, Mutation.DeleteRange range) {
+    if (range.getStart().isEmpty() != range.getFromFirst()) {
+      return badBound(field + ".start", range.getFromFirst(), "from_first", "from the first key");
+    }
+    boolean endlessPrefix =
+        !range.getStart().isEmpty() && KeyOrder.endOfPrefix(range.getStart()) == null;
+    if (range.getEnd().isEmpty() ? !range.getToLast() && !endlessPrefix : range.getToLast()) {
+      return badBound(field + ".end", range.getToLast(), "to_last", "up to the last key");
+    }
     if (!range.getEnd().isEmpty() && KeyOrder.compare(range.getStart(), range.getEnd()) >= 0) {
       return KvErrors.badField(
           Reason.INVALID_ARGUMENT, field + ".end", field + " ends before it starts");
     }
     return check(
         ScanRequest.newBuilder().setStart(range.getStart()).setEnd(range.getEnd()).build());
+  }
+
+  private static ErrorDetail badBound(String field, boolean flagged, String flag, String reach) {
+    return KvErrors.badField(
+        Reason.INVALID_ARGUMENT,
+        field,
+        flagged
+            ? field + " comes with " + flag + ": set only one of them"
+            : field + " is empty: give a key, or set " + flag + " to delete " + reach);
   }
 
   private static @Nullable ErrorDetail checkSession(Session session) {

@@ -37,7 +37,7 @@ class GreetingServiceIT {
 
   @BeforeEach
   void empty() {
-    client.deletePrefix(new byte[0]);
+    client.deleteAll();
   }
 
   @Test

@@ -24,6 +24,6 @@ record KeyRange(String start, String end) {
   }
 
   ScanOptions scan() {
-    return ScanOptions.range(Bytes.of(start), Bytes.of(end));
+    return ScanOptions.all().from(Bytes.of(start)).to(Bytes.of(end));
   }
 }

@@ -126,8 +126,8 @@ final class Scans {
   }
 
   private CompletableFuture<?> delete(Database database) {
-    KeyRange range = database.range("");
-    return client.deleteRange(Bytes.of(range.start()), Bytes.of(range.end()));
+    String prefix = database.stored("");
+    return prefix.isEmpty() ? client.deleteAll() : client.deletePrefix(Bytes.of(prefix));
   }
 
   private static void checkFlush(Session session, Args args, int from) {

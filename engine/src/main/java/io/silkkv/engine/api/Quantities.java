@@ -48,7 +48,7 @@ public final class Quantities {
           "d", Duration.ofDays(1),
           "w", Duration.ofDays(7));
 
-  private static final Pattern MAYBE_MONTHS = Pattern.compile("M(?![a-zA-Z])");
+  private static final Pattern MAYBE_MONTHS = Pattern.compile("[^a-zA-Z]*M(?![a-zA-Z])");
   private static final int MAX_WARNINGS = 64;
 
   /** The durations that were warned of, since a setting is read several times. Thread-safe. */
@@ -82,8 +82,8 @@ public final class Quantities {
   }
 
   /**
-   * A duration. It is never rounded, because 0 often means "never". A capital M, which other
-   * programs read as months, is logged as a warning.
+   * A duration. It is never rounded, because 0 often means "never". One that {@link #mayBeMonths}
+   * is read as minutes, so that a node starts with the file that it has, and is logged.
    *
    * @param unit of the result, and of a number that has none
    */
@@ -108,8 +108,13 @@ public final class Quantities {
     return duration;
   }
 
+  /** Whether the first unit of a duration is a capital M, which other programs read as months. */
+  public static boolean mayBeMonths(String text) {
+    return MAYBE_MONTHS.matcher(text).lookingAt();
+  }
+
   private static void warnOfMonths(String text) {
-    if (MAYBE_MONTHS.matcher(text).find() && WARNED.size() < MAX_WARNINGS && WARNED.add(text)) {
+    if (mayBeMonths(text) && WARNED.size() < MAX_WARNINGS && WARNED.add(text)) {
       // Looked up only now, because starting the log delays a short command.
       LoggerFactory.getLogger(Quantities.class)
           .warn(

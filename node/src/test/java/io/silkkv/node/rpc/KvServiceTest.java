@@ -74,8 +74,10 @@ class KvServiceTest {
   }
 
   private WriteResponse deleteRange(String start, String end) {
-    Mutation.DeleteRange range =
-        Mutation.DeleteRange.newBuilder().setStart(bytes(start)).setEnd(bytes(end)).build();
+    return delete(Mutation.DeleteRange.newBuilder().setStart(bytes(start)).setEnd(bytes(end)));
+  }
+
+  private WriteResponse delete(Mutation.DeleteRange.Builder range) {
     return node.kv()
         .write(
             WriteRequest.newBuilder()
@@ -103,8 +105,26 @@ class KvServiceTest {
                 .addMutations(Mutation.newBuilder().setPut(Mutation.Put.newBuilder().setKey(key)))
                 .build());
     assertThat(node.kv().get(GetRequest.newBuilder().setKey(key).build()).getFound()).isTrue();
-    assertThat(deleteRange("zzz", "").getApplied()).isTrue();
+    var open = Mutation.DeleteRange.newBuilder().setStart(bytes("zzz")).setToLast(true);
+    assertThat(delete(open).getApplied()).isTrue();
     assertThat(node.kv().get(GetRequest.newBuilder().setKey(key).build()).getFound()).isFalse();
+  }
+
+  @Test
+  void aBoundIsEmptyOnlyWithItsFlag() {
+    node.kv().write(write("a", "1"));
+    var beforeB = Mutation.DeleteRange.newBuilder().setEnd(bytes("b"));
+
+    assertThat(errorOf(() -> deleteRange("", "")).getMessage()).contains("set from_first");
+    assertThat(errorOf(() -> delete(beforeB)).getMessage()).contains("set from_first");
+    assertThat(errorOf(() -> deleteRange("zzz", "")).getMessage()).contains("set to_last");
+    beforeB.setFromFirst(true);
+    assertThat(errorOf(() -> delete(beforeB.clone().setToLast(true))).getMessage())
+        .contains("only one");
+    assertThat(node.kv().get(get("a")).getFound()).isTrue();
+
+    assertThat(delete(beforeB).getApplied()).isTrue();
+    assertThat(node.kv().get(get("a")).getFound()).isFalse();
   }
 
   @Test

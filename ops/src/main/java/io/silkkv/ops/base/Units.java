@@ -11,9 +11,13 @@ import picocli.CommandLine.TypeConversionException;
 
 /**
  * Lets numeric flags take a unit, by the grammar of {@link Quantities}. A bare number counts in the
- * flag's own unit. Each command checks its own ranges.
+ * flag's own unit. Each command checks its own ranges. A duration that may be months is refused.
  */
 public final class Units {
+  /** What is wrong with a duration such as {@code 6M}. */
+  public static final String MONTHS_OR_MINUTES =
+      "may count months or minutes; write d for days, or m for minutes";
+
   private static final Pattern WITH_UNIT = Pattern.compile(".*\\d\\s*\\p{Alpha}+\\s*");
 
   private Units() {}
@@ -77,7 +81,7 @@ public final class Units {
   /** A duration that must name its unit; empty unless it is a whole number of {@code unit}. */
   public static OptionalLong duration(String text, TimeUnit unit) {
     try {
-      return WITH_UNIT.matcher(text).matches()
+      return WITH_UNIT.matcher(text).matches() && !Quantities.mayBeMonths(text)
           ? OptionalLong.of(Quantities.duration(text, unit))
           : OptionalLong.empty();
     } catch (IllegalArgumentException e) {
@@ -86,6 +90,7 @@ public final class Units {
   }
 
   private static double fractional(String text, TimeUnit unit) {
+    refuseMonths(text);
     // First, because Java would read 1d as the number 1.
     OptionalLong micros = duration(text, TimeUnit.MICROSECONDS);
     if (micros.isPresent()) {
@@ -101,7 +106,14 @@ public final class Units {
   }
 
   private static long whole(String text, TimeUnit unit) {
+    refuseMonths(text);
     return whole(text, time -> Quantities.duration(time, unit));
+  }
+
+  private static void refuseMonths(String text) {
+    if (Quantities.mayBeMonths(text)) {
+      throw new TypeConversionException("'" + text + "' " + MONTHS_OR_MINUTES);
+    }
   }
 
   private static long whole(String text, ToLongFunction<String> parser) {

@@ -31,7 +31,7 @@ final class Conditions {
     @Option(
         names = "--if-version",
         paramLabel = "N",
-        description = "Only if the key has this version.")
+        description = "Only if the key has this version; an absent key has 0.")
     private @Nullable DataArgument version;
 
     @Option(
@@ -98,12 +98,12 @@ final class Conditions {
   }
 
   void version(DataArgument key, DataArgument version, boolean hex) {
-    if (!version.typed().matches("[1-9][0-9]{0,17}")) {
+    if (!version.typed().matches("0|[1-9][0-9]{0,17}")) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
           "'"
               + version.typed()
-              + "' is no version: those count from 1, and 'kv get --details' shows them");
+              + "' is no version: 'kv get --details' shows them, and an absent key has 0");
     }
     batch.ifVersion(key.bytes(hex), Long.parseLong(version.typed()));
     failures.add(key.typed() + " should have version " + version.typed());

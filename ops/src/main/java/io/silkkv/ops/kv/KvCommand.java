@@ -252,7 +252,9 @@ public final class KvCommand {
 
     @Mixin private Notation notation = new Notation();
 
-    @Option(names = "--yes", description = "Do not ask or warn before all keys are removed.")
+    @Option(
+        names = "--yes",
+        description = "Accept an empty --prefix, or an empty bound of --range, as no bound.")
     private boolean yes;
 
     @Mixin private Conditions.Options conditions = new Conditions.Options();
@@ -279,11 +281,15 @@ public final class KvCommand {
       if (prefix != null && prefix.typed().isEmpty()) {
         return "an empty --prefix deletes all keys";
       }
-      if (range != null && range[1].typed().isEmpty()) {
-        return "a --range with an empty end deletes all keys"
-            + (range[0].typed().isEmpty() ? "" : " from its start on");
+      if (range == null) {
+        return null;
       }
-      return null;
+      boolean fromFirst = range[0].typed().isEmpty();
+      if (range[1].typed().isEmpty()) {
+        return "a --range with an empty end deletes all keys"
+            + (fromFirst ? "" : " from its start on");
+      }
+      return fromFirst ? "a --range with an empty start deletes all keys before its end" : null;
     }
 
     private void remove(KvClient client, Console console) {
@@ -294,9 +300,23 @@ public final class KvCommand {
       } else if (key != null) {
         client.delete(notation.bytes(key));
       } else if (range != null) {
-        client.deleteRange(notation.bytes(range[0]), notation.bytes(range[1]));
+        removeRange(client, notation.bytes(range[0]), notation.bytes(range[1]));
+      } else if (prefix != null && prefix.typed().isEmpty()) {
+        client.deleteAll();
       } else if (prefix != null) {
         client.deletePrefix(notation.bytes(prefix));
+      }
+    }
+
+    private static void removeRange(KvClient client, byte[] start, byte[] end) {
+      if (start.length == 0 && end.length == 0) {
+        client.deleteAll();
+      } else if (start.length == 0) {
+        client.deleteBefore(end);
+      } else if (end.length == 0) {
+        client.deleteFrom(start);
+      } else {
+        client.deleteRange(start, end);
       }
     }
 
@@ -332,11 +352,11 @@ public final class KvCommand {
     }
   }
 
-  /** Asks a person. A script is only warned, because nobody would answer. */
+  /** Asks a person. A script is refused, because its input is not meant as an answer. */
   private void confirm(String danger) {
     if (!console.terminals().in() || !console.terminals().err()) {
-      console.report("warning: " + danger + " (--yes silences this)");
-      return;
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "nothing was deleted: " + danger + "; if that is meant, add --yes");
     }
     if (!Confirmation.agrees(console, "silkkv: " + danger + ". Continue?")) {
       throw new OpsException(ExitCode.BAD_INPUT, "nothing was deleted");

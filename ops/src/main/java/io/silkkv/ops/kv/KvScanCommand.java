@@ -17,7 +17,6 @@ import io.silkkv.router.Plural;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.HexFormat;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -46,10 +45,16 @@ final class KvScanCommand implements Callable<Integer> {
   @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.")
   private @Nullable DataArgument prefix;
 
-  @Option(names = "--start", paramLabel = "KEY", description = "First key, inclusive.")
+  @Option(
+      names = "--start",
+      paramLabel = "KEY",
+      description = "First key, inclusive; narrows a --prefix.")
   private @Nullable DataArgument start;
 
-  @Option(names = "--end", paramLabel = "KEY", description = "Last key, exclusive.")
+  @Option(
+      names = "--end",
+      paramLabel = "KEY",
+      description = "Last key, exclusive; narrows a --prefix.")
   private @Nullable DataArgument end;
 
   @Option(
@@ -103,31 +108,38 @@ final class KvScanCommand implements Callable<Integer> {
   }
 
   private ScanOptions options() {
-    if (prefix != null && (start != null || end != null)) {
+    if (prefix == null
+        && start != null
+        && end != null
+        && (bytes(start).isEmpty() || bytes(end).isEmpty())) {
       throw new OpsException(
-          ExitCode.BAD_INPUT, "--prefix names a range already; leave --start and --end out");
+          ExitCode.BAD_INPUT,
+          (bytes(start).isEmpty() ? "--start" : "--end")
+              + " is empty; for an open range, leave it out or give a --prefix");
     }
     if (limit < 0) {
       throw new OpsException(ExitCode.BAD_INPUT, "--limit must be 0 or more but is " + limit);
     }
-    ByteString from = bytes(prefix != null ? prefix : start);
-    ByteString to =
-        prefix != null
-            ? Objects.requireNonNullElse(KeyOrder.endOfPrefix(from), ByteString.EMPTY)
-            : bytes(end);
+    ScanOptions options =
+        ScanOptions.prefix(bytes(prefix).toByteArray())
+            .from(bytes(start).toByteArray())
+            .to(bytes(end).toByteArray());
     if (after != null) {
       ByteString last = ByteString.copyFrom(after.bytes(true));
-      if (last.isEmpty() || !KeyOrder.inRange(last, from, to.isEmpty() ? null : to)) {
+      if (last.isEmpty()
+          || !last.startsWith(bytes(prefix))
+          || !KeyOrder.inRange(last, bytes(start), bytes(end))) {
         throw new OpsException(
             ExitCode.BAD_INPUT,
             "--after '"
                 + after.typed()
                 + "' is no key of this range; give the range of the scan that failed");
       }
-      from = reverse ? from : KeyOrder.next(last);
-      to = reverse ? last : to;
+      options =
+          reverse
+              ? options.to(last.toByteArray())
+              : options.from(KeyOrder.next(last).toByteArray());
     }
-    ScanOptions options = ScanOptions.range(from.toByteArray(), to.toByteArray());
     options = reverse ? options.reversed() : options;
     options = snapshot ? options.snapshotUntilClosed() : options;
     options = keysOnly ? options.keysOnly() : options;

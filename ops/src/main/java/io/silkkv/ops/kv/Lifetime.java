@@ -1,5 +1,6 @@
 package io.silkkv.ops.kv;
 
+import io.silkkv.engine.api.Quantities;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.DataArgument;
 import io.silkkv.ops.base.ExitCode;
@@ -25,6 +26,11 @@ final class Lifetime {
    * @param what names it in an error
    */
   static Duration parse(String what, DataArgument ttl, String least, String most) {
+    if (Quantities.mayBeMonths(ttl.typed())) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          what + " '" + ByteText.printable(ttl.typed()) + "' " + Units.MONTHS_OR_MINUTES);
+    }
     long millis = millis(ttl.typed());
     if (millis >= millis(least) && millis <= millis(most)) {
       return Duration.ofMillis(millis);

@@ -67,9 +67,8 @@ public final class TimeText {
    * @throws UnclearTimeException for what is not exactly one time
    */
   public static Moment parse(String text, Clock clock) {
-    if (text.matches("now-.*\\dM")) {
-      throw new UnclearTimeException(
-          "may count months or minutes; write d for days, or m for minutes");
+    if (text.matches(".*\\d ?M( (?i:ago))?\\s*")) {
+      throw new UnclearTimeException(Units.MONTHS_OR_MINUTES);
     }
     // ISO 8601 allows a comma before a fraction.
     String plain = text.strip().toLowerCase(Locale.ROOT).replace(',', '.');

@@ -73,7 +73,7 @@ class ExpiryIT {
       client.put("y", "v", HOUR);
       silkkv("shard", "merge", shard, shard(cluster, "z"), cluster).ends(0, "");
       silkkv("backup", dir.resolve("backups"), cluster).ends(0, "");
-      client.deletePrefix(new byte[0]);
+      client.deleteAll();
       silkkv("restore", dir.resolve("backups"), cluster, "--overwrite", "-y").ends(0, "3 keys");
 
       for (String key : List.of("a", "z")) {

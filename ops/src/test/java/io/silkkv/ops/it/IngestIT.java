@@ -63,7 +63,7 @@ class IngestIT {
 
   @BeforeEach
   void deleteAll() {
-    cluster.client().deletePrefix(new byte[0]);
+    cluster.client().deleteAll();
   }
 
   @ParameterizedTest

@@ -49,7 +49,7 @@ class VolumesIT {
       silkkv("status", cluster).ends(0, c.toString());
       assertMetricsShow(b);
       silkkv("backup", dir.resolve("backups"), cluster).ends(0, "");
-      cluster.client().deletePrefix(new byte[0]);
+      cluster.client().deleteAll();
       silkkv("restore", dir.resolve("backups"), cluster).ends(0, "restored " + keys + " keys");
       writeTables(2);
       RecordDigest expected = cluster.digest();

@@ -55,7 +55,7 @@ class WatchIT {
         client.put("w/t", "brief", Duration.ofMillis(1));
         assertThat(((KvChange.Put) next(watch).changes().get(0)).entry().timeLeft()).isPresent();
         assertThat(next(watch).changes()).singleElement().isInstanceOf(KvChange.Expire.class);
-        client.deletePrefix(new byte[0]);
+        client.deleteAll();
         Path input = Files.writeString(dir.resolve("input.tsv"), "a\t1\nw/x\t2\n");
         Invocation.silkkv("load", "--ingest", input, cluster).ends(0, "");
       }

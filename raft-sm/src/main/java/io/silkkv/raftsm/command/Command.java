@@ -133,6 +133,19 @@ public record Command(
     return false;
   }
 
+  /** The same, with each condition on version 0 as one on the absence of its key. */
+  public Command withVersionZeroAsAbsent() {
+    List<Condition> meant =
+        conditions.stream()
+            .map(
+                condition ->
+                    condition instanceof Condition.VersionEquals equal && equal.version() == 0
+                        ? new Condition.Absent(condition.key())
+                        : condition)
+            .toList();
+    return new Command(session, meant, mutations, close, updates, time, watchMillis, step);
+  }
+
   /** A write without session and conditions. */
   public static Command of(WriteBatch mutations) {
     return new Command(null, List.of(), mutations);

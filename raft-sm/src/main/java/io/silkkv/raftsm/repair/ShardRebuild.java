@@ -209,11 +209,12 @@ final class ShardRebuild {
 
   private void logLoss(KeyRange keys) {
     LOG.error(
-        "shard {}: no replica can read the keys from '{}' up to '{}'; to give them up: silkkv kv del --hex --range {} {}",
+        "shard {}: no replica can read the keys from '{}' up to '{}'; to give them up: silkkv kv del --hex --range {} {}{}",
         store.shardId(),
         keys.start(),
         keys.end(),
         keys.start().isEmpty() ? "''" : HexFormat.of().formatHex(keys.start().toByteArray()),
-        HexFormat.of().formatHex(keys.end().toByteArray()));
+        HexFormat.of().formatHex(keys.end().toByteArray()),
+        keys.start().isEmpty() ? " --yes" : "");
   }
 }

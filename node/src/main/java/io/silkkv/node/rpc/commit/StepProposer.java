@@ -55,7 +55,7 @@ public final class StepProposer extends WriteProposer {
 
   @Override
   protected void begin(PendingCall call, Shard shard, Replica replica) {
-    Command command = Commands.of(call.write()).as(step(call));
+    Command command = meantFor(replica, Commands.of(call.write())).as(step(call));
     if (call.call().getPart().getWait()) {
       inTurn(call, shard, replica, command);
     } else if (!command.finishes() && locks.wouldOvertake(call, replica, command)) {

@@ -63,13 +63,23 @@ public class WriteProposer {
 
   /** Makes the command of a held call, and proposes it now or in its turn. */
   protected void begin(PendingCall call, Shard shard, Replica replica) {
-    Command command = Commands.of(call.call());
+    Command command = meantFor(replica, Commands.of(call.call()));
     // A retry has mostly met a lock before. Another entry would only say so again.
     if (call.retries() > 0 && !replica.locks().isEmpty()) {
       inTurn(call, shard, replica, command);
     } else {
       atOnce(call, shard, replica, command);
     }
+  }
+
+  /**
+   * Version 0 is that of an absent key. An engine without versions shows it for every key, so there
+   * the condition stays, and the replica refuses it.
+   */
+  protected static Command meantFor(Replica replica, Command command) {
+    return command.comparesVersions() && replica.engine().keepsVersions()
+        ? command.withVersionZeroAsAbsent()
+        : command;
   }
 
   /** Whether a command that meets a lock waits for it, instead of reporting it. */

@@ -175,12 +175,10 @@ class DataCommandsTest {
         "-Very",
         "-----BEGIN",
         "-- a",
-        "\"a\"",
         "${sys:user.dir}",
         "_NULL_",
         "get",
-        "東京",
-        "a\udcff"
+        "東京"
       })
   void keysAndValuesArriveAsTyped(String text) {
     assertThat(run("kv put", text, text).err()).isEmpty();
@@ -275,6 +273,9 @@ class DataCommandsTest {
         "--hex|'61\t6263'|'a\tbc'",
         "--header|'id\tname\na\t1'|'a\t1'",
         "--key-column id --value-column n|{\"count\":1,\"id\":\"a\",\"key\":0,\"n\":2}|'a\t2'",
+        "--trim|' a , \" 1\" '|'a\t 1'",
+        "--verbatim|'a , 1'|'a \t 1'",
+        "--verbatim|'a\374\t\"1\"\t2\t'|'a\\xfc\t\"1\"\\t2\\t'",
         "--no-header|key,value|'key\tvalue'",
         "--no-escapes|'a\tD:\\new'|'a\tD:\\\\new'",
         "--keep-cr|'a\t1\r\n'|'a\t1\\r'",
@@ -341,8 +342,49 @@ class DataCommandsTest {
     input = new String(ByteText.encode(run("kv scan --json" + hex).out()), ISO_8859_1);
     deleteAll();
 
-    assertThat(run("load" + hex, "-").err()).contains("TTLs are not loaded");
+    assertThat(run("load" + hex, "-").err()).doesNotContain("silkkv:");
     assertThat(stored()).isEqualTo(before);
+    assertThat(run("kv get --json", "\uFEFFb").out()).contains("ttl_millis");
+  }
+
+  @Test
+  void loadReadsWhatAScanWritesThoughItLooksLikeASpreadsheet() {
+    run("kv put", "sku", "price");
+    run("kv put", "t\udcf6", "\"The \"\"Big\"\" One\"");
+    run("kv put", "u", "\"plain\"");
+    String digest = run("digest").out();
+    input = stored();
+    assertThat(input)
+        .isEqualTo("\\x73ku\tprice\nt\\xf6\t\\x22The \"\"Big\"\" One\"\nu\t\"plain\"\n");
+    deleteAll();
+
+    assertThat(run("load -").exitCode()).isZero();
+    assertThat(run("digest").out()).isEqualTo(digest);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "-|'key,value,ttl_millis\na,1,\nb,2,3600000'",
+        "- --lease-ttl 1h|{\"kvs\":[{\"key\":\"YQ==\",\"value\":\"MQ==\",\"lease\":0},{\"key\":\"Yg==\",\"lease\":7}]}"
+      })
+  void aKeyKeepsItsTtl(String options, String text) {
+    input = text;
+    assertThat(run("load " + options).exitCode()).isZero();
+    assertThat(run("kv get --json a").out()).contains("value").doesNotContain("ttl_millis");
+    assertThat(run("kv get --json b").out()).contains("ttl_millis");
+  }
+
+  @Test
+  void nothingOfADoubtfulFileIsStoredEvenWhenLinesMayBeSkipped() throws IOException {
+    input = "a\t1\nb\t2\t3\n";
+    for (Object file : List.of("-", Files.writeString(dir.resolve("a.tsv"), input))) {
+      Result result = run("load --on-error skip", file);
+      assertThat(result.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+      assertThat(result.err()).contains("line 2", "--value-column", "--verbatim");
+      assertThat(stored()).isEmpty();
+    }
   }
 
   @ParameterizedTest

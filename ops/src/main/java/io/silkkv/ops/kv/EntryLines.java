@@ -14,10 +14,17 @@ import org.jspecify.annotations.Nullable;
 /** Prints keys and values, a line each, as {@code load} reads them. */
 record EntryLines(Console console, Notation notation) {
   void print(OutputStream out, KvEntry entry, boolean withValue) throws IOException {
+    print(out, entry, withValue, /* top= */ false);
+  }
+
+  /**
+   * @param top whether it is the first of several in a scan
+   */
+  void print(OutputStream out, KvEntry entry, boolean withValue, boolean top) throws IOException {
     if (notation.json()) {
       notation.line().entry(entry, withValue).print(out);
     } else {
-      printText(out, entry.key(), withValue ? entry.value() : null);
+      printText(out, entry.key(), withValue ? entry.value() : null, top);
     }
   }
 
@@ -25,22 +32,25 @@ record EntryLines(Console console, Notation notation) {
     if (notation.json()) {
       notation.line().bytes("key", key).bytes("value", value).print(out);
     } else {
-      printText(out, key, value);
+      printText(out, key, value, /* top= */ false);
     }
   }
 
-  private void printText(OutputStream out, byte[] key, byte @Nullable [] value) throws IOException {
+  private void printText(OutputStream out, byte[] key, byte @Nullable [] value, boolean top)
+      throws IOException {
     if (console.terminals().out()) {
       ByteArrayOutputStream line = new ByteArrayOutputStream();
       write(line, key, value);
       out.write(ByteText.printable(line.toByteArray()).getBytes(StandardCharsets.UTF_8));
+    } else if (value == null) {
+      write(out, key, null);
     } else {
-      write(out, key, value);
+      TsvText.writeRecord(out, shown(key), shown(value), top);
     }
   }
 
   private void write(OutputStream out, byte[] key, byte @Nullable [] value) throws IOException {
-    TsvText.writeKey(out, shown(key));
+    TsvText.write(out, shown(key));
     if (value != null) {
       out.write('\t');
       TsvText.write(out, shown(value));

@@ -166,8 +166,9 @@ final class KvScanCommand implements Callable<Integer> {
     long printed = 0;
     try {
       while (scan.hasNext()) {
-        last = scan.next();
-        format.print(lines, last, !keysOnly);
+        KvEntry entry = scan.next();
+        format.print(lines, entry, !keysOnly, last == null && scan.hasNext());
+        last = entry;
         printed++;
         if (lines.size() >= WRITE_BYTES) {
           write(lines);

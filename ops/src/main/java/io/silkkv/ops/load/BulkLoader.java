@@ -150,7 +150,7 @@ public final class BulkLoader {
           break;
         }
         CompletableFuture<Void> unused =
-            sink.put(entry.key(), entry.value(), entry.expiresAt())
+            sink.put(entry.key(), entry.value(), entry.expiry())
                 .whenComplete((done, error) -> completed(waiting, entry, error));
       } else if (line instanceof LoadLine.Unreadable bad && !passOver(bad, fingerprint)) {
         break;

@@ -1,6 +1,6 @@
 package io.silkkv.ops.load;
 
-import java.util.function.Consumer;
+import java.io.IOException;
 import java.util.regex.Pattern;
 
 /** Finds the character between the columns of a table. */
@@ -13,10 +13,11 @@ final class CsvDelimiter {
   private CsvDelimiter() {}
 
   /**
-   * Of TAB, comma and semicolon, the one that most rows hold outside of quotes. TAB wins a tie, and
-   * else the one that comes first: values hold punctuation more often than keys do.
+   * Of TAB, comma and semicolon, the one that most rows hold outside of quotes. TAB wins a tie.
+   *
+   * @throws IOException for a tie of the other two
    */
-  static char detect(PlainText text, Consumer<String> notes) {
+  static char detect(PlainText text) throws IOException {
     String bare = QUOTED.matcher(text.wholeLines()).replaceAll("");
     long commas = rowsWith(bare, ",");
     long semicolons = rowsWith(bare, ";");
@@ -26,9 +27,8 @@ final class CsvDelimiter {
     if (commas != semicolons) {
       return commas > semicolons ? ',' : ';';
     }
-    char first = bare.charAt(Math.min(bare.indexOf(','), bare.indexOf(';')));
-    notes.accept("rows hold both ',' and ';'; they are split at '" + first + "' (see --delimiter)");
-    return first;
+    throw new IOException(
+        "its rows hold both ',' and ';'; say which one splits them: --delimiter ',' or --delimiter ';'");
   }
 
   private static long rowsWith(String text, String delimiter) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param key index of the column, from 0
  * @param width columns that may hold text
  * @param hasHeader whether the first row names the columns
+ * @param expiry index of the column that is one of {@link Expiry#FIELDS}; negative for none
  */
-record CsvLayout(int key, int value, int width, boolean hasHeader) {
+record CsvLayout(int key, int value, int width, boolean hasHeader, int expiry, String expiryName) {
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
+  private static final Pattern LIKE_TTL = Pattern.compile("(?i)p?ttl.*|expir.*");
 
   /**
    * The layout of a table that begins with this row.
@@ -25,8 +26,7 @@ record CsvLayout(int key, int value, int width, boolean hasHeader) {
    * @param row one character per byte
    * @throws IOException when a column is missing, or when data would be dropped unasked
    */
-  static CsvLayout of(List<String> row, Dialect dialect, Consumer<String> notes)
-      throws IOException {
+  static CsvLayout of(List<String> row, Dialect dialect) throws IOException {
     List<String> names =
         row.stream().map(cell -> new String(cell.getBytes(ISO_8859_1), UTF_8).strip()).toList();
     Dialect.Columns chosen = dialect.columns();
@@ -55,9 +55,35 @@ record CsvLayout(int key, int value, int width, boolean hasHeader) {
     key = key >= 0 ? key : value == 0 ? 1 : 0;
     value = value >= 0 ? value : key == 0 ? 1 : 0;
     if (dialect.header() != Dialect.Header.ABSENT && !hasHeader) {
-      TopRows.checkHeader(names, notes);
+      TopRows.checkHeader(names);
     }
-    return new CsvLayout(key, value, width, hasHeader);
+    boolean unchosen = chosen.key() == null && chosen.value() == null;
+    int expiry = hasHeader && usualNames && unchosen ? expiryColumn(names) : -1;
+    return new CsvLayout(key, value, width, hasHeader, expiry, expiry < 0 ? "" : names.get(expiry));
+  }
+
+  private static int expiryColumn(List<String> names) throws IOException {
+    List<String> found = names.stream().filter(LIKE_TTL.asMatchPredicate()).toList();
+    if (found.size() > 1 || !Expiry.FIELDS.containsAll(found)) {
+      throw new IOException(
+          "it seems to have TTLs ("
+              + TopRows.show(found)
+              + "); load them from one column named ttl_millis or expires_at, or drop them with"
+              + " --key-column key --value-column value");
+    }
+    return found.isEmpty() ? -1 : names.indexOf(found.get(0));
+  }
+
+  /** Null for a row without a TTL. */
+  @Nullable Expiry expiryOf(List<String> row) throws UnreadableLineException {
+    if (expiry < 0 || expiry >= row.size() || row.get(expiry).isBlank()) {
+      return null;
+    }
+    try {
+      return Expiry.parse(expiryName, row.get(expiry).strip());
+    } catch (IllegalArgumentException e) {
+      throw new UnreadableLineException(String.valueOf(e.getMessage()));
+    }
   }
 
   /** Refuses a row that does not fit: its cells are not in the columns that they seem to be in. */

@@ -2,6 +2,7 @@ package io.silkkv.ops.load;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.silkkv.ops.base.ByteText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -48,6 +49,7 @@ final class CsvRecords implements RecordSource {
   private final boolean crlfIsLineEnd;
 
   private @Nullable CsvLayout layout;
+  private @Nullable List<String> header;
   private long line;
 
   CsvRecords(PlainText text, Dialect dialect, Consumer<String> notes) throws IOException {
@@ -57,14 +59,20 @@ final class CsvRecords implements RecordSource {
     boolean hinted = hint.lookingAt();
     Character delimiter = dialect.columns().delimiter();
     if (delimiter == null) {
-      delimiter = hinted ? hint.group(1).charAt(0) : CsvDelimiter.detect(text, notes);
+      delimiter = hinted ? hint.group(1).charAt(0) : CsvDelimiter.detect(text);
     }
     linesBefore = dialect.skipLines() + (hinted ? 1L : 0L);
-    crlfIsLineEnd = !dialect.keepCr() && !BARE_LF.matcher(text.head()).find();
+    crlfIsLineEnd = !dialect.meaning().keepCr() && !BARE_LF.matcher(text.head()).find();
     meter = new MeteredStream((hinted ? text.skipLines(1) : text).bytes());
     parser =
         CSVParser.parse(
-            meter, ISO_8859_1, CSVFormat.RFC4180.builder().setDelimiter(delimiter).get());
+            meter,
+            ISO_8859_1,
+            CSVFormat.RFC4180
+                .builder()
+                .setDelimiter(delimiter)
+                .setIgnoreSurroundingSpaces(dialect.meaning().trim())
+                .get());
     rows = parser.iterator();
   }
 
@@ -79,14 +87,21 @@ final class CsvRecords implements RecordSource {
           throw new UnreadableLineException(
               "only one column; name the --delimiter, or pass over a title with --skip-lines");
         }
-        layout = CsvLayout.of(row, dialect, notes);
+        layout = CsvLayout.of(row, dialect);
         if (layout.hasHeader()) {
+          header = row;
           continue;
         }
       }
       layout.check(row);
-      return new KeyValue(
-          PlainText.withoutMark(bytes(row.get(layout.key()))), bytes(row.get(layout.value())));
+      KeyValue record =
+          new KeyValue(
+              PlainText.withoutMark(bytes(row.get(layout.key()))), bytes(row.get(layout.value())));
+      boolean lateHeader = dialect.header() != Dialect.Header.ABSENT && record.looksLikeHeader();
+      if (!dialect.meaning().verbatim() && (lateHeader || row.equals(header))) {
+        throw TopRows.repeatedHeader();
+      }
+      return new KeyValue(record.key(), record.value(), layout.expiryOf(row));
     }
     return null;
   }
@@ -127,9 +142,14 @@ final class CsvRecords implements RecordSource {
     }
   }
 
-  private byte[] bytes(String cell) {
-    if (cell.startsWith(" ")) {
-      notes.accept("spaces at the start of a field are stored as data");
+  private byte[] bytes(String cell) throws DoubtException {
+    Dialect.Meaning meaning = dialect.meaning();
+    if (!meaning.verbatim() && !meaning.trim() && (cell.startsWith(" ") || cell.endsWith(" "))) {
+      throw new DoubtException(
+          "a field has spaces around it; drop them with --trim, or store them with --verbatim");
+    }
+    if (!meaning.verbatim() && !ByteText.isUtf8(cell.getBytes(ISO_8859_1))) {
+      throw DoubtException.notUtf8();
     }
     if (crlfIsLineEnd && cell.contains("\r\n")) {
       notes.accept("CRLF inside a field is stored as LF; --keep-cr keeps it");

@@ -1,14 +1,14 @@
 package io.silkkv.ops.load;
 
 import java.nio.charset.Charset;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a person has said about a file; the rest is detected.
  *
- * @param encoding of a file without a byte order mark; null to keep its bytes
+ * @param encoding of a file without a byte order mark; null for UTF-8
  * @param skipLines lines at the top that are no data
- * @param keepCr whether a CR before an LF is data
  */
 public record Dialect(
     LoadFormat format,
@@ -16,7 +16,7 @@ public record Dialect(
     int skipLines,
     Header header,
     Fields fields,
-    boolean keepCr,
+    Meaning meaning,
     Columns columns) {
 
   /** Whether the first row of TSV or CSV names the columns. */
@@ -41,6 +41,17 @@ public record Dialect(
   }
 
   /**
+   * The answers to what a file leaves in doubt.
+   *
+   * @param keepCr a CR before an LF is data
+   * @param verbatim whatever else may be formatting or damage is data
+   * @param trim spaces around a field of CSV are not data
+   * @param leaseTtl for the keys that have a lease in a dump of etcd; null to refuse them
+   */
+  public record Meaning(
+      boolean keepCr, boolean verbatim, boolean trim, @Nullable Duration leaseTtl) {}
+
+  /**
    * The columns of CSV, or members of JSON; null is not chosen.
    *
    * @param key a name in the header, or a number from 1
@@ -53,6 +64,14 @@ public record Dialect(
 
   /** Nothing is said but the format. */
   public static Dialect of(LoadFormat format) {
-    return new Dialect(format, null, 0, Header.UNKNOWN, Fields.USUAL, false, Columns.UNCHOSEN);
+    Meaning unsaid = new Meaning(false, false, false, null);
+    return new Dialect(format, null, 0, Header.UNKNOWN, Fields.USUAL, unsaid, Columns.UNCHOSEN);
+  }
+
+  /** For a file that a program wrote: every row is data, as it stands. */
+  static Dialect verbatim(LoadFormat format) {
+    Meaning data = new Meaning(false, true, false, null);
+    Header header = format == LoadFormat.TSV ? Header.ABSENT : Header.UNKNOWN;
+    return new Dialect(format, null, 0, header, Fields.USUAL, data, Columns.UNCHOSEN);
   }
 }

@@ -84,7 +84,7 @@ public final class IngestLoader implements Closeable {
    * file can bring.
    */
   private LoadLine withinLimits(LoadLine.Entry entry) {
-    if (entry.expiresAt() != null) {
+    if (entry.expiry() != null) {
       return new LoadLine.Unreadable(
           entry.number(), "it has a TTL, which only a load without --ingest can set");
     }

@@ -14,7 +14,6 @@ import java.io.InputStreamReader;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -42,14 +41,22 @@ final class JsonDocument implements RecordSource {
 
   private final MeteredStream meter;
   private final JsonReader json;
-  private final Consumer<String> notes;
+  private final Dialect.Meaning meaning;
   private final Dialect.Columns members;
   private final long linesBefore;
   private Inside inside = Inside.FILE;
   private JsonPlace start = new JsonPlace(1, 1);
 
-  JsonDocument(InputStream text, Dialect dialect, Consumer<String> notes) {
-    this.notes = notes;
+  /** Of the dump that is being read: its keys so far, and whether one had a value. */
+  private long dumpKeys;
+
+  private boolean dumpHasValues;
+
+  /** How many keys etcd had, by that dump. */
+  private double dumpCount;
+
+  JsonDocument(InputStream text, Dialect dialect) {
+    meaning = dialect.meaning();
     members = dialect.columns();
     linesBefore = dialect.skipLines();
     meter = new MeteredStream(text);
@@ -116,8 +123,13 @@ final class JsonDocument implements RecordSource {
     }
     return switch (inside) {
       case FILE -> topValue();
-      case ARRAY -> new JsonRecord(members, notes).read(json);
-      case KVS -> JsonRecord.readEtcd(json, notes);
+      case ARRAY -> new JsonRecord(members).read(json);
+      case KVS -> {
+        dumpKeys++;
+        KeyValue record = JsonRecord.readEtcd(json, meaning.leaseTtl());
+        dumpHasValues |= record.value().length > 0;
+        yield record;
+      }
       case DUMP -> {
         dumpMember(json.nextName());
         yield null;
@@ -128,6 +140,12 @@ final class JsonDocument implements RecordSource {
   private void leave() throws IOException {
     if (inside == Inside.DUMP) {
       json.endObject();
+      checkWhole(dumpKeys >= dumpCount);
+      if (dumpKeys > 1 && !dumpHasValues && !meaning.verbatim()) {
+        throw new DoubtException(
+            "no key of this dump has a value; dump them without --keys-only, or store empty values"
+                + " with --verbatim");
+      }
     } else {
       json.endArray();
     }
@@ -141,11 +159,14 @@ final class JsonDocument implements RecordSource {
       return null;
     }
     JsonRecord.begin(json);
-    JsonRecord record = new JsonRecord(members, notes);
+    JsonRecord record = new JsonRecord(members);
     if (json.hasNext()) {
       String name = json.nextName();
       if (DUMP_MEMBERS.contains(name) && members.equals(Dialect.Columns.UNCHOSEN)) {
         inside = Inside.DUMP;
+        dumpKeys = 0;
+        dumpCount = 0;
+        dumpHasValues = false;
         dumpMember(name);
         return null;
       }
@@ -159,14 +180,22 @@ final class JsonDocument implements RecordSource {
       json.beginArray();
       inside = Inside.KVS;
     } else if (name.equals("more") && json.peek() == JsonToken.BOOLEAN) {
-      if (json.nextBoolean()) {
-        notes.accept("etcd had more keys than this dump holds; dump them without --limit");
-      }
+      checkWhole(!json.nextBoolean());
+    } else if (name.equals("count") && json.peek() == JsonToken.NUMBER) {
+      dumpCount = json.nextDouble();
     } else {
       json.skipValue();
       if (!name.equals("header") && !name.equals("count")) {
         throw new UnreadableLineException("neither a record nor part of a dump of etcd");
       }
+    }
+  }
+
+  private void checkWhole(boolean whole) throws DoubtException {
+    if (!whole && !meaning.verbatim()) {
+      throw new DoubtException(
+          "etcd had more keys than this dump holds; dump them without --limit, or load this part"
+              + " with --verbatim");
     }
   }
 }

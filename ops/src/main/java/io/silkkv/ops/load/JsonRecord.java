@@ -11,22 +11,21 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A record as a JSON object in UTF-8. Other members are errors, so that a misspelt one is not lost,
- * unless the user has chosen members. Those that {@code kv scan --json} adds are passed over.
+ * unless the user has chosen members. The version that {@code kv scan --json} adds is passed over.
  *
  * <pre>
  * record = "{" key "," value ["," expiry] "}"             ; in any order
  * key    = "key": (string / number) / "key_base64": string
  * value  = "value": (string / other) / "value_base64": string
  * expiry = "expires_at": string                            ; ISO 8601; the end of its TTL
+ *        / "ttl_millis": number                            ; counts from the load
  * other  = object / array / number / true / false         ; stored as JSON without white space
  * </pre>
  *
@@ -37,15 +36,13 @@ final class JsonRecord {
   private static final int SHOWN_CHARS = 64;
 
   private final Dialect.Columns chosen;
-  private final Consumer<String> notes;
   private byte @Nullable [] key;
   private byte @Nullable [] value;
-  private @Nullable Instant expiresAt;
+  private @Nullable Expiry expiry;
   private @Nullable UnreadableLineException fault;
 
-  JsonRecord(Dialect.Columns chosen, Consumer<String> notes) {
+  JsonRecord(Dialect.Columns chosen) {
     this.chosen = chosen;
-    this.notes = notes;
   }
 
   /** What a line of exactly one object says. */
@@ -85,20 +82,28 @@ final class JsonRecord {
     json.beginObject();
   }
 
-  /** What an element of etcd's "kvs" says: both parts are base64, an empty value is left out. */
-  static KeyValue readEtcd(JsonReader json, Consumer<String> notes)
+  /**
+   * What an element of etcd's "kvs" says: both parts are base64, an empty value is left out.
+   *
+   * @param leaseTtl for a key with a lease, whose time no dump holds; null when nobody has said
+   */
+  static KeyValue readEtcd(JsonReader json, @Nullable Duration leaseTtl)
       throws IOException, UnreadableLineException {
     begin(json);
-    JsonRecord record = new JsonRecord(Dialect.Columns.UNCHOSEN, notes);
+    JsonRecord record = new JsonRecord(Dialect.Columns.UNCHOSEN);
     while (json.hasNext()) {
       String name = json.nextName();
       if (name.equals("key") || name.equals("value")) {
         record.readMember(name + "_base64", json);
-      } else {
-        if (name.equals("lease")) {
-          notes.accept("etcd's leases are not loaded: their keys will not expire");
-        }
+      } else if (!name.equals("lease")) {
         json.skipValue();
+      } else if (!compact(json).matches("\"?0\"?|null")) {
+        if (leaseTtl == null) {
+          throw new DoubtException(
+              "a key has a lease, whose time the dump does not hold; give such keys a TTL, as with"
+                  + " --lease-ttl 60s, or leave them out with --lease-ttl 0");
+        }
+        record.expiry = new Expiry.After(leaseTtl);
       }
     }
     record.value = Objects.requireNonNullElse(record.value, new byte[0]);
@@ -120,16 +125,12 @@ final class JsonRecord {
     if (value == null) {
       throw new UnreadableLineException("the value" + member(chosen.value()) + " is missing");
     }
-    // A key that is given as a string is UTF-8, or has been refused.
-    return new KeyValue(key, value, expiresAt, /* binaryKey= */ true);
+    return new KeyValue(key, value, expiry);
   }
 
   /** Reads the value of the member whose name was just read. */
   void readMember(String member, JsonReader json) throws IOException {
     String name = role(member);
-    if (member.equals("ttl_millis") && name == null) {
-      notes.accept("TTLs are not loaded: their keys will not expire");
-    }
     if (fault != null || name == null) {
       json.skipValue();
       return;
@@ -137,8 +138,10 @@ final class JsonRecord {
     JsonToken type = json.peek();
     String text = type == JsonToken.STRING ? json.nextString() : compact(json);
     try {
-      if (name.equals("expires_at")) {
-        expiresAt = date(text);
+      if (Expiry.FIELDS.contains(name)) {
+        if (type != JsonToken.NULL) {
+          readExpiry(name, text);
+        }
         return;
       }
       byte[] bytes = bytes(name, type, text);
@@ -167,17 +170,19 @@ final class JsonRecord {
     return switch (member) {
       case "key", "key_base64" -> chosen.key() == null ? member : null;
       case "value", "value_base64" -> chosen.value() == null ? member : null;
-      case "version", "ttl_millis" -> null;
+      case "version" -> null;
       default -> chosen.equals(Dialect.Columns.UNCHOSEN) ? member : null;
     };
   }
 
-  private static Instant date(String text) throws UnreadableLineException {
+  private void readExpiry(String name, String text) throws UnreadableLineException {
+    if (expiry != null) {
+      throw new UnreadableLineException("the TTL is given twice");
+    }
     try {
-      return Instant.parse(text);
-    } catch (DateTimeParseException e) {
-      throw new UnreadableLineException(
-          "\"expires_at\" is not a time such as 2030-01-31T14:07:00Z");
+      expiry = Expiry.parse(name, text);
+    } catch (IllegalArgumentException e) {
+      throw new UnreadableLineException(String.valueOf(e.getMessage()));
     }
   }
 
@@ -196,7 +201,7 @@ final class JsonRecord {
               throw new UnreadableLineException(
                   "unknown member \""
                       + name.substring(0, Math.min(name.length(), SHOWN_CHARS))
-                      + "\": known are key, value, key_base64, value_base64 and expires_at"
+                      + "\": known are key, value, key_base64, value_base64, ttl_millis and expires_at"
                       + " (--key-column and --value-column choose two and ignore the rest;"
                       + " jq -c 'to_entries[]' converts a map of keys to values)");
         };

@@ -2,20 +2,18 @@ package io.silkkv.ops.load;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.time.Instant;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a record says.
  *
- * @param expiresAt null for a key without a TTL
- * @param binaryKey whether the file spells out the key's bytes, so that no encoding of text applies
+ * @param expiry null for a key without a TTL
  */
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
-record KeyValue(byte[] key, byte[] value, @Nullable Instant expiresAt, boolean binaryKey) {
+record KeyValue(byte[] key, byte[] value, @Nullable Expiry expiry) {
   KeyValue(byte[] key, byte[] value) {
-    this(key, value, null, false);
+    this(key, value, null);
   }
 
   /** The bytes that the hex digits of this record stand for. */
@@ -24,8 +22,7 @@ record KeyValue(byte[] key, byte[] value, @Nullable Instant expiresAt, boolean b
       return new KeyValue(
           HexFormat.of().parseHex(new String(key, ISO_8859_1)),
           HexFormat.of().parseHex(new String(value, ISO_8859_1)),
-          expiresAt,
-          true);
+          expiry);
     } catch (IllegalArgumentException e) {
       throw new UnreadableLineException("with --hex, key and value must be pairs of hex digits");
     }

@@ -17,7 +17,11 @@ final class LineRecords implements RecordSource {
   /** What a line says; null when it is no record. */
   @FunctionalInterface
   interface Parser {
-    @Nullable KeyValue parse(byte[] line) throws UnreadableLineException;
+    /**
+     * @param ended false for a last line without a line end
+     */
+    @Nullable KeyValue parse(byte[] line, boolean ended)
+        throws UnreadableLineException, DoubtException;
   }
 
   private final InputStream in;
@@ -41,7 +45,7 @@ final class LineRecords implements RecordSource {
     this.in = text.bytes();
     this.parser = parser;
     this.stripMarks = stripMarks;
-    this.keepCr = dialect.keepCr();
+    this.keepCr = dialect.meaning().keepCr();
     this.number = dialect.skipLines();
     String head = text.head().strip();
     this.lineEnd = !keepCr && head.contains("\r") && !head.contains("\n") ? '\r' : '\n';
@@ -50,7 +54,7 @@ final class LineRecords implements RecordSource {
   @Override
   public @Nullable KeyValue next() throws IOException, UnreadableLineException {
     while (position < end || fill()) {
-      readLine();
+      boolean ended = readLine();
       number++;
       if (line.size() > LoadReader.LINE_BYTES_MAX) {
         throw new UnreadableLineException("longer than " + LoadReader.LINE_BYTES_MAX + " bytes");
@@ -59,7 +63,7 @@ final class LineRecords implements RecordSource {
       if (stripMarks) {
         bytes = PlainText.withoutMark(bytes);
       }
-      KeyValue record = isBlank(bytes) ? null : parser.parse(bytes);
+      KeyValue record = isBlank(bytes) ? null : parser.parse(bytes, ended);
       if (record != null) {
         return record;
       }
@@ -72,8 +76,11 @@ final class LineRecords implements RecordSource {
     return number;
   }
 
-  /** Goes to the next line. Of one that is too long, one byte more is kept than is allowed. */
-  private void readLine() throws IOException {
+  /**
+   * Goes to the next line, and tells if it had an end. Of one that is too long, one byte more is
+   * kept than is allowed.
+   */
+  private boolean readLine() throws IOException {
     line.reset();
     boolean ended = false;
     while (!ended && (position < end || fill())) {
@@ -84,6 +91,7 @@ final class LineRecords implements RecordSource {
       ended = position < end;
       position += ended ? 1 : 0;
     }
+    return ended;
   }
 
   private int nextLineEnd() {

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -117,13 +116,13 @@ public final class LoadCommand implements Callable<Integer> {
   }
 
   private int loadPipe() throws IOException, InterruptedException {
-    try (LoadReader reader = fileOptions.open(file, console)) {
+    try (LoadReader reader = fileOptions.openPipe(file, console)) {
       return load(reader, new LoadState("", BulkLoader.Totals.NONE), false);
     }
   }
 
   private int loadFile() throws IOException, InterruptedException {
-    LoadReader.verify(file);
+    fileOptions.verify(file);
     LoadState fresh;
     try (LoadReader reader = fileOptions.open(file, console)) {
       fresh = new LoadState(clusterId(), BulkLoader.Totals.NONE);
@@ -333,11 +332,11 @@ public final class LoadCommand implements Callable<Integer> {
   }
 
   private CompletableFuture<Long> put(
-      AsyncKvClient client, byte[] key, byte[] value, @Nullable Instant expiresAt) {
-    if (expiresAt == null) {
+      AsyncKvClient client, byte[] key, byte[] value, @Nullable Expiry expiry) {
+    if (expiry == null) {
       return client.put(key, value);
     }
-    Duration left = Duration.between(clock.instant(), expiresAt);
+    Duration left = expiry.left(clock.instant());
     if (left.compareTo(Duration.ZERO) > 0) {
       return client.put(key, value, left);
     }
@@ -346,8 +345,8 @@ public final class LoadCommand implements Callable<Integer> {
   }
 
   private RecordSink sink(AsyncKvClient client) {
-    return (key, value, expiresAt) ->
-        put(client, key, value, expiresAt)
+    return (key, value, expiry) ->
+        put(client, key, value, expiry)
             .handle(
                 (version, error) -> {
                   if (error == null) {

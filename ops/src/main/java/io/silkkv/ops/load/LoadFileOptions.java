@@ -3,11 +3,19 @@ package io.silkkv.ops.load;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.base.UserFiles;
+import io.silkkv.router.Limits;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -15,6 +23,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /** How a load file is to be read; the same for loading and for its digest. */
 final class LoadFileOptions {
+  private static final int CHECKED_PIPE_BYTES = 4 << 20;
+
   @Option(
       names = "--format",
       paramLabel = "tsv|csv|json",
@@ -28,7 +38,7 @@ final class LoadFileOptions {
       converter = EncodingName.class,
       description =
           "Convert a file without a byte order mark from this encoding, e.g. windows-1252 or"
-              + " utf-16le (default: its bytes are kept).")
+              + " utf-16le (default: utf-8).")
   private @Nullable Charset encoding;
 
   @Option(
@@ -76,6 +86,23 @@ final class LoadFileOptions {
       description = "A CR at the end of a TSV line, or of a line inside a CSV field, is data.")
   private boolean keepCr;
 
+  @Option(names = "--trim", description = "CSV: drop spaces around fields, except in quotes.")
+  private boolean trim;
+
+  @Option(
+      names = "--verbatim",
+      description =
+          "Store as data what looks like formatting or damage: quotes and further TABs in TSV,"
+              + " spaces around CSV fields, bytes that are not UTF-8, a dump that seems cut short.")
+  private boolean verbatim;
+
+  @Option(
+      names = "--lease-ttl",
+      paramLabel = "SECONDS",
+      converter = Units.LongSeconds.class,
+      description = "TTL of the keys that have a lease in a dump of etcd; 0 leaves them out.")
+  private @Nullable Long leaseSeconds;
+
   @Option(
       names = "--on-error",
       paramLabel = "stop|skip",
@@ -92,13 +119,57 @@ final class LoadFileOptions {
   /** A reader from the first line, whose notes go to the console; the caller closes it. */
   LoadReader open(Path file, Console console) throws IOException {
     Dialect dialect = dialect(file);
-    return new LoadReader(
-        UserFiles.open(file, console),
-        dialect,
-        note -> {
-          console.clearLine();
-          console.report("warning: " + note);
-        });
+    return new LoadReader(UserFiles.open(file, console), dialect, notes(console));
+  }
+
+  /**
+   * The same for a pipe. One that is small is first checked as by {@link #verify}; only so much is
+   * held back.
+   */
+  LoadReader openPipe(Path file, Console console) throws IOException {
+    Dialect dialect = dialect(file);
+    InputStream pipe = UserFiles.open(file, console);
+    byte[] start = pipe.readNBytes(CHECKED_PIPE_BYTES);
+    if (start.length == CHECKED_PIPE_BYTES) {
+      InputStream all = new SequenceInputStream(new ByteArrayInputStream(start), pipe);
+      return new LoadReader(all, dialect, notes(console));
+    }
+    pipe.close();
+    readThrough(new ByteArrayInputStream(start), dialect);
+    return new LoadReader(new ByteArrayInputStream(start), dialect, notes(console));
+  }
+
+  /**
+   * Reads a file to its end, so that nothing is stored of one that is doubtful, cut short or
+   * damaged. Gzip, for one, unpacks to wrong records long before its checksum comes.
+   */
+  void verify(Path file) throws IOException {
+    Dialect dialect = dialect(file);
+    readThrough(Files.newInputStream(file), dialect);
+  }
+
+  private static void readThrough(InputStream in, Dialect dialect) throws IOException {
+    try (LoadReader reader = new LoadReader(in, dialect, note -> {})) {
+      while (reader.next() != null) {
+        // A single bad line is left to the load, which can pass over it or go on from it.
+      }
+    }
+  }
+
+  private static Consumer<String> notes(Console console) {
+    return note -> {
+      console.clearLine();
+      console.report("warning: " + note);
+    };
+  }
+
+  private Dialect.Meaning meaning() {
+    long most = Duration.ofMillis(Limits.MAX_TTL_MILLIS).toSeconds();
+    if (leaseSeconds != null && (leaseSeconds < 0 || leaseSeconds > most)) {
+      throw new OpsException(ExitCode.BAD_INPUT, "--lease-ttl must be 0 to 100 years");
+    }
+    return new Dialect.Meaning(
+        keepCr, verbatim, trim, leaseSeconds == null ? null : Duration.ofSeconds(leaseSeconds));
   }
 
   private Dialect dialect(Path file) {
@@ -125,7 +196,7 @@ final class LoadFileOptions {
         skipLines,
         header == null ? unsaid : header ? Dialect.Header.PRESENT : Dialect.Header.ABSENT,
         hex ? Dialect.Fields.HEX : noEscapes ? Dialect.Fields.LITERAL : Dialect.Fields.USUAL,
-        keepCr,
+        meaning(),
         columns);
   }
 

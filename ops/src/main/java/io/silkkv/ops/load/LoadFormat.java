@@ -1,5 +1,6 @@
 package io.silkkv.ops.load;
 
+import java.io.IOException;
 import java.util.Locale;
 
 /** How a file says what to store. */
@@ -25,7 +26,7 @@ public enum LoadFormat {
     return name.matches(".*\\.tsv(\\.gz)?") ? TSV : AUTO;
   }
 
-  static LoadFormat ofContent(PlainText text) {
+  static LoadFormat ofContent(PlainText text) throws IOException {
     if (CsvRecords.EXCEL_HINT.matcher(text.head()).lookingAt()) {
       return CSV;
     }
@@ -37,6 +38,6 @@ public enum LoadFormat {
     if (text.head().matches("(?s)\\s*(\\{\\s*[\"\r\n].*|\\[\\s*[{\\]\r\n].*)")) {
       return JSONL;
     }
-    return CsvDelimiter.detect(text, note -> {}) == '\t' ? TSV : CSV;
+    return CsvDelimiter.detect(text) == '\t' ? TSV : CSV;
   }
 }

@@ -2,7 +2,6 @@ package io.silkkv.ops.load;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +20,8 @@ public sealed interface LoadLine {
     digest.add(ByteBuffer.allocate(Long.BYTES).putLong(before).array(), new byte[0]);
     if (this instanceof Entry entry) {
       digest.add(entry.key(), entry.value());
-      if (entry.expiresAt() != null) {
-        digest.add(entry.key(), entry.expiresAt().toString().getBytes(StandardCharsets.UTF_8));
+      if (entry.expiry() != null) {
+        digest.add(entry.key(), entry.expiry().toString().getBytes(StandardCharsets.UTF_8));
       }
     }
     return HexFormat.fromHexDigitsToLong(digest.hex(), 0, 2 * Long.BYTES);
@@ -31,10 +30,10 @@ public sealed interface LoadLine {
   /**
    * A record that says what to store.
    *
-   * @param expiresAt null for a key without a TTL
+   * @param expiry null for a key without a TTL
    */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
-  record Entry(long number, byte[] key, byte[] value, @Nullable Instant expiresAt)
+  record Entry(long number, byte[] key, byte[] value, @Nullable Expiry expiry)
       implements LoadLine {}
 
   /**

@@ -1,12 +1,9 @@
 package io.silkkv.ops.load;
 
-import io.silkkv.ops.base.ByteText;
 import io.silkkv.router.Limits;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -24,21 +21,21 @@ public final class LoadReader implements Closeable {
   private final Dialect dialect;
   private final Consumer<String> notes;
 
-  /** Each note is given once; there are about ten. */
+  /** Each note is given once; there are two. */
   private final Set<String> noted = new HashSet<>();
 
   private final RepeatedKeys keys = new RepeatedKeys(RepeatedKeys.SLOTS_MAX);
   private final PlainText text;
   private final RecordSource source;
 
-  /** A reader that detects all but the format, and gives no notes. */
+  /** A reader for a file that a program wrote, in which nothing is doubtful. */
   public LoadReader(InputStream in, LoadFormat format) throws IOException {
-    this(in, Dialect.of(format), note -> {});
+    this(in, Dialect.verbatim(format), note -> {});
   }
 
   /**
    * @param in closed with this reader
-   * @param notes told what is loaded but may not be meant so
+   * @param notes told of repeated keys, and of line ends that are converted
    * @throws IOException also for a file of a kind that cannot be loaded
    */
   public LoadReader(InputStream in, Dialect dialect, Consumer<String> notes) throws IOException {
@@ -54,30 +51,36 @@ public final class LoadReader implements Closeable {
     }
   }
 
-  /** Checks a packed file ahead: damage unpacks to wrong records long before the checksum comes. */
-  public static void verify(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      PlainText.verify(in);
-    }
-  }
-
   private RecordSource source(LoadFormat format) throws IOException {
-    if (format == LoadFormat.TSV || format == LoadFormat.CSV) {
-      TopRows.checkTitle(text, dialect, this::note);
-    }
     return switch (format) {
       case AUTO -> source(detectedFormat());
-      case TSV -> new LineRecords(text, dialect, text.marked(), new TsvLines(dialect, this::note));
-      case CSV -> new CsvRecords(text, dialect, this::note);
+      case TSV ->
+          new LineRecords(text, dialect, text.marked(), new TsvLines(dialect, checkTable()));
+      case CSV -> {
+        checkTable();
+        yield new CsvRecords(text, dialect, this::note);
+      }
       case JSONL ->
           JsonDocument.beginsWith(text.head())
-              ? new JsonDocument(text.bytes(), dialect, this::note)
+              ? new JsonDocument(text.bytes(), dialect)
               : new LineRecords(
                   text,
                   dialect,
                   /* stripMarks= */ true,
-                  line -> new JsonRecord(dialect.columns(), this::note).readLine(line));
+                  (line, ended) -> new JsonRecord(dialect.columns()).readLine(line));
     };
+  }
+
+  /** Refuses a file that does not begin like a table of text. */
+  private ScanLikeness checkTable() throws IOException {
+    ScanLikeness likeness = ScanLikeness.of(text, dialect);
+    if (!likeness.plain() && !dialect.meaning().verbatim() && text.head().contains("\0")) {
+      throw new IOException(
+          "it holds NUL bytes, so it is no TSV, CSV or JSON; export its data as one of these, name"
+              + " the --encoding of UTF-16, or store such bytes with --verbatim");
+    }
+    TopRows.checkTitle(text, dialect, likeness);
+    return likeness;
   }
 
   private LoadFormat detectedFormat() throws IOException {
@@ -102,6 +105,8 @@ public final class LoadReader implements Closeable {
       return entry(dialect.fields() == Dialect.Fields.HEX ? record.fromHex() : record);
     } catch (UnreadableLineException e) {
       return new LoadLine.Unreadable(source.line(), String.valueOf(e.getMessage()));
+    } catch (DoubtException e) {
+      throw new IOException("line " + source.line() + ": " + e.getMessage(), e);
     }
   }
 
@@ -116,16 +121,8 @@ public final class LoadReader implements Closeable {
     }
     checkSize("key", record.key(), Limits.DEFAULT.keyBytes());
     checkSize("value", record.value(), Limits.DEFAULT.valueBytes());
-    if (dialect.header() != Dialect.Header.ABSENT && record.looksLikeHeader()) {
-      note(
-          "the record 'key' = 'value' looks like a header, but is stored; see --header and --skip-lines");
-    }
-    if (dialect.encoding() == null && !record.binaryKey() && !ByteText.isUtf8(record.key())) {
-      note(
-          "some keys are not UTF-8; their bytes are kept (--encoding windows-1252 converts such text)");
-    }
     keys.add(record.key(), source.line());
-    return new LoadLine.Entry(source.line(), record.key(), record.value(), record.expiresAt());
+    return new LoadLine.Entry(source.line(), record.key(), record.value(), record.expiry());
   }
 
   static void checkSize(String what, byte[] bytes, int limit) throws UnreadableLineException {

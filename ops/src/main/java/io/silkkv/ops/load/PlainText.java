@@ -7,7 +7,6 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.OutputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.util.Arrays;
@@ -31,17 +30,13 @@ record PlainText(InputStream bytes, String head, boolean marked) {
   private static final String GZIP = "\037\213\010";
   private static final String UTF8_MARK = "\357\273\277";
 
-  /** Zstandard, xz, bzip2, zip (also xlsx), xls and tar. */
-  private static final Pattern NO_TEXT =
-      Pattern.compile("(?s)\\(\265/\375|\3757zX|BZh.1AY|PK\3\4|\320\317\021\340|.{256}\0ustar");
-
   /** Two characters of ASCII. Not TAB, so that the four bytes lie within a key. */
   private static final Pattern UTF16 = Pattern.compile("([ -\177\r\n]\0){2}|(\0[ -\177\r\n]){2}");
 
   private static final Pattern RESERVED =
       Pattern.compile(
           String.join("|", GZIP, UTF8_MARK, "\377\376|\376\377|\0\0\376\377")
-              + ("|" + UTF16 + "|" + NO_TEXT));
+              + ("|" + UTF16 + "|" + ForeignFormat.ANY));
 
   static PlainText of(InputStream saved, Dialect dialect) throws IOException {
     InputStream file = new BufferedInputStream(saved);
@@ -61,27 +56,13 @@ record PlainText(InputStream bytes, String head, boolean marked) {
         new BufferedInputStream(
             charset == null || charset.equals(UTF_8) ? unmarked : toUtf8(unmarked, charset));
     String start = peek(text, HEAD_BYTES);
-    if (NO_TEXT.matcher(start).lookingAt()) {
-      throw new IOException(
-          "it is an archive, a spreadsheet, or packed with something else than gzip;"
-              + " unpack it, or save its data as CSV");
-    }
-    if (charset == null && UTF16.matcher(start).lookingAt()) {
+    ForeignFormat.refuse(start);
+    if (charset == null && !dialect.meaning().verbatim() && UTF16.matcher(start).lookingAt()) {
       throw new IOException(
           "it looks like UTF-16 without a byte order mark; give --encoding utf-16le or utf-16be,"
-              + " or utf-8 to keep its bytes");
+              + " or keep its bytes with --verbatim");
     }
     return new PlainText(text, start, unmarked.hasBOM()).skipLines(dialect.skipLines());
-  }
-
-  /** Reads gzip data up to its checksum; anything else has none. */
-  static void verify(InputStream saved) throws IOException {
-    InputStream file = new BufferedInputStream(saved);
-    if (isPacked(file)) {
-      try (InputStream text = gunzip(file)) {
-        text.transferTo(OutputStream.nullOutputStream());
-      }
-    }
   }
 
   /** Whether a file that begins with these bytes would be converted or refused. */

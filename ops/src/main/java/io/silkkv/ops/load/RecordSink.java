@@ -1,6 +1,5 @@
 package io.silkkv.ops.load;
 
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -12,5 +11,5 @@ public interface RecordSink {
    * RefusedRecordException} when the record can never be stored, and with anything else when the
    * cluster gave up.
    */
-  CompletableFuture<Void> put(byte[] key, byte[] value, @Nullable Instant expiresAt);
+  CompletableFuture<Void> put(byte[] key, byte[] value, @Nullable Expiry expiry);
 }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Rows at the top of TSV or CSV that parse as records, but were not meant as such. */
@@ -21,25 +20,30 @@ final class TopRows {
 
   private static final Pattern USUAL_HEADER =
       Pattern.compile("(?i)\"?key\"?[,;\t]\"?value\"?[,;\t ]*");
-  private static final Pattern NAME = Pattern.compile("\\p{L}[\\p{L}_ -]{0,30}");
+  private static final Pattern NAME = Pattern.compile("\\p{L}[\\p{L}\\p{Sc}_ ()%-]{0,30}");
+
+  /** What people call a column of values, and seldom store as one. */
+  private static final Pattern VALUE_NAME =
+      Pattern.compile(
+          "(?i)(\\p{L}+_)?(values?|val|name|title|label|description|text|content|data|json|payload"
+              + "|price|amount|balance|total|count|quantity|qty|stock|score|age|date|status|type"
+              + "|e-?mail|url|address|position|town|city|country|capital|population|colou?r)"
+              + "(_\\w+| \\(.*\\))?");
 
   private TopRows() {}
 
   /**
-   * Notes a title with empty cells beside it. One without is no record, and is refused later.
+   * Refuses a title with empty cells beside it. One without is no record, and is refused later.
    *
-   * @throws IOException when a header follows the title, which leaves no doubt
+   * @throws IOException that names the option for a title, and the one for data
    */
-  static void checkTitle(PlainText text, Dialect dialect, Consumer<String> notes)
+  static void checkTitle(PlainText text, Dialect dialect, ScanLikeness likeness)
       throws IOException {
     String first = text.head().lines().filter(line -> !line.isBlank()).findFirst().orElse("");
     String title = new String(first.getBytes(ISO_8859_1), UTF_8);
     if (dialect.header() == Dialect.Header.ABSENT
         || dialect.fields() == Dialect.Fields.HEX
-        || title.length() > SHOWN_CHARS
-        || !title.matches(".*[,;\t]")
-        || !ONE_CELL.matcher(title).matches()
-        || !PROSE.matcher(title).matches()) {
+        || !(likeness.sorted() ? isWordyTitle(title) : isTitle(title))) {
       return;
     }
     List<String> lines = text.head().lines().limit(TITLE_LINES_MAX).toList();
@@ -52,21 +56,65 @@ final class TopRows {
       throw new IOException("it has a title above its header; pass over that with " + remedy);
     }
     if (dialect.header() != Dialect.Header.PRESENT) {
-      notes.accept(
-          "the first row ("
+      throw new IOException(
+          "its first row ("
               + title.replaceFirst("[,;\t]+$", "")
-              + ") looks like a title, but is stored; "
+              + ") looks like a title; pass over it with "
               + remedy
-              + " passes over it");
+              + ", or store it with --no-header");
     }
   }
 
-  /** Notes a first row that is stored although each cell might name a column. */
-  static void checkHeader(List<String> cells, Consumer<String> notes) {
-    if (CsvLayout.filled(cells) > 1
-        && cells.stream().allMatch(cell -> cell.isEmpty() || NAME.matcher(cell).matches())) {
-      notes.accept("the first row (" + show(cells) + ") is stored as data; --header skips it");
+  private static boolean isTitle(String line) {
+    return line.length() <= SHOWN_CHARS
+        && !line.startsWith("\\x")
+        && line.matches(".*[,;\t]")
+        && ONE_CELL.matcher(line).matches()
+        && PROSE.matcher(line).matches();
+  }
+
+  /** A single word is a title only where it is out of order. */
+  private static boolean isWordyTitle(String line) {
+    return isTitle(line) && (line.contains(" ") || line.contains("#"));
+  }
+
+  /** Refuses a first row of CSV whose cells might all name columns. */
+  static void checkHeader(List<String> cells) throws DoubtException {
+    if (namesValues(cells)
+        || (CsvLayout.filled(cells) > 1
+            && cells.stream().allMatch(cell -> cell.isEmpty() || NAME.matcher(cell).matches()))) {
+      throw new DoubtException(
+          "the first row ("
+              + show(cells)
+              + ") may name the columns; pass over it with --header, or store it with --no-header");
     }
+  }
+
+  /** The same for TSV. Words that are in order with the other keys are data, as in a scan. */
+  static void checkHeader(List<String> cells, ScanLikeness likeness) throws DoubtException {
+    if (!likeness.sorted() || (!likeness.single() && namesValues(cells))) {
+      checkHeader(cells);
+    }
+  }
+
+  private static boolean namesValues(List<String> cells) {
+    return cells.size() > 1
+        && NAME.matcher(cells.get(0)).matches()
+        && VALUE_NAME.matcher(cells.get(1)).matches();
+  }
+
+  static boolean isUsualHeader(List<String> cells) {
+    return String.join("\t", cells).equalsIgnoreCase("key\tvalue");
+  }
+
+  /** Whether sorted TSV that begins with these fields would be refused. */
+  static boolean misleads(String key, String value) {
+    return namesValues(List.of(key, value)) || isWordyTitle(key + "\t" + value);
+  }
+
+  static UnreadableLineException repeatedHeader() {
+    return new UnreadableLineException(
+        "a header below the first row, as in files that were joined (--verbatim stores it)");
   }
 
   static String show(List<String> cells) {

@@ -1,48 +1,65 @@
 package io.silkkv.ops.load;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.silkkv.ops.base.ByteText;
+import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The lines of one file of {@link TsvText}, and what is doubtful about them. Not thread-safe. */
 final class TsvLines implements LineRecords.Parser {
+  /** A longer file was not typed, and a program ends its last line. */
+  private static final int TYPED_BYTES_MAX = 4_000;
+
   private final Dialect dialect;
-  private final Consumer<String> notes;
+  private final ScanLikeness likeness;
   private boolean atHeader;
   private boolean atTop = true;
+  private byte @Nullable [] header;
+  private long bytes;
+  private int shortestValue;
 
-  TsvLines(Dialect dialect, Consumer<String> notes) {
+  TsvLines(Dialect dialect, ScanLikeness likeness) {
     this.dialect = dialect;
-    this.notes = notes;
+    this.likeness = likeness;
     this.atHeader = dialect.header() == Dialect.Header.PRESENT;
   }
 
   @Override
-  public @Nullable KeyValue parse(byte[] line) throws UnreadableLineException {
+  public @Nullable KeyValue parse(byte[] saved, boolean ended)
+      throws UnreadableLineException, DoubtException {
+    boolean verbatim = dialect.meaning().verbatim();
+    byte[] line = verbatim ? saved : withoutPadding(saved);
     if (atHeader) {
       atHeader = false;
+      header = line;
       return null;
     }
-    if (atTop && TsvText.indexOf(line, '\t') < 0) {
+    int tab = TsvText.indexOf(line, '\t');
+    if (atTop && tab < 0) {
       throw new UnreadableLineException(
           "no TAB between key and value (--skip-lines passes over a title; for CSV, use --format csv)");
     }
     boolean first = atTop;
     atTop = false;
+    if (first && mayHaveHeader()) {
+      List<String> cells = List.of(new String(line, UTF_8).split("\t", 3));
+      if (dialect.header() == Dialect.Header.LIKELY && TopRows.isUsualHeader(cells)) {
+        header = line;
+        return null;
+      }
+      TopRows.checkHeader(cells, likeness);
+    }
+    if (!verbatim && tab > 0) {
+      checkWhole(line.length, line.length - tab - 1, first, ended);
+      checkFields(line, tab);
+    }
     KeyValue record = TsvText.parse(line, dialect.fields() == Dialect.Fields.USUAL);
-    if (first && dialect.header() == Dialect.Header.LIKELY && record.looksLikeHeader()) {
-      return null;
+    boolean lateHeader = mayHaveHeader() && !likeness.sorted() && record.looksLikeHeader();
+    if (!verbatim && (lateHeader || Arrays.equals(line, header))) {
+      throw TopRows.repeatedHeader();
     }
-    if (first && mayHaveHeader() && !record.looksLikeHeader()) {
-      TopRows.checkHeader(List.of(new String(line, UTF_8).split("\t", 3)), notes);
-    }
-    if (isQuoted(record.key()) || isQuoted(record.value())) {
-      notes.accept("quotes are stored as data; if a spreadsheet added them, use --format csv");
-    }
-    noteOddBytes(new String(line, ISO_8859_1));
     return record;
   }
 
@@ -51,20 +68,50 @@ final class TsvLines implements LineRecords.Parser {
         && dialect.fields() != Dialect.Fields.HEX;
   }
 
-  private void noteOddBytes(String line) {
-    if (line.indexOf('\t', line.indexOf('\t') + 1) >= 0) {
-      notes.accept("further TABs are stored as part of the value; --value-column picks one column");
+  /** Spreadsheets pad rows with empty cells. */
+  private static byte[] withoutPadding(byte[] line) {
+    int valueStart = TsvText.indexOf(line, '\t') + 1;
+    int length = line.length;
+    while (length > valueStart && line[length - 1] == '\t') {
+      length--;
     }
-    if (!dialect.keepCr() && line.contains("\r")) {
-      notes.accept("a CR inside a line is stored as data; check the line ends of the file");
-    }
-    if (dialect.encoding() == null && line.contains("\0")) {
-      notes.accept("NUL bytes are stored as data; if the file is UTF-16, name its --encoding");
-    }
+    return length == line.length ? line : Arrays.copyOf(line, length);
   }
 
-  /** The closing quote may be on a later line. */
-  private static boolean isQuoted(byte[] field) {
-    return field.length > 0 && field[0] == '"';
+  /** Editors leave the last line open too, so in a small file only a short value is suspect. */
+  private void checkWhole(int lineBytes, int valueBytes, boolean first, boolean ended)
+      throws DoubtException {
+    bytes += lineBytes + 1;
+    if (!ended
+        && likeness.plain()
+        && likeness.sorted()
+        && (bytes > TYPED_BYTES_MAX || valueBytes < shortestValue)) {
+      throw new DoubtException(
+          "it has no line end, as in a dump that is cut short; copy the file again, or if it is"
+              + " whole, end the line or give --verbatim");
+    }
+    shortestValue = first ? valueBytes : Math.min(shortestValue, valueBytes);
+  }
+
+  private void checkFields(byte[] line, int tab) throws DoubtException {
+    byte[] value = Arrays.copyOfRange(line, tab + 1, line.length);
+    if (TsvText.isQuoted(Arrays.copyOf(line, tab))
+        || (likeness.plain() ? TsvText.isQuotedForCause(value) : TsvText.isQuoted(value))) {
+      throw new DoubtException(
+          "a field is in quotes; remove a spreadsheet's quotes with --format csv, or store them"
+              + " with --verbatim");
+    }
+    if (TsvText.indexOf(value, '\t') >= 0) {
+      throw new DoubtException(
+          "it has more than two columns; choose two with --key-column and --value-column, or store"
+              + " further TABs in the value with --verbatim");
+    }
+    if (!dialect.meaning().keepCr() && TsvText.indexOf(line, '\r') >= 0) {
+      throw new DoubtException(
+          "it holds a CR; save the file with one kind of line end, or store it with --keep-cr");
+    }
+    if (!likeness.binary() && !ByteText.isUtf8(line)) {
+      throw DoubtException.notUtf8();
+    }
   }
 }

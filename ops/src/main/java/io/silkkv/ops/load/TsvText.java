@@ -1,6 +1,7 @@
 package io.silkkv.ops.load;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.silkkv.ops.base.ByteText;
 import java.io.ByteArrayOutputStream;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 /**
  * Keys and values as tab-separated text.
@@ -15,14 +17,22 @@ import java.util.HexFormat;
  * <pre>
  * line   = key TAB value
  * key    = 1*unit
- * value  = *unit             ; further TABs belong to the value
- * unit   = byte / escape     ; any byte but LF, and in a key but TAB
+ * value  = *unit
+ * unit   = byte / escape     ; any byte but LF and TAB
  * escape = "\t" / "\n" / "\r" / "\\" / "\x" HEX HEX
  * </pre>
  *
- * All other bytes are taken as they are.
+ * All other bytes are taken as they are. {@link TsvLines} refuses what people would mean otherwise,
+ * and {@link #writeRecord} escapes it.
  */
 public final class TsvText {
+  /** As in CSV. The closing quote may be on a later line. */
+  private static final Pattern QUOTED = Pattern.compile("\"(?:[^\"]++|\"\")*+\"?");
+
+  private static final Pattern NEEDLESSLY_QUOTED = Pattern.compile("\"[^\",]*+\"");
+
+  private static final HexFormat HEX_ESCAPES = HexFormat.of().withPrefix("\\x");
+
   private TsvText() {}
 
   static KeyValue parse(byte[] line, boolean escapes) throws UnreadableLineException {
@@ -38,9 +48,18 @@ public final class TsvText {
     if (!escapes) {
       return new KeyValue(Arrays.copyOf(line, tab), Arrays.copyOfRange(line, tab + 1, line.length));
     }
-    byte[] key = unescape(line, 0, tab);
-    boolean binaryKey = key.length < tab && ByteText.isUtf8(Arrays.copyOf(line, tab));
-    return new KeyValue(key, unescape(line, tab + 1, line.length), null, binaryKey);
+    return new KeyValue(unescape(line, 0, tab), unescape(line, tab + 1, line.length));
+  }
+
+  static boolean isQuoted(byte[] field) {
+    return field.length > 0
+        && field[0] == '"'
+        && QUOTED.matcher(new String(field, ISO_8859_1)).matches();
+  }
+
+  /** Whether a spreadsheet would have had to quote it; a plain string of JSON is not. */
+  static boolean isQuotedForCause(byte[] field) {
+    return isQuoted(field) && !NEEDLESSLY_QUOTED.matcher(new String(field, ISO_8859_1)).matches();
   }
 
   static int indexOf(byte[] line, char wanted) {
@@ -52,17 +71,39 @@ public final class TsvText {
     return -1;
   }
 
-  /** As {@link #write}, and so that the line is not taken for the start of gzip or UTF-16. */
-  public static void writeKey(OutputStream out, byte[] key) throws IOException {
-    ByteArrayOutputStream escaped = new ByteArrayOutputStream(key.length);
-    write(escaped, key);
-    byte[] text = escaped.toByteArray();
-    if (!PlainText.isReserved(text)) {
-      out.write(text);
-    } else {
-      out.write(("\\x" + HexFormat.of().toHexDigits(key[0])).getBytes(ISO_8859_1));
-      write(out, Arrays.copyOfRange(key, 1, key.length));
-    }
+  /**
+   * Writes a line that loads as these bytes without any option: it is UTF-8, and is not taken for
+   * quoting, a header, a title or the start of another format.
+   *
+   * @param top whether it is the first of several
+   */
+  public static void writeRecord(OutputStream out, byte[] key, byte[] value, boolean top)
+      throws IOException {
+    byte[] keyText = escaped(key);
+    byte[] valueText = escaped(value);
+    boolean misleads =
+        PlainText.isReserved(keyText)
+            || isQuoted(keyText)
+            || (top && TopRows.misleads(new String(keyText, UTF_8), new String(valueText, UTF_8)));
+    out.write(misleads ? spelledOut(key) : keyText);
+    out.write('\t');
+    out.write(isQuotedForCause(valueText) ? spelledOut(value) : valueText);
+    out.write('\n');
+  }
+
+  /** With an escape for its first byte. */
+  private static byte[] spelledOut(byte[] field) throws IOException {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    text.write(HEX_ESCAPES.formatHex(field, 0, 1).getBytes(ISO_8859_1));
+    text.write(escaped(Arrays.copyOfRange(field, 1, field.length)));
+    return text.toByteArray();
+  }
+
+  private static byte[] escaped(byte[] field) throws IOException {
+    ByteArrayOutputStream text = new ByteArrayOutputStream(field.length);
+    write(text, field);
+    byte[] bytes = text.toByteArray();
+    return ByteText.isUtf8(field) ? bytes : ByteText.printable(bytes).getBytes(UTF_8);
   }
 
   /** Writes a key or a value so that {@link #parse} reads the same bytes. */

@@ -8,7 +8,6 @@ import io.silkkv.ops.base.OpsException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ class BulkLoaderTest {
   private final Map<String, String> store = new ConcurrentSkipListMap<>();
   private final List<Long> skippedLines = new ArrayList<>();
 
-  private CompletableFuture<Void> putAtOnce(byte[] key, byte[] value, Instant expiresAt) {
+  private CompletableFuture<Void> putAtOnce(byte[] key, byte[] value, Expiry expiry) {
     String text = new String(key, StandardCharsets.UTF_8);
     if (text.equals("huge")) {
       return CompletableFuture.failedFuture(new RefusedRecordException("key is too large"));
@@ -100,7 +99,7 @@ class BulkLoaderTest {
   void acknowledgementsOutOfOrderCountOnlyUpToTheFirstGap() throws Exception {
     List<CompletableFuture<Void>> puts = new ArrayList<>();
     RecordSink sink =
-        (key, value, expiresAt) -> {
+        (key, value, expiry) -> {
           CompletableFuture<Void> put = new CompletableFuture<>();
           synchronized (puts) {
             puts.add(put);
@@ -136,7 +135,7 @@ class BulkLoaderTest {
     AtomicInteger all = new AtomicInteger();
     AtomicInteger worst = new AtomicInteger();
     RecordSink sink =
-        (key, value, expiresAt) -> {
+        (key, value, expiry) -> {
           String text = new String(key, StandardCharsets.UTF_8);
           AtomicInteger mine = perKey.computeIfAbsent(text, k -> new AtomicInteger());
           assertThat(mine.incrementAndGet()).isEqualTo(1);

@@ -16,8 +16,12 @@ import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.io.input.CircularInputStream;
@@ -32,7 +36,8 @@ class SavedFilesTest {
   private static final String SECOND = "{\"key\":\"p/2\",\"value\":\"\"}";
   private static final List<String> SAME_RECORDS =
       List.of(
-          "p/1\tgrün 🌲\np/2\t",
+          "p/1\tgrün 🌲\np/2\t\n",
+          "p/1\tgrün 🌲\t\t\np/2\t\t\t",
           "\np/1\tgrün 🌲\n  \n\t\t\np/2\t\n\u001a",
           "p/1,grün 🌲\np/2,\n",
           "\"p/1\";\"grün 🌲\";;\n;;;\n\np/2;;;\n\u001a",
@@ -125,8 +130,8 @@ class SavedFilesTest {
   void aKeyThatLooksLikeUtf16OnceEscapedIsReadBack() throws IOException {
     byte[] key = {0, 'A', 0, '\t'};
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    TsvText.writeKey(file, key);
-    assertThat(read(file.toString(ISO_8859_1) + "\t\0,x\n"))
+    TsvText.writeRecord(file, key, "\0,x".getBytes(UTF_8), false);
+    assertThat(read(file.toString(ISO_8859_1)))
         .containsExactly(ByteText.printable(key) + "=\\x00,x");
   }
 
@@ -166,18 +171,26 @@ class SavedFilesTest {
             "\n",
             "\\",
             "\32",
+            "#",
+            "\374",
+            "key",
+            "value",
+            "price",
+            "REDIS0010\372",
+            "<?xml ",
             "k");
     Random random = new Random(1);
     for (int round = 0; round < 10_000; round++) {
       ByteArrayOutputStream file = new ByteArrayOutputStream();
       List<String> written = new ArrayList<>();
+      Comparator<byte[]> order = Arrays::compareUnsigned;
+      Set<byte[]> keys = new TreeSet<>(random.nextBoolean() ? order : order.reversed());
       for (int left = random.nextInt(3); left >= 0; left--) {
-        byte[] key = join(pieces, 1 + random.nextInt(3), random);
+        keys.add(join(pieces, 1 + random.nextInt(3), random));
+      }
+      for (byte[] key : keys) {
         byte[] value = join(pieces, random.nextInt(3), random);
-        TsvText.writeKey(file, key);
-        file.write('\t');
-        TsvText.write(file, value);
-        file.write('\n');
+        TsvText.writeRecord(file, key, value, written.isEmpty() && keys.size() > 1);
         written.add(ByteText.printable(key) + "=" + ByteText.printable(value));
       }
       assertThat(read(file.toString(ISO_8859_1))).isEqualTo(written);
@@ -226,24 +239,12 @@ class SavedFilesTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "'key\tvalue'|key=value|--header",
-        "name,town|name=town|--header",
-        "'name\ttown'|name=town|--header",
-        "'Report 2024\t\n\t\na\t1'|Report 2024=|--skip-lines 2",
-        "'Report;;\na;1'|Report=|--skip-lines 1",
         "'7\ta\n8\tb\n7\tc'|7=a|1 record repeats an earlier key, first '7' on line 3",
         "'7,a\n7,b\n7,c'|7=a|2 records repeat",
         "[{\"key\":7,\"value\":1},{\"key\":7,\"value\":2}]|7=1|1 record repeats",
-        "{\"key\":7,\"value\":1,\"ttl_millis\":5,\"version\":2}|7=1|TTLs are not loaded",
-        "'a\t\"b\"'|a=\"b\"|--format csv",
-        "'\374\t1\n\375\t2'|\\xfc=1|not UTF-8",
-        "'a\t1\t2'|'a=1\t2'|--value-column",
-        "a, 1|a= 1|spaces",
-        "a;1,5|a=1,5|--delimiter",
-        "'a,\"1\r\n2\"\r\n'|'a=1\n2'|--keep-cr",
-        "{\"kvs\":[{\"key\":\"YQ==\"}],\"more\":true}|a=|more keys"
+        "'a,\"1\r\n2\"\r\n'|'a=1\n2'|--keep-cr"
       })
-  void whatMayNotBeMeantIsLoadedWithOneNote(String text, String record, String note)
+  void repeatedKeysAndConvertedLineEndsAreLoadedWithOneNote(String text, String record, String note)
       throws IOException {
     assertThat(read(text)).first().isEqualTo(record);
     assertThat(notes).singleElement().asString().contains(note);
@@ -266,6 +267,34 @@ class SavedFilesTest {
       delimiter = '|',
       value = {
         "a,b,c|--key-column",
+        "'key\tvalue\nz\t1'|--header, or store it with --no-header",
+        "'sku\tprice\nsku/1\t10\n'|line 1: the first row (sku, price) may name",
+        "'nr\tort\n1\tUlm\n2\tBonn\n'|--no-header",
+        "'sku,Price (EUR)\nsku/1,10'|--no-header",
+        "'Report 2024\t\na\t1'|--skip-lines 1, or store it with --no-header",
+        "'Report\t\n\t\na\t1'|--skip-lines 2",
+        "'Report;;\na;1'|--skip-lines 1",
+        "'a/1\t\"b\"\r\n'|--format csv",
+        "'a/1\t\"b \"\"c\"\"\"\n'|--format csv",
+        "'a/1\t\"b\nc\"\n'|--format csv",
+        "'\"a\"\t1\n'|--format csv",
+        "'a\t1\nb\374\t2\n'|line 2: its bytes are not UTF-8",
+        "'a/1,K\366ln'|--encoding",
+        "'a\t1\t2'|--value-column",
+        "'a\t1\r2\nb\t3\n'|--keep-cr",
+        "a, 1|--trim",
+        "a ,1|--trim",
+        "a;1,5|--delimiter",
+        "'key,value,ttl\na,1,60'|ttl_millis",
+        "'a\t123\nb\t456\nc\t7'|line 3: it has no line end",
+        "{\"kvs\":[{\"key\":\"YQ==\"}],\"more\":true}|more keys",
+        "{\"count\":2,\"kvs\":[{\"key\":\"YQ==\"}]}|more keys",
+        "{\"kvs\":[{\"key\":\"YQ==\"},{\"key\":\"Yg==\"}]}|--keys-only",
+        "{\"kvs\":[{\"key\":\"YQ==\",\"lease\":7}]}|--lease-ttl",
+        "'REDIS0010\372\tredis-ver'|snapshot (RDB)",
+        "'*2\r\n$6\r\nSELECT'|Redis",
+        "'SQLite format 3\0,x'|another database",
+        "'\1\0\2\t3\nx'|NUL bytes",
         "'My report,\n,\nkey,value\na,1'|--skip-lines 2",
         "'a,1\nb,\"2\nc,3'|line 2 has a quoted field",
         "'[\n{\"key\":1,\"value\":1},]'|line 2 is not JSON: bad syntax",
@@ -280,6 +309,46 @@ class SavedFilesTest {
     assertThatThrownBy(() -> read(text))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "greeting\thello\nuser/1\tAda\n",
+        "key\tvalue\n",
+        "flag\t\nuser/1\tAda\n",
+        "a\t\"text\"\nb\t{\"c\":1}\n",
+        "\0\0\0\1\t\377\nb\t\374\n",
+        "a\tone\nb\tthree\nc\tfour"
+      })
+  void sortedTextNeedsNoEscapesAndNoOptions(String text) throws IOException {
+    assertThat(read(text))
+        .isEqualTo(
+            text.lines()
+                .map(line -> ByteText.printable(line.replace('\t', '=').getBytes(ISO_8859_1)))
+                .toList());
+  }
+
+  @Test
+  void aLargeDumpIsRefusedWhereverItsLastValueIsCut() {
+    String dump = "a\t\nb\t" + "x".repeat(5_000) + "\nc\t";
+    for (String rest : List.of("", "1", "123")) {
+      assertThatThrownBy(() -> read(dump + rest)).hasMessageContaining("cut short");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "'key,value\na,1\nkey,value'|3!a header below",
+        "'b\t1\na\t2\nkey\tvalue\n'|3!a header below",
+        "'key,value,ttl_millis\na,1,-1'|2!\"ttl_millis\" is not",
+        "{\"key\":1,\"value\":1,\"ttl_millis\":0}|1!\"ttl_millis\" is not",
+        "{\"key\":1,\"value\":1,\"ttl_millis\":1,\"expires_at\":2}|1!the TTL is given twice"
+      })
+  void aSingleRowThatIsNoRecordCanBePassedOver(String text, String reason) throws IOException {
+    assertThat(read(text)).last().asString().startsWith(reason);
   }
 
   @ParameterizedTest

@@ -326,7 +326,7 @@ class DataCommandsTest {
 
   @Test
   void aFileThatIsNamedAsCsvMayHaveTabsAndAHeader() throws IOException {
-    assertThat(run("load", Files.writeString(dir.resolve("a.csv"), "key\tvalue\na\t1\n")).err())
+    assertThat(run("load", Files.writeString(dir.resolve("a.csv"), "key\tvalue\na\t\"1\"\n")).err())
         .doesNotContain("silkkv:");
     assertThat(stored()).isEqualTo("a\t1\n");
   }

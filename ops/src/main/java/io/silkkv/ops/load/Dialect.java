@@ -62,16 +62,14 @@ public record Dialect(
     public static final Columns UNCHOSEN = new Columns(null, null, null);
   }
 
-  /** Nothing is said but the format. */
-  public static Dialect of(LoadFormat format) {
-    Meaning unsaid = new Meaning(false, false, false, null);
-    return new Dialect(format, null, 0, Header.UNKNOWN, Fields.USUAL, unsaid, Columns.UNCHOSEN);
-  }
-
-  /** For a file that a program wrote: every row is data, as it stands. */
-  static Dialect verbatim(LoadFormat format) {
-    Meaning data = new Meaning(false, true, false, null);
-    Header header = format == LoadFormat.TSV ? Header.ABSENT : Header.UNKNOWN;
-    return new Dialect(format, null, 0, header, Fields.USUAL, data, Columns.UNCHOSEN);
+  /**
+   * Nothing is said but the format.
+   *
+   * @param verbatim whether a program wrote the file, so that every line of TSV is data as it stands
+   */
+  static Dialect of(LoadFormat format, boolean verbatim) {
+    Meaning meaning = new Meaning(false, verbatim, false, null);
+    Header header = verbatim && format == LoadFormat.TSV ? Header.ABSENT : Header.UNKNOWN;
+    return new Dialect(format, null, 0, header, Fields.USUAL, meaning, Columns.UNCHOSEN);
   }
 }

@@ -30,7 +30,7 @@ public final class LoadReader implements Closeable {
 
   /** A reader for a file that a program wrote, in which nothing is doubtful. */
   public LoadReader(InputStream in, LoadFormat format) throws IOException {
-    this(in, Dialect.verbatim(format), note -> {});
+    this(in, Dialect.of(format, /* verbatim= */ true), note -> {});
   }
 
   /**
@@ -85,7 +85,10 @@ public final class LoadReader implements Closeable {
 
   private LoadFormat detectedFormat() throws IOException {
     LoadFormat found = LoadFormat.ofContent(text);
-    return found == LoadFormat.TSV && !dialect.columns().equals(Dialect.Columns.UNCHOSEN)
+    boolean isTable =
+        !dialect.columns().equals(Dialect.Columns.UNCHOSEN)
+            || (dialect.header() == Dialect.Header.LIKELY && TopRows.beginsWithUsualHeader(text));
+    return found == LoadFormat.TSV && isTable
         ? LoadFormat.CSV
         : found;
   }

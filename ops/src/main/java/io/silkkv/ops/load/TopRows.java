@@ -73,16 +73,16 @@ final class TopRows {
         && PROSE.matcher(line).matches();
   }
 
-  /** A single word is a title only where it is out of order. */
+  /** A single word in lower case is a title only where it is out of order. */
   private static boolean isWordyTitle(String line) {
-    return isTitle(line) && (line.contains(" ") || line.contains("#"));
+    return isTitle(line) && (line.contains(" ") || line.contains("#") || Character.isUpperCase(line.charAt(0)));
   }
 
   /** Refuses a first row of CSV whose cells might all name columns. */
   static void checkHeader(List<String> cells) throws DoubtException {
     if (namesValues(cells)
         || (CsvLayout.filled(cells) > 1
-            && cells.stream().allMatch(cell -> cell.isEmpty() || NAME.matcher(cell).matches()))) {
+            && cells.stream().allMatch(cell -> cell.isBlank() || NAME.matcher(cell.strip()).matches()))) {
       throw new DoubtException(
           "the first row ("
               + show(cells)
@@ -99,12 +99,12 @@ final class TopRows {
 
   private static boolean namesValues(List<String> cells) {
     return cells.size() > 1
-        && NAME.matcher(cells.get(0)).matches()
-        && VALUE_NAME.matcher(cells.get(1)).matches();
+        && NAME.matcher(cells.get(0).strip()).matches()
+        && VALUE_NAME.matcher(cells.get(1).strip()).matches();
   }
 
-  static boolean isUsualHeader(List<String> cells) {
-    return String.join("\t", cells).equalsIgnoreCase("key\tvalue");
+  static boolean beginsWithUsualHeader(PlainText text) {
+    return text.head().lines().limit(1).anyMatch(USUAL_HEADER.asMatchPredicate());
   }
 
   /** Whether sorted TSV that begins with these fields would be refused. */

@@ -44,12 +44,7 @@ final class TsvLines implements LineRecords.Parser {
     boolean first = atTop;
     atTop = false;
     if (first && mayHaveHeader()) {
-      List<String> cells = List.of(new String(line, UTF_8).split("\t", 3));
-      if (dialect.header() == Dialect.Header.LIKELY && TopRows.isUsualHeader(cells)) {
-        header = line;
-        return null;
-      }
-      TopRows.checkHeader(cells, likeness);
+      TopRows.checkHeader(List.of(new String(line, UTF_8).split("\t", 3)), likeness);
     }
     if (!verbatim && tab > 0) {
       checkWhole(line.length, line.length - tab - 1, first, ended);

@@ -30,7 +30,7 @@ class PackedFilesTest {
   }
 
   private static String unpack(byte[] packed) throws IOException {
-    Dialect dialect = Dialect.of(LoadFormat.AUTO);
+    Dialect dialect = Dialect.of(LoadFormat.AUTO, false);
     try (InputStream in = PlainText.of(new ByteArrayInputStream(packed), dialect).bytes()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }

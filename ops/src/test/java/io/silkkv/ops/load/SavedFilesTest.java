@@ -54,7 +54,7 @@ class SavedFilesTest {
 
   private List<String> read(InputStream in) throws IOException {
     List<String> records = new ArrayList<>();
-    try (LoadReader reader = new LoadReader(in, Dialect.of(LoadFormat.AUTO), notes::add)) {
+    try (LoadReader reader = new LoadReader(in, Dialect.of(LoadFormat.AUTO, false), notes::add)) {
       for (LoadLine line = reader.next(); line != null; line = reader.next()) {
         records.add(
             line instanceof LoadLine.Entry entry
@@ -176,6 +176,7 @@ class SavedFilesTest {
             "key",
             "value",
             "price",
+            "Title",
             "REDIS0010\372",
             "<?xml ",
             "k");
@@ -273,6 +274,8 @@ class SavedFilesTest {
         "'sku,Price (EUR)\nsku/1,10'|--no-header",
         "'Report 2024\t\na\t1'|--skip-lines 1, or store it with --no-header",
         "'Report\t\n\t\na\t1'|--skip-lines 2",
+        "'Values\t\na\t1\n'|--skip-lines 1",
+        "' id \t name \nx\t1\n'|--header",
         "'Report;;\na;1'|--skip-lines 1",
         "'a/1\t\"b\"\r\n'|--format csv",
         "'a/1\t\"b \"\"c\"\"\"\n'|--format csv",

@@ -65,7 +65,8 @@ public record Dialect(
   /**
    * Nothing is said but the format.
    *
-   * @param verbatim whether a program wrote the file, so that every line of TSV is data as it stands
+   * @param verbatim whether a program wrote the file, so that every line of TSV is data as it
+   *     stands
    */
   static Dialect of(LoadFormat format, boolean verbatim) {
     Meaning meaning = new Meaning(false, verbatim, false, null);

@@ -88,9 +88,7 @@ public final class LoadReader implements Closeable {
     boolean isTable =
         !dialect.columns().equals(Dialect.Columns.UNCHOSEN)
             || (dialect.header() == Dialect.Header.LIKELY && TopRows.beginsWithUsualHeader(text));
-    return found == LoadFormat.TSV && isTable
-        ? LoadFormat.CSV
-        : found;
+    return found == LoadFormat.TSV && isTable ? LoadFormat.CSV : found;
   }
 
   /**

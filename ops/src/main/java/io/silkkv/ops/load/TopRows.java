@@ -75,14 +75,16 @@ final class TopRows {
 
   /** A single word in lower case is a title only where it is out of order. */
   private static boolean isWordyTitle(String line) {
-    return isTitle(line) && (line.contains(" ") || line.contains("#") || Character.isUpperCase(line.charAt(0)));
+    return isTitle(line)
+        && (line.contains(" ") || line.contains("#") || Character.isUpperCase(line.charAt(0)));
   }
 
   /** Refuses a first row of CSV whose cells might all name columns. */
   static void checkHeader(List<String> cells) throws DoubtException {
     if (namesValues(cells)
         || (CsvLayout.filled(cells) > 1
-            && cells.stream().allMatch(cell -> cell.isBlank() || NAME.matcher(cell.strip()).matches()))) {
+            && cells.stream()
+                .allMatch(cell -> cell.isBlank() || NAME.matcher(cell.strip()).matches()))) {
       throw new DoubtException(
           "the first row ("
               + show(cells)

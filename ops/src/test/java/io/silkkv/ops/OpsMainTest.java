@@ -144,7 +144,7 @@ class OpsMainTest {
     "shard list",
     "shard split 2 k",
     "drain n1",
-    "load --format tsv pom.xml",
+    "load --format tsv README.md",
     "kv put --deadline 0.1 k v",
     "kv get --deadline 0.5 k",
     "digest --deadline 0.5"

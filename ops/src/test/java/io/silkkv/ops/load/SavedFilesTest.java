@@ -136,6 +136,11 @@ class SavedFilesTest {
   }
 
   @Test
+  void aBinaryFileOfAnUnknownKindIsRefused() {
+    assertThatThrownBy(() -> read("x\0y\t3\nz")).hasMessageContaining("NUL bytes");
+  }
+
+  @Test
   void aTarArchiveIsRefused() {
     assertThatThrownBy(() -> read("a.tsv" + "\0".repeat(252) + "ustar\0a\t1\n"))
         .hasMessageContaining("unpack it");
@@ -297,7 +302,6 @@ class SavedFilesTest {
         "'REDIS0010\372\tredis-ver'|snapshot (RDB)",
         "'*2\r\n$6\r\nSELECT'|Redis",
         "'SQLite format 3\0,x'|another database",
-        "'x\0y\t3\nz'|NUL bytes",
         "'My report,\n,\nkey,value\na,1'|--skip-lines 2",
         "'a,1\nb,\"2\nc,3'|line 2 has a quoted field",
         "'[\n{\"key\":1,\"value\":1},]'|line 2 is not JSON: bad syntax",

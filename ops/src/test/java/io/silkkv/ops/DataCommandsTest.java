@@ -175,12 +175,10 @@ class DataCommandsTest {
         "-Very",
         "-----BEGIN",
         "-- a",
-        "\"a\"",
         "${sys:user.dir}",
         "_NULL_",
         "get",
-        "東京",
-        "a\udcff"
+        "東京"
       })
   void keysAndValuesArriveAsTyped(String text) {
     assertThat(run("kv put", text, text).err()).isEmpty();
@@ -198,6 +196,32 @@ class DataCommandsTest {
   }
 
   @Test
+  void startAndEndOnlyNarrowAPrefix() {
+    Stream.of("a", "b1", "b2", "c").forEach(key -> run("kv put", key, "1"));
+    String keys = "kv scan --keys-only --prefix b";
+    assertThat(run(keys, "--start", "a", "--end", "").out()).isEqualTo("b1\nb2\n");
+    assertThat(run(keys, "--start", "b2", "--end", "z").out()).isEqualTo("b2\n");
+    assertThat(run(keys, "--start", "c")).isEqualTo(new Result(0, "", ""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kv put k v --if-version 0", "kv txn if-version k 0 put k v"})
+  void versionZeroIsThatOfAnAbsentKey(String command) {
+    assertThat(run(command).exitCode()).isZero();
+    assertThat(run(command).exitCode()).isEqualTo(ExitCode.NOT_FOUND);
+    assertThat(stored()).isEqualTo("k\tv\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kv put k v", "kv incr k", "kv touch k"})
+  void aTtlThatMayBeMonthsIsRefused(String command) {
+    Result result = run(command + " --ttl 6M");
+    assertThat(result.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(result.err()).contains("'6M' may count months or minutes");
+    assertThat(stored()).isEmpty();
+  }
+
+  @Test
   void controlBytesAreEscapedOnATerminalOnly() {
     run("kv put", "ä\7", "\33[m\n");
     assertThat(stored()).isEqualTo("ä\7\t\33[m\\n\n");
@@ -208,12 +232,17 @@ class DataCommandsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true,y,0,[y/N]", "true,n,2,[y/N]", "true,'',2,[y/N]", "false,n,0,warning"})
-  void deletingAllKeysAsksAPersonAndWarnsAScript(
+  @CsvSource({"true,y,0,[y/N]", "true,n,2,[y/N]", "true,'',2,[y/N]", "false,y,2,add --yes"})
+  void deletingAllKeysAsksAPersonAndRefusesAScript(
       boolean person, String answer, int exitCode, String told) {
     terminal = person;
     input = answer;
-    for (List<String> all : List.of(List.of("--prefix", ""), List.of("--range", "", ""))) {
+    for (List<String> all :
+        List.of(
+            List.of("--prefix", ""),
+            List.of("--range", "", ""),
+            List.of("--range", "", "z"),
+            List.of("--range", "a", ""))) {
       run("kv put", "k", "v");
       Result result = run("kv del", all.toArray());
       assertThat(result.exitCode()).isEqualTo(exitCode);
@@ -244,6 +273,9 @@ class DataCommandsTest {
         "--hex|'61\t6263'|'a\tbc'",
         "--header|'id\tname\na\t1'|'a\t1'",
         "--key-column id --value-column n|{\"count\":1,\"id\":\"a\",\"key\":0,\"n\":2}|'a\t2'",
+        "--trim|' a , \" 1\" '|'a\t 1'",
+        "--verbatim|'a , 1'|'a \t 1'",
+        "--verbatim|'a\374\t\"1\"\t2\t'|'a\\xfc\t\"1\"\\t2\\t'",
         "--no-header|key,value|'key\tvalue'",
         "--no-escapes|'a\tD:\\new'|'a\tD:\\\\new'",
         "--keep-cr|'a\t1\r\n'|'a\t1\\r'",
@@ -294,7 +326,7 @@ class DataCommandsTest {
 
   @Test
   void aFileThatIsNamedAsCsvMayHaveTabsAndAHeader() throws IOException {
-    assertThat(run("load", Files.writeString(dir.resolve("a.csv"), "key\tvalue\na\t1\n")).err())
+    assertThat(run("load", Files.writeString(dir.resolve("a.csv"), "key\tvalue\na\t\"1\"\n")).err())
         .doesNotContain("silkkv:");
     assertThat(stored()).isEqualTo("a\t1\n");
   }
@@ -310,8 +342,49 @@ class DataCommandsTest {
     input = new String(ByteText.encode(run("kv scan --json" + hex).out()), ISO_8859_1);
     deleteAll();
 
-    assertThat(run("load" + hex, "-").err()).contains("TTLs are not loaded");
+    assertThat(run("load" + hex, "-").err()).doesNotContain("silkkv:");
     assertThat(stored()).isEqualTo(before);
+    assertThat(run("kv get --json", "\uFEFFb").out()).contains("ttl_millis");
+  }
+
+  @Test
+  void loadReadsWhatAScanWritesThoughItLooksLikeASpreadsheet() {
+    run("kv put", "sku", "price");
+    run("kv put", "t\udcf6", "\"The \"\"Big\"\" One\"");
+    run("kv put", "u", "\"plain\"");
+    String digest = run("digest").out();
+    input = stored();
+    assertThat(input)
+        .isEqualTo("\\x73ku\tprice\nt\\xf6\t\\x22The \"\"Big\"\" One\"\nu\t\"plain\"\n");
+    deleteAll();
+
+    assertThat(run("load -").exitCode()).isZero();
+    assertThat(run("digest").out()).isEqualTo(digest);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "-|'key,value,ttl_millis\na,1,\nb,2,3600000'",
+        "- --lease-ttl 1h|{\"kvs\":[{\"key\":\"YQ==\",\"value\":\"MQ==\",\"lease\":0},{\"key\":\"Yg==\",\"lease\":7}]}"
+      })
+  void aKeyKeepsItsTtl(String options, String text) {
+    input = text;
+    assertThat(run("load " + options).exitCode()).isZero();
+    assertThat(run("kv get --json a").out()).contains("value").doesNotContain("ttl_millis");
+    assertThat(run("kv get --json b").out()).contains("ttl_millis");
+  }
+
+  @Test
+  void nothingOfADoubtfulFileIsStoredEvenWhenLinesMayBeSkipped() throws IOException {
+    input = "a\t1\nb\t2\t3\n";
+    for (Object file : List.of("-", Files.writeString(dir.resolve("a.tsv"), input))) {
+      Result result = run("load --on-error skip", file);
+      assertThat(result.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+      assertThat(result.err()).contains("line 2", "--value-column", "--verbatim");
+      assertThat(stored()).isEmpty();
+    }
   }
 
   @ParameterizedTest

@@ -96,7 +96,7 @@ class OpsMainTest {
         "kv put --hex k v|is not an even number of hex digits",
         "kv get --endpoint nonsense k|--endpoint: ",
         "kv get --deadline -1 k|--deadline is -1.0 seconds",
-        "kv scan --prefix a --start b|--prefix names a range already",
+        "kv scan --start a --end=|--end is empty",
         "kv scan --limit -1|--limit must be 0 or more but is -1",
         "load|Missing required parameter: 'FILE'",
         "load /nowhere/x.tsv|load file /nowhere/x.tsv does not exist",
@@ -144,7 +144,7 @@ class OpsMainTest {
     "shard list",
     "shard split 2 k",
     "drain n1",
-    "load --format tsv pom.xml",
+    "load --format tsv README.md",
     "kv put --deadline 0.1 k v",
     "kv get --deadline 0.5 k",
     "digest --deadline 0.5"

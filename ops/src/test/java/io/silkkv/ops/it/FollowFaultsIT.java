@@ -103,7 +103,7 @@ class FollowFaultsIT {
           .hasSize(1);
 
       String digest = cluster.digest().hex();
-      cluster.client().deletePrefix("");
+      cluster.client().deleteAll();
       Invocation.run(s3.environment(), "restore", store, cluster, keyFile, "--at=latest")
           .ends(0, "restored");
       assertThat(cluster.digest().hex()).isEqualTo(digest);

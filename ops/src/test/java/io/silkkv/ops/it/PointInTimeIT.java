@@ -378,11 +378,11 @@ class PointInTimeIT {
         .containsPattern("last_restore_point\": ?[^ n]");
     silkkv(words.apply(lines.get(1)).toArray()).ends(0, "restorable");
     for (String restore : lines.subList(2, lines.size())) {
-      client.deletePrefix("");
+      client.deleteAll();
       silkkv(Stream.concat(words.apply(restore), Stream.of(live, "-y")).toArray())
           .ends(0, "restore point");
     }
-    client.deletePrefix("");
+    client.deleteAll();
   }
 
   @Test

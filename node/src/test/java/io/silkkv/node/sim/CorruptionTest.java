@@ -30,6 +30,7 @@ import io.silkkv.v1.MergeShardsRequest;
 import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.WriteRequest;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,13 +57,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CorruptionTest {
   private static final Duration LIMIT = Duration.ofMinutes(10);
   private static final int KEYS = 12;
+  private static final Pattern LOSS = Pattern.compile("run the commands in (\\S+)");
   private static final Pattern ADVICE = Pattern.compile("kv del --hex --range (\\w+) (\\w+)");
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
   private final Map<String, ByteString> values = new TreeMap<>();
   private final Map<String, Long> versions = new TreeMap<>();
-  private final List<MatchResult> advice = new ArrayList<>();
+  private final List<Path> adviceFiles = new ArrayList<>();
   private World world;
   private SimulatedCluster cluster;
   private ProductLog log;
@@ -72,7 +74,10 @@ class CorruptionTest {
     world =
         new World(
             seeded.random().nextLong(),
-            line -> ADVICE.matcher(line).results().forEach(advice::add));
+            line ->
+                LOSS.matcher(line)
+                    .results()
+                    .forEach(loss -> adviceFiles.add(Path.of(loss.group(1)))));
     log = new ProductLog(world, true);
     EngineOptions engine =
         EngineOptions.DEFAULTS.toBuilder()
@@ -145,7 +150,7 @@ class CorruptionTest {
 
   @ParameterizedTest
   @CsvSource({"1, true", "1, false", "3, true", "3, false"})
-  void aValueThatIsBadEverywhereIsGivenUpByTheLoggedCommand(int nodes, boolean blobs) {
+  void aValueThatIsBadEverywhereIsGivenUpByTheAdvisedCommand(int nodes, boolean blobs) {
     start(nodes, blobs);
     cluster.nodes.forEach(node -> spoil(node, key(5)));
     readOn(0, key(5));
@@ -226,13 +231,21 @@ class CorruptionTest {
     rot.flip(Collections.max(rot.tables(child.shardId())), 3);
     child.damaged(new CorruptionException("a table", 0, "has rotted"));
 
-    await(() -> !advice.isEmpty());
-    assertThat(ByteString.fromHex(advice.get(0).group(1)).toStringUtf8())
-        .isGreaterThanOrEqualTo(key(6));
+    await(() -> !adviceFiles.isEmpty());
+    assertThat(ByteString.fromHex(advice().group(1)).toStringUtf8()).isGreaterThanOrEqualTo(key(6));
     followAdvice();
 
     values.keySet().removeIf(key -> key.compareTo(key(6)) >= 0);
     assertHealed();
+  }
+
+  private MatchResult advice() {
+    byte[] commands = cluster.nodes.get(0).rot().read(adviceFiles.get(0));
+    return ADVICE
+        .matcher(new String(commands, StandardCharsets.US_ASCII))
+        .results()
+        .findFirst()
+        .orElseThrow();
   }
 
   private void followAdvice() {
@@ -240,8 +253,8 @@ class CorruptionTest {
     delete
         .addMutationsBuilder()
         .getDeleteRangeBuilder()
-        .setStart(ByteString.fromHex(advice.get(0).group(1)))
-        .setEnd(ByteString.fromHex(advice.get(0).group(2)));
+        .setStart(ByteString.fromHex(advice().group(1)))
+        .setEnd(ByteString.fromHex(advice().group(2)));
     call(KvGrpc.getWriteMethod(), delete.build());
   }
 

@@ -5,7 +5,9 @@ import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.io.AtomicFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.LongPredicate;
 
@@ -43,6 +45,13 @@ public final class StoreRebuilds {
       end();
       throw failure;
     }
+  }
+
+  /** Replaces the file {@code lost-keys} beside the engine's directory, and returns its path. */
+  public Path noteLostKeys(String text) throws IOException {
+    Path file = swap.engine().resolveSibling("lost-keys");
+    new AtomicFile(setup.files(), file).write(text.getBytes(StandardCharsets.US_ASCII));
+    return file;
   }
 
   void end() throws IOException {

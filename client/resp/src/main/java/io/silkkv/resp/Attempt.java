@@ -69,7 +69,7 @@ final class Attempt {
         throw Refusal.tooManyKeys();
       }
       // A read is bound to look at its keys, and a script may act on a counter's value.
-      boolean looks = script != null || (jobs.size() == 1 && jobs.get(0).kind == Job.Kind.READ);
+      boolean looks = script != null || Fold.onlyRead(jobs);
       return looks ? read(keys) : playOn(Map.of());
     } catch (RuntimeException failure) {
       return CompletableFuture.failedFuture(failure);
@@ -87,7 +87,11 @@ final class Attempt {
 
   private CompletableFuture<Optional<List<Reply>>> read(List<String> wanted, boolean snapshot) {
     Reads reads = context.reads();
-    readApart = !snapshot && wanted.size() > 1;
+    boolean apart = !snapshot && wanted.size() > 1;
+    if (apart && Fold.onlyRead(jobs)) {
+      return reads.together(wanted, deadline).thenCompose(this::playOn);
+    }
+    readApart = apart;
     return (snapshot ? reads.snapshot(wanted, deadline) : reads.each(wanted))
         .thenCompose(this::playOn);
   }
@@ -159,10 +163,8 @@ final class Attempt {
     draft.checkNotRefused();
     List<String> changed = draft.changedKeys();
     if (changed.isEmpty()) {
-      // No commit will confirm that the jobs saw one moment, and only reads may pass each other.
-      return readApart && !Fold.onlyRead(jobs)
-          ? read(keys, true)
-          : CompletableFuture.completedFuture(Optional.of(replies));
+      // No commit will confirm that the jobs saw one moment.
+      return readApart ? read(keys, true) : CompletableFuture.completedFuture(Optional.of(replies));
     }
     conditional = draft.hasRead();
     return context

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the batches of all {@link Pipeline}s run. Each key has a queue, and a batch starts
  * when it is first in all of its own. It takes along the batches that wait for it, so a hot key
- * costs one round for all who wait. A read queues only behind its own connection's reads of the
- * same key, so that it never returns an older value than they do.
+ * costs one round for all who wait. Reads queue for no key.
  *
  * <p>The queues of writes only avoid conflicts: {@link Rounds} is atomic without them, as it must
  * be beside other gateways. They are bounded by {@link Connections}. Confined to the event loop.
@@ -26,14 +25,12 @@ final class KeyQueues {
   /** No round starts while those in flight may have this many calls to the cluster. */
   static final int MAX_CALLS = 2048;
 
-  private record ReadQueue(Object connection, String key) {}
-
   private static final class Batch {
     final List<Job> jobs;
     final Runnable ended;
 
-    /** The names of its queues: keys, or {@link ReadQueue}s. */
-    final List<Object> queues = new ArrayList<>(1);
+    /** The keys for which it queues. */
+    final List<String> queues;
 
     // Its direct neighbours in those queues.
     final List<Batch> ahead = new ArrayList<>();
@@ -45,6 +42,7 @@ final class KeyQueues {
     Batch(List<Job> jobs, Runnable ended) {
       this.jobs = jobs;
       this.ended = ended;
+      this.queues = jobs.get(0).kind == Job.Kind.READ ? List.of() : Fold.keysOf(jobs);
     }
 
     boolean isReady() {
@@ -55,7 +53,7 @@ final class KeyQueues {
   private final Function<List<Job>, CompletableFuture<Void>> rounds;
   private final Executor loop;
   private final LongSupplier nanos;
-  private final Map<Object, Batch> lastInQueue = new HashMap<>();
+  private final Map<String, Batch> lastInQueue = new HashMap<>();
   private final Deque<Batch> ready = new ArrayDeque<>();
   private int calls;
   private boolean scheduled;
@@ -71,16 +69,13 @@ final class KeyQueues {
   }
 
   /**
-   * @param jobs one read, or a {@link Fold} that begins with another kind of job
+   * @param jobs a {@link Fold} of reads, or one that begins with another kind of job
    * @param ended runs when they all have their replies, and never within this call
    */
   void submit(List<Job> jobs, Runnable ended) {
     var batch = new Batch(jobs, ended);
-    Job first = jobs.get(0);
-    for (String key : Fold.keysOf(jobs)) {
-      Object queue = first.kind == Job.Kind.READ ? new ReadQueue(first.connection, key) : key;
-      batch.queues.add(queue);
-      Batch last = lastInQueue.put(queue, batch);
+    for (String key : batch.queues) {
+      Batch last = lastInQueue.put(key, batch);
       if (last != null && !batch.ahead.contains(last)) {
         batch.ahead.add(last);
         last.behind.add(batch);
@@ -158,8 +153,7 @@ final class KeyQueues {
       round.forEach(this::leave);
       return;
     }
-    int keys = round.size() == 1 ? round.get(0).queues.size() : Fold.keysOf(jobs).size();
-    int weight = Math.min(keys, Fold.MAX_KEYS);
+    int weight = Math.min(Fold.keysOf(jobs).size(), Fold.MAX_KEYS);
     calls += weight;
     var unused =
         rounds

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
- * Keeps the jobs of one connection in order. Consecutive reads run concurrently. A write waits for
- * all earlier jobs, and all later jobs wait for it. To stay fast, it takes along the writes behind
- * it and the reads between them, and they all take effect at one moment.
+ * Keeps the jobs of one connection in order: it runs one {@link Fold} at a time, whose jobs all
+ * take effect at one moment. To stay fast, a read takes along the reads behind it, and a write the
+ * writes behind it and the reads between them.
  *
  * <p>Bounded by the {@link Connection}. Confined to the event loop.
  */
@@ -19,8 +20,7 @@ final class Pipeline {
   private final Executor loop;
   private final LongSupplier nanos;
   private final Deque<Job> waiting = new ArrayDeque<>();
-  private int reading;
-  private boolean writing;
+  private boolean running;
 
   /** When a job last made progress. A long pipeline must not time out in its middle. */
   private long progressNanos;
@@ -40,29 +40,35 @@ final class Pipeline {
   }
 
   private void advance() {
-    while (!writing && !waiting.isEmpty() && waiting.element().kind == Job.Kind.READ) {
-      reading++;
-      start(List.of(waiting.remove()));
-    }
-    if (!writing && reading == 0 && !waiting.isEmpty()) {
-      writing = true;
+    if (!running && !waiting.isEmpty()) {
+      running = true;
       // Not at once: the connection may have more commands to parse.
-      loop.execute(this::write);
+      loop.execute(waiting.element().kind == Job.Kind.READ ? this::read : this::write);
     }
   }
 
+  private void read() {
+    start(take(job -> job.kind == Job.Kind.READ));
+  }
+
   private void write() {
-    var fold = new Fold();
-    while (!waiting.isEmpty() && fold.add(List.of(waiting.element()))) {
-      waiting.remove();
-    }
-    List<Job> jobs = fold.jobs();
+    List<Job> jobs = take(job -> true);
     int end = jobs.size();
     // In the fold, a read becomes a condition that can fail. Those at its end can run afterwards.
     while (jobs.get(end - 1).kind == Job.Kind.READ) {
       waiting.addFirst(jobs.get(--end));
     }
     start(jobs.subList(0, end));
+  }
+
+  private List<Job> take(Predicate<Job> wanted) {
+    var fold = new Fold();
+    while (!waiting.isEmpty()
+        && wanted.test(waiting.element())
+        && fold.add(List.of(waiting.element()))) {
+      waiting.remove();
+    }
+    return fold.jobs();
   }
 
   private void start(List<Job> jobs) {
@@ -75,11 +81,7 @@ final class Pipeline {
   }
 
   private void ended(Job last) {
-    if (last.kind == Job.Kind.READ) {
-      reading--;
-    } else {
-      writing = false;
-    }
+    running = false;
     if (!waiting.isEmpty() && last.madeProgress()) {
       progressNanos = nanos.getAsLong();
     }

@@ -4,6 +4,7 @@ import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvEntry;
 import io.silkkv.router.Limits;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Reads the stored keys of a round. Each result has an entry for every key that was asked for.
@@ -20,6 +22,9 @@ import java.util.function.LongSupplier;
 final class Reads {
   /** Of the values that one round holds. */
   private static final long MAX_BYTES = Reply.MAX_BYTES;
+
+  /** So many of the largest values fit into a round. */
+  private static final int BATCH_KEYS = 16;
 
   private final AsyncKvClient client;
   private final LongSupplier nanos;
@@ -46,6 +51,41 @@ final class Reads {
         .thenApply(all -> values.byKey);
   }
 
+  /**
+   * Reads the keys of neighbouring commands twice. If none has changed, they all had these values
+   * between the two passes; else it takes a snapshot. A key that both passes miss counts as absent
+   * in between: to rule out that it came and went, a snapshot takes locks in the Raft log, which a
+   * cache cannot afford for each miss.
+   */
+  CompletableFuture<Map<String, Optional<KvEntry>>> together(List<String> keys, long deadline) {
+    // Sorted, a batch spans few shards.
+    List<String> sorted = keys.stream().sorted().toList();
+    return inBatches(sorted)
+        .thenApply(first -> sorted.stream().map(first::get).mapToLong(Values::version).toArray())
+        .thenCompose(
+            versions ->
+                inBatches(sorted)
+                    .thenCompose(
+                        second ->
+                            second.have(sorted, versions)
+                                ? CompletableFuture.completedFuture(second.byKey)
+                                : snapshot(keys, deadline)));
+  }
+
+  private CompletableFuture<Values> inBatches(List<String> keys) {
+    var values = new Values();
+    List<CompletableFuture<Void>> batches = new ArrayList<>();
+    for (int from = 0; from < keys.size(); from += BATCH_KEYS) {
+      List<String> batch = keys.subList(from, Math.min(from + BATCH_KEYS, keys.size()));
+      batches.add(
+          client
+              .batchGet(batch.stream().map(Bytes::of).toList())
+              .thenAccept(entries -> values.putAll(batch, entries)));
+    }
+    return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> values);
+  }
+
   /** Reads all keys as of one moment. */
   CompletableFuture<Map<String, Optional<KvEntry>>> snapshot(List<String> keys, long deadline) {
     return inOneCall(keys)
@@ -67,9 +107,7 @@ final class Reads {
         .thenApply(
             entries -> {
               var values = new Values();
-              for (int i = 0; i < keys.size(); i++) {
-                values.put(keys.get(i), entries.get(i));
-              }
+              values.putAll(keys, entries);
               return values;
             });
   }
@@ -84,6 +122,19 @@ final class Reads {
         throw Refusal.tooMuchToRead(MAX_BYTES);
       }
       byKey.put(key, entry);
+    }
+
+    void putAll(List<String> keys, List<Optional<KvEntry>> entries) {
+      for (int i = 0; i < keys.size(); i++) {
+        put(keys.get(i), entries.get(i));
+      }
+    }
+
+    /** Whether the keys are known to have these versions. */
+    boolean have(List<String> keys, long[] versions) {
+      return IntStream.range(0, versions.length)
+          .allMatch(
+              i -> versions[i] != Draft.UNVERSIONED && versions[i] == version(get(keys.get(i))));
     }
 
     Optional<KvEntry> get(String key) {

@@ -74,7 +74,7 @@ public final class RespServerBuilder {
 
   /**
    * Whether the commands of a connection run one by one; default false. Then consecutive reads run
-   * concurrently, and consecutive writes share a commit.
+   * together, and consecutive writes share a commit.
    */
   public RespServerBuilder serial(boolean oneByOne) {
     serial = oneByOne;

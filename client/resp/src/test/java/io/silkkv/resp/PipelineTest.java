@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -37,16 +36,12 @@ class PipelineTest {
     var unused = connection.submit(job).thenRun(() -> unanswered.remove(job));
   }
 
-  /** Checks that no job overtakes an earlier one of its connection, except reads of other keys. */
+  /** Checks that no job overtakes an earlier one of its connection. */
   private CompletableFuture<Void> start(List<Job> jobs) {
     for (Job job : jobs) {
       assertThat(job.kind != Job.Kind.WATCH || jobs.size() == 1).isTrue();
       for (Job earlier : unanswered.subList(0, unanswered.indexOf(job))) {
-        boolean independent =
-            job.kind == Job.Kind.READ
-                && earlier.kind == Job.Kind.READ
-                && Collections.disjoint(job.keys, earlier.keys);
-        if (earlier.connection == job.connection && !independent) {
+        if (earlier.connection == job.connection) {
           assertThat(jobs.indexOf(earlier)).isBetween(0, jobs.indexOf(job));
         }
       }
@@ -82,12 +77,23 @@ class PipelineTest {
       send(connection, kinds.charAt(i) == 'r' ? Job.Kind.READ : Job.Kind.WRITE, "k" + i);
     }
 
-    assertThat(rounds()).containsExactly(1, 1);
-    end(1);
+    assertThat(rounds()).containsExactly(2);
     end(0);
     assertThat(rounds()).containsExactly(4);
     end(0);
-    assertThat(rounds()).containsExactly(1, 1);
+    assertThat(rounds()).containsExactly(2);
+  }
+
+  @Test
+  void readsWaitForThoseUnderWayAndThenShareARound() {
+    Pipeline connection = connect();
+    send(connection, Job.Kind.READ, "flag");
+    assertThat(rounds()).containsExactly(1);
+    send(connection, Job.Kind.READ, "a");
+    send(connection, Job.Kind.READ, "b");
+    assertThat(rounds()).containsExactly(1);
+    end(0);
+    assertThat(rounds()).containsExactly(2);
   }
 
   @Test

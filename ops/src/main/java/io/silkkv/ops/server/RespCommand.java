@@ -82,7 +82,7 @@ public final class RespCommand implements Callable<Integer> {
   @Option(
       names = "--serial",
       description =
-          "Run the pipelined commands of a connection one by one, even consecutive reads.")
+          "Run the pipelined commands of a connection one by one, so that none share a read or a commit.")
   private boolean serial;
 
   @Option(

@@ -10,6 +10,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.host.AcceptedLosses;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Locks.Held;
@@ -87,12 +88,23 @@ final class ClusterNodes implements Cluster {
   @Override
   public CompletableFuture<HistoryPage> read(String nodeId, long shardId, long after) {
     return nodeId.equals(self())
-        ? local.read(shardId, after)
+        ? local.read(shardId, after).thenApply(page -> withLoss(page, shardId))
         : call(
             nodeId,
             Link.BULK,
             HistoryGrpc.getReadMethod(),
             ReadHistoryRequest.newBuilder().setShardId(shardId).setAfter(after).build());
+  }
+
+  /** After the read: a replica has a loss's term before it has any record that follows the loss. */
+  private HistoryPage withLoss(HistoryPage page, long shardId) {
+    ShardReplica replica = node.server().replica(shardId);
+    String loss = replica == null ? "" : acceptedLoss(replica);
+    return loss.isEmpty() ? page : page.toBuilder().setAcceptedLoss(loss).build();
+  }
+
+  private static String acceptedLoss(ShardReplica replica) {
+    return AcceptedLosses.lastOf(replica.group().number(), replica.group().term()).orElse("");
   }
 
   @Override
@@ -181,6 +193,7 @@ final class ClusterNodes implements Cluster {
               Slice end = Objects.requireNonNullElse(replica.end(), Slice.EMPTY);
               return KeepHistoryResponse.newBuilder()
                   .setSequence(applied.version())
+                  .setAcceptedLoss(acceptedLoss(replica))
                   .setEnd(ByteString.copyFrom(end.toByteBuffer()))
                   .build();
             });

@@ -26,6 +26,9 @@ final class Feed {
 
   private int size;
 
+  /** An accepted loss that precedes the watches of all its parts; empty if none is known to. */
+  private String passedLoss = "";
+
   Feed(long shardId, long sequence) {
     this.shardId = shardId;
     this.sequence = sequence;
@@ -50,6 +53,7 @@ final class Feed {
         .computeIfAbsent(key, same -> new LinkedHashSet<>())
         .add(part);
     size++;
+    passedLoss = "";
   }
 
   void remove(Part part) {
@@ -69,6 +73,14 @@ final class Feed {
         .flatMap(byKey -> byKey.values().stream())
         .flatMap(Set::stream)
         .toList();
+  }
+
+  /** Ends the watches that began before an accepted loss; an empty name stands for none. */
+  void passLoss(String loss) {
+    if (!loss.isEmpty() && !loss.equals(passedLoss)) {
+      parts().forEach(part -> part.watch().passLoss(loss));
+      passedLoss = loss;
+    }
   }
 
   /** Gives its parts the next record. Some may leave. */

@@ -113,7 +113,8 @@ final class Feeds {
       }
       idle.add(this);
       if (outcome instanceof Search.Found found) {
-        take(found.records());
+        feed.passLoss(found.page().getAcceptedLoss());
+        take(found.page().getRecordsList());
       } else if (outcome instanceof Search.Failed failed) {
         feed.parts().forEach(part -> part.watch().fail(failed.error()));
         readers.remove(place(), this);

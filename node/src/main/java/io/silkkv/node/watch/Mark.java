@@ -2,5 +2,9 @@ package io.silkkv.node.watch;
 
 import io.silkkv.router.Shard;
 
-/** A sequence of a shard, from which on its replicas record its changes. */
-record Mark(Shard shard, long sequence) {}
+/**
+ * A sequence of a shard, from which on its replicas record its changes.
+ *
+ * @param acceptedLoss names the last loss that was accepted in its group; empty if there was none
+ */
+record Mark(Shard shard, long sequence, String acceptedLoss) {}

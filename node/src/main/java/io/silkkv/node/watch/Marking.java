@@ -125,7 +125,7 @@ final class Marking {
     } else if (!kept.getEnd().isEmpty() && KeyOrder.isBefore(kept.getEnd(), shard.end())) {
       retryLater(Reason.UNAVAILABLE, "shard " + shard.shardId() + " is being split");
     } else {
-      marks.put(shard.shardId(), new Mark(shard, kept.getSequence()));
+      marks.put(shard.shardId(), new Mark(shard, kept.getSequence(), kept.getAcceptedLoss()));
       stuckSinceNanos = nanoTime.getAsLong();
     }
     askMore();

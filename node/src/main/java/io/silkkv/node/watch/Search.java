@@ -7,7 +7,6 @@ import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.HistoryPage;
-import io.silkkv.v1.HistoryRecord;
 import io.silkkv.v1.Reason;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,8 +43,8 @@ final class Search {
   /** What asking the nodes brought. */
   sealed interface Outcome {}
 
-  /** Records that follow without a gap; none when nothing has happened. */
-  record Found(List<HistoryRecord> records) implements Outcome {}
+  /** Its records follow without a gap; there are none when nothing has happened. */
+  record Found(HistoryPage page) implements Outcome {}
 
   /** Ask again soon. */
   record NotYet() implements Outcome {}
@@ -121,7 +120,7 @@ final class Search {
       } else {
         source = node;
         failing = false;
-        then.accept(new Found(page.getRecordsList()));
+        then.accept(new Found(page));
       }
     }
 

@@ -21,11 +21,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** One watch of a client: its parts, and how they pass splits and merges. Watch thread only. */
 final class Watch {
+  private static final ErrorDetail LOSS_ACCEPTED =
+      KvErrors.refused(
+          Reason.HISTORY_LOST,
+          "a loss was accepted in a watched shard since the watch began; watch anew with a scan");
+
   private final long id;
   private final WatchCursor asked;
   private final WatchedKeys keys;
@@ -38,6 +45,9 @@ final class Watch {
 
   /** What a resumed watch has yet to reach before it has caught up. */
   private final Deque<Mark> goals = new ArrayDeque<>();
+
+  /** The accepted losses that precede it. Versions repeat after a loss, so any other ends it. */
+  private final Set<String> losses = new TreeSet<>();
 
   private boolean parked;
   private boolean ended;
@@ -76,7 +86,11 @@ final class Watch {
 
   /** Begins at the marks of its shards, or resumes and catches up with them. */
   void open(List<Mark> marks, ShardMap map) {
-    if (asked.getPositionsCount() == 0) {
+    List<String> accepted =
+        marks.stream().map(Mark::acceptedLoss).filter(loss -> !loss.isEmpty()).toList();
+    boolean resumes = asked.getPositionsCount() > 0;
+    losses.addAll(resumes ? asked.getAcceptedLossesList() : accepted);
+    if (!resumes) {
       for (Mark mark : marks) {
         ByteString end = KeyOrder.smallerEnd(mark.shard().end(), keys.end());
         add(
@@ -85,6 +99,9 @@ final class Watch {
             mark.shard().shardId(),
             mark.sequence());
       }
+    } else if (!losses.containsAll(accepted)) {
+      fail(LOSS_ACCEPTED);
+      return;
     } else if (asked.getRecoveries() != map.recoveries() || isAheadOf(marks)) {
       fail(
           KvErrors.refused(
@@ -106,9 +123,18 @@ final class Watch {
         asked.toBuilder()
             .setClusterId(UuidBytes.of(map.foundingId()))
             .setRecoveries(map.recoveries())
+            .clearAcceptedLosses()
+            .addAllAcceptedLosses(losses)
             .clearPositions();
     parts.values().forEach(part -> opened.addPositions(part.tell(part.sequence())));
     client.send(update().setOpened(opened).build());
+  }
+
+  /** Ends unless it began after an accepted loss. */
+  void passLoss(String loss) {
+    if (!losses.contains(loss)) {
+      fail(LOSS_ACCEPTED);
+    }
   }
 
   private boolean isAheadOf(List<Mark> marks) {

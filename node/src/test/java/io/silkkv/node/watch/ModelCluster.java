@@ -61,6 +61,9 @@ final class ModelCluster {
   private ShardMap map;
   boolean mapLoaded = true;
 
+  /** What all replicas say of the last loss that was accepted. */
+  String acceptedLoss = "";
+
   private static final class Model {
     long id;
     ByteString start = ByteString.EMPTY;
@@ -266,7 +269,11 @@ final class ModelCluster {
     @Override
     public CompletableFuture<HistoryPage> read(String nodeId, long shardId, long after) {
       return nodeId.equals(id) || (!cutOff.contains(id) && !cutOff.contains(nodeId))
-          ? nodes.get(nodeId).local.read(shardId, after)
+          ? nodes
+              .get(nodeId)
+              .local
+              .read(shardId, after)
+              .thenApply(page -> page.toBuilder().setAcceptedLoss(acceptedLoss).build())
           : CompletableFuture.failedFuture(new IOException("cut off"));
     }
 
@@ -278,7 +285,11 @@ final class ModelCluster {
       }
       shard.watched = true;
       return CompletableFuture.completedFuture(
-          KeepHistoryResponse.newBuilder().setSequence(shard.sequence).setEnd(shard.end).build());
+          KeepHistoryResponse.newBuilder()
+              .setSequence(shard.sequence)
+              .setEnd(shard.end)
+              .setAcceptedLoss(acceptedLoss)
+              .build());
     }
   }
 }

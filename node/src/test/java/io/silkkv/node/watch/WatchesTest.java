@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -294,5 +295,26 @@ class WatchesTest {
           pass(1);
           assertThat(watcher.error.getReason()).as("%s", cursor).isEqualTo(reason);
         });
+  }
+
+  @Test
+  void anAcceptedLossEndsTheWatchesFromBeforeItAndNoLaterOne() {
+    for (String loss : List.of("2/1", "2/2")) {
+      ModelWatcher present = open("n3", PLENTY);
+      ModelWatcher away = open("n0", PLENTY);
+      away.disconnect();
+      cluster.acceptedLoss = loss;
+      ModelWatcher later = open("n3", PLENTY);
+      IntStream.range(0, 20).forEach(i -> cluster.write());
+      away.connect("n1", PLENTY);
+      pass(2);
+      for (ModelWatcher earlier : List.of(present, away)) {
+        assertThat(earlier.error.getReason()).isEqualTo(Reason.HISTORY_LOST);
+        assertThat(earlier.updates).isEmpty();
+      }
+      later.connect("n2", PLENTY);
+      pass(2);
+      assertSawAll(later);
+    }
   }
 }

@@ -101,7 +101,7 @@ public final class LiveCluster implements FollowedCluster {
   private static RuntimeException explain(KvException failure) {
     if (failure instanceof KvException.HistoryLost) {
       return new GapException(
-          "the cluster no longer has the changes that follow the archived ones (see watch.history-millis and watch.history-bytes)");
+          "the cluster no longer has the changes that follow the archived ones (see watch.history-millis and watch.history-bytes), or a loss was accepted");
     }
     return failure instanceof KvException.AccessDenied
             || failure instanceof KvException.InvalidRequest

@@ -52,6 +52,7 @@ final class NettyLoop implements ClientLoop {
   private final List<ManagedChannel> channels = new ArrayList<>();
 
   NettyLoop() {
+    FrameLog.turnOff();
     lookUps =
         new ThreadPoolExecutor(
             1,

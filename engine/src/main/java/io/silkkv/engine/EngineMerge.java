@@ -91,7 +91,7 @@ public final class EngineMerge {
     public Part {
       if (start.compareTo(end) >= 0) {
         throw new IllegalArgumentException(
-            "the range of " + checkpoint + " must end after " + start + ", not at " + end);
+            "the range of " + checkpoint + " must end after its start");
       }
     }
   }

@@ -23,15 +23,18 @@ public final class KeyText {
     return text.toString();
   }
 
-  /** For messages: quoted, and cut after 64 bytes; null is an open bound. */
+  /**
+   * For answers to a caller: quoted, and cut after 64 bytes; null is an open bound. Logs take
+   * {@link LoggedKeys}.
+   */
   public static String show(@Nullable ByteString key) {
     if (key == null) {
       return "(no bound)";
     }
-    if (key.size() <= SHOWN_BYTES) {
-      return "\"" + format(key) + "\"";
-    }
-    return "\"" + format(key.substring(0, SHOWN_BYTES)) + "...\" (" + key.size() + " bytes)";
+    String text = format(key.substring(0, Math.min(key.size(), SHOWN_BYTES)));
+    return '"'
+        + text.replace("\"", "\\x22")
+        + (key.size() > SHOWN_BYTES ? "...\" (" + key.size() + " bytes)" : "\"");
   }
 
   /**

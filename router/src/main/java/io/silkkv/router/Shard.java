@@ -50,9 +50,9 @@ public record Shard(
           "shard "
               + shardId
               + " is empty: its start "
-              + KeyText.show(start)
+              + LoggedKeys.show(start)
               + " is not before its end "
-              + KeyText.show(end));
+              + LoggedKeys.show(end));
     }
     replicas = List.copyOf(replicas);
     if (replicas.isEmpty()) {
@@ -67,7 +67,7 @@ public record Shard(
     }
     if (split != null && !isInside(split.at(), start, end)) {
       throw new IllegalArgumentException(
-          "shard " + shardId + " cannot be split at " + KeyText.show(split.at()));
+          "shard " + shardId + " cannot be split at " + LoggedKeys.show(split.at()));
     }
   }
 
@@ -168,9 +168,9 @@ public record Shard(
     return "shard "
         + shardId
         + " ["
-        + KeyText.show(start)
+        + LoggedKeys.show(start)
         + ", "
-        + KeyText.show(end)
+        + LoggedKeys.show(end)
         + ") epoch "
         + epoch;
   }

@@ -221,7 +221,10 @@ final class ShardIndex {
     Shard first = byKey.get(0);
     if (!first.start().isEmpty()) {
       throw new IllegalArgumentException(
-          "no shard holds the keys before " + KeyText.show(first.start()) + ", the first " + first);
+          "no shard holds the keys before "
+              + LoggedKeys.show(first.start())
+              + ", the first "
+              + first);
     }
     for (int i = Math.max(0, from) + 1; i < Math.min(to, byKey.size()); i++) {
       Shard left = byKey.get(i - 1);

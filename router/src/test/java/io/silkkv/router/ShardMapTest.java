@@ -79,7 +79,7 @@ class ShardMapTest {
   @Test
   void aGapIsRefused() {
     assertRefused("no shard holds the keys between", shard(2, "", "b", 1), shard(3, "c", "", 1));
-    assertRefused("no shard holds the keys before \"a\"", shard(2, "a", "", 1));
+    assertRefused("no shard holds the keys before \"#", shard(2, "a", "", 1));
     assertRefused("no shard holds the keys behind the last shard 2", shard(2, "", "x", 1));
     assertRefused("at least one data shard");
   }
@@ -141,7 +141,7 @@ class ShardMapTest {
   @Test
   void badShardsAreRefused() {
     assertThatThrownBy(() -> shard(2, "c", "b", 1))
-        .hasMessageContaining("its start \"c\" is not before its end \"b\"");
+        .hasMessageContaining("is not before its end");
     assertThatThrownBy(() -> shard(0, "", "", 1)).hasMessageContaining("shard ids start at 1");
     assertThatThrownBy(() -> shard(2, "", "", 0)).hasMessageContaining("epoch starts at 1.1");
     List<ReplicaRef> twins = List.of(new ReplicaRef("n1", "a"), new ReplicaRef("n1", "b"));

@@ -1,5 +1,7 @@
 package io.silkkv.resp;
 
+import io.silkkv.router.LoggedKeys;
+
 /**
  * A script was stopped halfway. This is no {@link Refusal}, because the draft may hold some of the
  * script's writes: the whole round must fail, and its other jobs run again on a new draft.
@@ -7,6 +9,9 @@ package io.silkkv.resp;
 final class ScriptAborted extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final String SEE_MANUAL = "see docs/redis-scripts.md";
+
+  /** The message as a log may show it. */
+  final String logged;
 
   /**
    * @param offence completes "the script …"
@@ -20,11 +25,22 @@ final class ScriptAborted extends RuntimeException {
   }
 
   private ScriptAborted(String redisText, String offence, String remedy) {
-    super(
-        "ERR " + redisText + "the script " + offence + ", and nothing was written: " + remedy,
-        null,
-        false,
-        false);
+    this(redisText, offence, offence, remedy);
+  }
+
+  private ScriptAborted(String redisText, String offence, String loggedOffence, String remedy) {
+    super(text(redisText, offence, remedy), null, false, false);
+    this.logged = text(redisText, loggedOffence, remedy);
+  }
+
+  private static String text(String redisText, String offence, String remedy) {
+    return "ERR " + redisText + "the script " + offence + ", and nothing was written: " + remedy;
+  }
+
+  static ScriptAborted undeclared(String key) {
+    String offence = "used the undeclared key '";
+    return new ScriptAborted(
+        "", offence + key + "'", offence + LoggedKeys.conceal(key) + "'", "pass it in KEYS");
   }
 
   /** For something that a script can use in Redis. */

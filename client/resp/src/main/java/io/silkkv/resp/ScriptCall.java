@@ -84,7 +84,7 @@ final class ScriptCall {
     } catch (ScriptAborted halfway) {
       ScriptAborted first = Objects.requireNonNullElse(aborted, halfway);
       aborted = first;
-      scripts.warnOnce(script, String.valueOf(first.getMessage()));
+      scripts.warnOnce(script, first.logged);
       throw first;
     }
   }
@@ -149,8 +149,7 @@ final class ScriptCall {
     for (String key : data.keys().of(args)) {
       if (!declared.contains(key)) {
         String shown = args.shown(args.words().indexOf(key));
-        throw abort(
-            new ScriptAborted("used the undeclared key '" + shown + "'", "pass it in KEYS"));
+        throw abort(ScriptAborted.undeclared(shown));
       }
     }
   }

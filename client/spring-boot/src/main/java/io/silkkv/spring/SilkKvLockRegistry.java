@@ -77,6 +77,11 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
     this.nanoTime = System::nanoTime;
   }
 
+  /** The client's messages quote the key, and a lock may be named after a secret. */
+  private static String withoutKey(String message) {
+    return message.replaceAll("\"[^\"]*\"", "\"...\"");
+  }
+
   /** The lock with a name, which is the key's {@code toString()}. */
   @Override
   public Lock obtain(Object lockKey) {
@@ -202,7 +207,8 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
               .thenAccept(
                   why -> {
                     turn.end();
-                    LOG.warn("The lock " + name + " is lost: " + why);
+                    LOG.warn(
+                        "A lock under " + prefix + " is lost: " + withoutKey(String.valueOf(why)));
                   });
     }
 
@@ -220,7 +226,12 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
                     + prefix
                     + "`, or change silkkv.locks.prefix."
                 : "";
-        LOG.warn("Cannot take the lock " + name + ": " + failure.getMessage() + remedy);
+        LOG.warn(
+            "Cannot take a lock under "
+                + prefix
+                + ": "
+                + withoutKey(String.valueOf(failure.getMessage()))
+                + remedy);
       }
     }
 

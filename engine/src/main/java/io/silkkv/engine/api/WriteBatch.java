@@ -79,8 +79,7 @@ public final class WriteBatch {
   public record DeleteRange(Slice start, Slice end) implements Mutation {
     public DeleteRange {
       if (start.compareTo(end) >= 0) {
-        throw new IllegalArgumentException(
-            "a range must end behind its start, but " + start + " to " + end + " is empty");
+        throw new IllegalArgumentException("a range must end behind its start");
       }
     }
 

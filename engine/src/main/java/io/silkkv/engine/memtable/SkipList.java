@@ -111,7 +111,7 @@ final class SkipList {
     int following = place(key, sequence, levels);
     if (following != NONE && compare(following, key, sequence) == 0) {
       throw new IllegalArgumentException(
-          "sequence " + sequence + " of key " + key + " is in the memtable already");
+          "sequence " + sequence + " of a key is in the memtable already");
     }
     int node = writeNode(kind, key, sequence, value, levels);
     ByteBuffer slab = arena.slab(node);

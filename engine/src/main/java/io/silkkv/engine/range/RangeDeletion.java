@@ -12,7 +12,7 @@ import io.silkkv.engine.api.Slice;
 public record RangeDeletion(Slice start, Slice end, long sequence) {
   public RangeDeletion {
     if (start.compareTo(end) >= 0) {
-      throw new IllegalArgumentException("a range must not end at " + end + ", before " + start);
+      throw new IllegalArgumentException("a range must not end before its start");
     }
   }
 

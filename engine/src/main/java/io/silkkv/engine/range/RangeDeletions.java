@@ -365,7 +365,7 @@ public final class RangeDeletions {
         }
       }
       if (start.compareTo(end) >= 0 || (last != null && last.compareTo(start) > 0)) {
-        throw new IllegalArgumentException("ranges are out of order at " + start);
+        throw new IllegalArgumentException("ranges are out of order");
       }
       fragments.add(Fragment.of(start, end, sequences[0]).deletedAt(sequences));
       last = end;

@@ -228,7 +228,7 @@ public final class SSTableReader implements AutoCloseable {
       @Nullable BlobWindow window) {
     BlockHandle handle = new BlockHandle(reference.offset(), reference.blockBytes());
     if (handle.offset() < 0 || handle.end() > footer.dataEnd()) {
-      throw file.corrupt(-1, "the value of " + key + " cannot be at " + handle);
+      throw file.corrupt(-1, "a value cannot be at " + handle);
     }
     boolean caching = access == BlobAccess.CACHING;
     Block cached = caching && window == null ? null : blocks.cached(handle);
@@ -249,7 +249,7 @@ public final class SSTableReader implements AutoCloseable {
       }
       entry.seekToFirst();
       if (!entry.keyEquals(key) || entry.value().length() != reference.valueBytes()) {
-        throw file.corrupt(handle.offset(), "this is not the value of " + key);
+        throw file.corrupt(handle.offset(), "this is the value of another key");
       }
       return cached == null ? entry.value() : entry.valueCopy();
     } finally {
@@ -468,7 +468,8 @@ public final class SSTableReader implements AutoCloseable {
 
   /** The error that an index does not reach the key at which it should end. */
   CorruptionException endsEarly(TopIndex.Partition partition) {
-    return file.corrupt(partition.index().offset(), "the index ends before " + partition.lastKey());
+    return file.corrupt(
+        partition.index().offset(), "the index ends before its partition's last key");
   }
 
   /** The dictionary, ready for use. It is read as an index is, and few are kept ready. */

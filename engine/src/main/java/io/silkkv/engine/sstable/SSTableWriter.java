@@ -219,7 +219,7 @@ public final class SSTableWriter {
               + SSTableFormat.MAX_ENTRY_BYTES);
     }
     if (kind.isTombstone() && !value.isEmpty()) {
-      throw new IllegalArgumentException("deletion of " + key + " has a value");
+      throw new IllegalArgumentException("a deletion has a value");
     }
   }
 
@@ -233,13 +233,9 @@ public final class SSTableWriter {
       throw new IllegalArgumentException(
           "entries of "
               + output.name()
-              + " must ascend: "
-              + key
-              + " @"
+              + " must ascend, but that of sequence "
               + sequence
-              + " after "
-              + lastKey()
-              + " @"
+              + " follows that of "
               + lastSequence);
     }
     return order != 0;

@@ -119,18 +119,18 @@ final class TableVerifier {
     Slice prefix = table.properties().prefixes().of(key);
     if (!table.passes(filter, handle, BloomFilter.hash(key))
         || (prefix != null && !table.passes(filter, handle, BloomFilter.hash(prefix)))) {
-      throw data.corruptEntry("the filter does not know the key " + key);
+      throw data.corruptEntry("the filter does not know this key");
     }
   }
 
   private void checkEntry() {
     Slice key = data.key();
     if (lastKey != null && data.compareTo(lastKey, lastSequence) <= 0) {
-      throw data.corruptEntry("entries are out of order: " + key + " after " + lastKey);
+      throw data.corruptEntry("entries are out of order");
     }
     if (data.kind() == ValueKind.EXPIRING
         && (!table.hasExpiring() || data.value().length() < ExpiringValue.HEADER_BYTES)) {
-      throw data.corruptEntry("key " + key + " cannot have a TTL");
+      throw data.corruptEntry("this key cannot have a TTL");
     }
     if (data.kind() == ValueKind.REFERENCE) {
       checkReference(key);
@@ -154,7 +154,7 @@ final class TableVerifier {
     if (table.footer().version() < SSTableFormat.REFERRING_VERSION
         || (BlobReference.decode(table.referenceAt(data)).expiresAt() != 0
             && !table.hasExpiring())) {
-      throw data.corruptEntry("key " + key + " cannot have that reference");
+      throw data.corruptEntry("this key cannot have that reference");
     }
   }
 
@@ -175,9 +175,7 @@ final class TableVerifier {
             table.properties().ranges());
     if (!counted.equals(table.properties())) {
       throw new CorruptionException(
-          table.name(),
-          table.footer().properties(),
-          "properties " + table.properties() + " do not match the entries: " + counted);
+          table.name(), table.footer().properties(), "the properties do not match the entries");
     }
   }
 }

@@ -55,8 +55,7 @@ public record TableMetadata(
   public TableMetadata {
     blobs = List.copyOf(blobs);
     if (smallest.compareTo(largest) > 0) {
-      throw new IllegalArgumentException(
-          "SST file " + number + " starts at " + smallest + ", behind its end " + largest);
+      throw new IllegalArgumentException("SST file " + number + " starts behind its end");
     }
   }
 

@@ -14,6 +14,7 @@ import io.silkkv.node.runtime.Mount;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.KeyText;
+import io.silkkv.router.LoggedKeys;
 import io.silkkv.router.Plural;
 import io.silkkv.v1.ErrorDetail;
 import java.io.IOException;
@@ -47,7 +48,7 @@ final class AuditLog implements AutoCloseable {
 
   /** Bytes of any other field may be values or hashes. */
   private static final Set<String> KEY_FIELDS =
-      Set.of("at", "prefix", "start", "end", "first_key", "last_key");
+      Set.of("at", "start", "end", "first_key", "last_key");
 
   private final Mount files;
   private final Path directory;
@@ -127,7 +128,8 @@ final class AuditLog implements AutoCloseable {
       line.putFields("relayed_by", text(relaying.relay()))
           .putFields("relayed_from", text(relaying.from()));
     }
-    return line.putFields("outcome", text(outcome)).putFields("detail", text(detail));
+    return line.putFields("outcome", text(outcome))
+        .putFields("detail", text(LoggedKeys.concealIn(detail)));
   }
 
   /** What may be logged of a request: it is short, and has no values and no secrets. */
@@ -150,10 +152,12 @@ final class AuditLog implements AutoCloseable {
           : Values.of(list.stream().map(each -> summary(name, each)).toList());
     }
     if (value instanceof ByteString bytes) {
-      return text(
-          KEY_FIELDS.contains(name)
-              ? KeyText.format(bytes.substring(0, Math.min(bytes.size(), TEXT_CHARS + 1)))
-              : Plural.of(bytes.size(), "byte"));
+      String shown = KeyText.format(bytes.substring(0, Math.min(bytes.size(), TEXT_CHARS + 1)));
+      if (KEY_FIELDS.contains(name)) {
+        return text(LoggedKeys.conceal(shown));
+      }
+      // An auditor must see exactly what was granted.
+      return text(name.equals("prefix") ? shown : Plural.of(bytes.size(), "byte"));
     }
     return value instanceof Boolean flag ? Values.of(flag) : text(value);
   }

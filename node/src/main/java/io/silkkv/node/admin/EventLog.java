@@ -2,6 +2,7 @@ package io.silkkv.node.admin;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.raftsm.ReplicaEvent;
+import io.silkkv.router.LoggedKeys;
 import io.silkkv.v1.Event;
 import io.silkkv.v1.EventDetail;
 import io.silkkv.v1.GetEventsResponse;
@@ -53,7 +54,7 @@ public final class EventLog {
         (name, value) -> {
           String shown = value.length() > DETAIL_CHARS ? value.substring(0, DETAIL_CHARS) : value;
           message.addDetails(EventDetail.newBuilder().setName(name).setValue(shown));
-          line.append(' ').append(name).append('=').append(quoted(shown));
+          line.append(' ').append(name).append('=').append(quoted(LoggedKeys.concealIn(shown)));
         });
     LOG.info("{}", line);
     synchronized (newest) {

@@ -2,6 +2,7 @@ package io.silkkv.node.latency;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.router.LoggedKeys;
 import io.silkkv.v1.SlowCallLine;
 import java.time.Duration;
 import java.time.Instant;
@@ -158,7 +159,7 @@ public final class SlowLog {
       }
       newest.addLast(line + "\n");
     }
-    LOG.info("{}", line);
+    LOG.info("{}", LoggedKeys.concealIn(line));
   }
 
   /** The newest lines, oldest first. */

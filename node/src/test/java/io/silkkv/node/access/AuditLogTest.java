@@ -3,17 +3,20 @@ package io.silkkv.node.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Values;
 import io.grpc.Status;
 import io.silkkv.node.runtime.LocalMount;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.Reason;
+import io.silkkv.v1.SplitShardRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,5 +67,19 @@ class AuditLogTest {
     assertThat(AuditLog.summary(Protos.change(merge)).toString())
         .contains("shown")
         .doesNotContain("hidden");
+  }
+
+  @Test
+  void keysInRequestsAndRefusalsAreConcealed() throws IOException {
+    try (AuditLog audit =
+        new AuditLog(new LocalMount(), dir, 1000, CLOCK, Platform.system(System::nanoTime))) {
+      var split = SplitShardRequest.newBuilder().setAt(ByteString.copyFromUtf8("sess/hidden"));
+      audit.admin(ORIGIN, AuditLog.summary(split.build()), Status.OK);
+      audit.refused(ORIGIN, KvErrors.refused(Reason.PERMISSION_DENIED, "key \"sess/hidden\""));
+      await().until(() -> Files.exists(dir.resolve("refused.log")));
+    }
+    for (String file : List.of("admin.log", "refused.log")) {
+      assertThat(dir.resolve(file)).content().contains("sess/#").doesNotContain("hidden");
+    }
   }
 }

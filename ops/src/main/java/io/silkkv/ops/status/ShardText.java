@@ -9,6 +9,7 @@ import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,10 @@ public final class ShardText {
 
   /** The pending handover, split and merge of a shard, in the order in which they run. */
   public static List<String> operations(ShardMap map, Shard shard) {
+    return operations(map, shard, KeyText::format);
+  }
+
+  static List<String> operations(ShardMap map, Shard shard, Function<ByteString, String> keys) {
     List<String> pending = new ArrayList<>();
     Handover handover = map.handover(shard.shardId());
     if (handover != null) {
@@ -46,7 +51,7 @@ public final class ShardText {
     }
     Shard.Split split = shard.split();
     if (split != null) {
-      pending.add("splits at " + KeyText.format(split.at()) + " into shard " + split.newShardId());
+      pending.add("splits at " + keys.apply(split.at()) + " into shard " + split.newShardId());
     }
     Merge merge = map.merge(shard.shardId());
     if (merge != null) {

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
 import io.silkkv.router.KeyText;
+import io.silkkv.router.LoggedKeys;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -14,6 +15,7 @@ import io.silkkv.v1.LevelStatus;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.ReplicaStatus;
 import java.util.List;
+import java.util.function.Function;
 
 /** A cluster's state as one JSON document, with every shard. */
 public final class StatusJson {
@@ -26,6 +28,16 @@ public final class StatusJson {
 
   /** The same, with the lines of {@link PlacementText#attention}. */
   public static String of(ClusterStatus status, List<String> placement) {
+    return of(status, placement, KeyText::format);
+  }
+
+  /** With the bounds of shards as {@link LoggedKeys} shows them. */
+  public static String concealed(ClusterStatus status) {
+    return of(status, List.of(), key -> LoggedKeys.conceal(KeyText.format(key)));
+  }
+
+  private static String of(
+      ClusterStatus status, List<String> placement, Function<ByteString, String> keys) {
     ShardMap map = status.map();
     JsonObject root = new JsonObject();
     root.addProperty("cluster_id", map.clusterId().toString());
@@ -41,7 +53,7 @@ public final class StatusJson {
     status.nodes().forEach((node, answer) -> nodes.add(node(node, answer)));
     root.add("nodes", nodes);
     JsonArray shards = new JsonArray();
-    map.all().forEach(shard -> shards.add(shard(status, shard)));
+    map.all().forEach(shard -> shards.add(shard(status, shard, keys)));
     root.add("shards", shards);
     JsonArray groups = new JsonArray();
     map.groups().forEach(group -> groups.add(group(status, group.number())));
@@ -105,17 +117,18 @@ public final class StatusJson {
     return array;
   }
 
-  private static JsonObject shard(ClusterStatus status, Shard shard) {
+  private static JsonObject shard(
+      ClusterStatus status, Shard shard, Function<ByteString, String> keys) {
     JsonObject item = new JsonObject();
     item.addProperty("shard", shard.shardId());
     item.addProperty("meta", shard.shardId() == ShardMap.META_SHARD_ID);
-    item.addProperty("start", KeyText.format(shard.start()));
+    item.addProperty("start", keys.apply(shard.start()));
     ByteString end = shard.end();
-    item.addProperty("end", end == null ? "" : KeyText.format(end));
+    item.addProperty("end", end == null ? "" : keys.apply(end));
     item.addProperty("leader", status.leader(shard.groupNumber()));
     item.addProperty("group", shard.groupNumber());
     JsonArray pending = new JsonArray();
-    ShardText.operations(status.map(), shard).forEach(pending::add);
+    ShardText.operations(status.map(), shard, keys).forEach(pending::add);
     if (shard.changing()) {
       pending.add("changes replicas: " + ShardText.replicas(shard.replicas()));
     }

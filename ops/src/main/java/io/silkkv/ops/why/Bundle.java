@@ -2,11 +2,14 @@ package io.silkkv.ops.why;
 
 import com.google.protobuf.TextFormat;
 import io.silkkv.node.diagnosis.Inquiry;
+import io.silkkv.node.diagnosis.KeyMask;
+import io.silkkv.node.diagnosis.Members;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.status.ClusterStatus;
 import io.silkkv.ops.status.StatusJson;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GetRecordingRequest;
 import io.silkkv.v1.Recording;
 import io.silkkv.v1.WhyReport;
@@ -17,18 +20,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** A zip file for a bug report: the answer, the status, and each node's settings and recording. */
-public final class Bundle {
+/**
+ * A zip file for a bug report: the answer, the status, and each node's settings and recording. It
+ * shows keys as logs do.
+ */
+final class Bundle {
   /** Read at a time, so that nodes need not merge intervals. */
   private static final Duration PART = Duration.ofHours(1);
 
@@ -41,13 +47,31 @@ public final class Bundle {
   }
 
   /**
-   * Writes a new file, of the report's time.
+   * Writes a new file, which only its owner may read.
    *
    * @throws OpsException when the file exists or cannot be written
    */
-  public static void write(Path file, WhyReport report, ClusterStatus status, Inquiry inquiry) {
+  static void write(
+      Path file,
+      TimeRange range,
+      ShardMap map,
+      ClusterStatus status,
+      Inquiry.Source nodes,
+      Clock clock) {
+    // At the source, because the report's sentences quote keys too.
+    Inquiry.Source concealed =
+        (node, request) ->
+            nodes
+                .recording(node, request)
+                .thenApply(
+                    each ->
+                        new Inquiry.Answer(
+                            KeyMask.concealed(each.recording()), each.askedMillis()));
+    var inquiry = new Inquiry(Members.of(map), concealed, clock, true);
+    WhyReport report = inquiry.why(range.fromMillis(), range.toMillis());
     try {
-      OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+      var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+      OutputStream out = Files.newOutputStream(Files.createFile(file, mode));
       try (var zip = new ZipOutputStream(new BufferedOutputStream(out))) {
         new Bundle(zip).fill(report, status, inquiry);
       } catch (IOException e) {
@@ -66,7 +90,7 @@ public final class Bundle {
   private void fill(WhyReport report, ClusterStatus status, Inquiry inquiry) throws IOException {
     add("why.txt", new WhyText(ZoneId.of("UTC")).report(report));
     add("why.json", WhyJson.report(report));
-    add("status.json", StatusJson.of(status, List.of()) + "\n");
+    add("status.json", StatusJson.concealed(status) + "\n");
     long end = report.getToMillis();
     var settings = GetRecordingRequest.newBuilder().setWithSettings(true);
     for (var node : inquiry.read(end, end, settings).entrySet()) {

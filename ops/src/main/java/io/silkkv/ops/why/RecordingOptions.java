@@ -74,11 +74,14 @@ final class RecordingOptions {
   }
 
   static Inquiry inquiry(AdminClient admin, ShardMap map, Clock clock) {
+    return new Inquiry(Members.of(map), recordings(admin, map, clock), clock, true);
+  }
+
+  static Inquiry.Source recordings(AdminClient admin, ShardMap map, Clock clock) {
     Map<String, Channel> channels = new HashMap<>();
     map.nodes().forEach(node -> channels.put(node.nodeId(), admin.channel(node)));
-    var source =
-        new Recordings(node -> Objects.requireNonNull(channels.get(node)), admin.deadline(), clock);
-    return new Inquiry(Members.of(map), source, clock, true);
+    return new Recordings(
+        node -> Objects.requireNonNull(channels.get(node)), admin.deadline(), clock);
   }
 
   /** An answer from some nodes is worth having, and says which are missing. */

@@ -39,7 +39,7 @@ public final class WhyCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description =
           "Also write a zip file for a bug report, with the recordings, status and settings of all"
-              + " nodes. It has no values and no secrets, and keys and settings only for an admin.")
+              + " nodes. It has no values, no secrets and no whole keys, and settings only for an admin.")
   private @Nullable Path bundle;
 
   public WhyCommand(Console console, Clock clock) {
@@ -60,15 +60,17 @@ public final class WhyCommand implements Callable<Integer> {
         report = nearestFirst(report, moment.toEpochMilli());
       }
       if (bundle != null) {
-        Bundle.write(bundle, report, new ClusterStatus(map, admin.statuses(map)), inquiry);
+        Bundle.write(
+            bundle,
+            range,
+            map,
+            new ClusterStatus(map, admin.statuses(map)),
+            RecordingOptions.recordings(admin, map, clock),
+            clock);
         console.report(
             "wrote "
                 + bundle
-                + "; it names "
-                + (report.getKeysShown()
-                    ? "keys, addresses and users"
-                    : "addresses and users but no keys")
-                + ", so look at it before you share it");
+                + "; it names addresses, users and the prefixes of keys, so look at it before you share it");
       }
       console
           .out()

@@ -287,7 +287,7 @@ public final class EntryCodec {
     Slice start = in.bytes();
     Slice end = in.bytes();
     if (start.compareTo(end) >= 0) {
-      throw in.corrupt("a range ends at " + end + ", before its start " + start);
+      throw in.corrupt("a range ends before its start");
     }
     return new WriteBatch.DeleteRange(start, end);
   }

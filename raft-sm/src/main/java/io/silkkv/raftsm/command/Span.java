@@ -9,7 +9,7 @@ import io.silkkv.engine.api.Slice;
 public record Span(Slice first, Slice last) {
   public Span {
     if (first.isEmpty() || first.compareTo(last) > 0) {
-      throw new IllegalArgumentException("no part spans from " + first + " to " + last);
+      throw new IllegalArgumentException("no part spans these keys");
     }
   }
 

@@ -16,8 +16,7 @@ public record Split(long newShardId, Slice at, Slice end) {
    */
   public Split {
     if (at.compareTo(end) >= 0) {
-      throw new IllegalArgumentException(
-          "shard " + newShardId + " would begin at " + at + ", not before its end " + end);
+      throw new IllegalArgumentException("shard " + newShardId + " would not begin before its end");
     }
   }
 }

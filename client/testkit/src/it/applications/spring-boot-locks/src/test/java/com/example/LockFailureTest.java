@@ -56,7 +56,9 @@ class LockFailureTest {
     assertThatThrownBy(lock::tryLock).isInstanceOf(KvException.InvalidRequest.class);
     assertThatThrownBy(lock::lock).isInstanceOf(KvException.InvalidRequest.class);
 
-    assertThat(log).containsOnlyOnce("Cannot take the lock data: the key");
+    assertThat(log)
+        .containsOnlyOnce("Cannot take a lock under locks/: the key")
+        .doesNotContain("locks/data");
   }
 
   @Test

@@ -140,8 +140,7 @@ class ShardMapTest {
 
   @Test
   void badShardsAreRefused() {
-    assertThatThrownBy(() -> shard(2, "c", "b", 1))
-        .hasMessageContaining("is not before its end");
+    assertThatThrownBy(() -> shard(2, "c", "b", 1)).hasMessageContaining("is not before its end");
     assertThatThrownBy(() -> shard(0, "", "", 1)).hasMessageContaining("shard ids start at 1");
     assertThatThrownBy(() -> shard(2, "", "", 0)).hasMessageContaining("epoch starts at 1.1");
     List<ReplicaRef> twins = List.of(new ReplicaRef("n1", "a"), new ReplicaRef("n1", "b"));

@@ -88,7 +88,7 @@ final class KeyQueues {
   }
 
   boolean isIdle() {
-    return lastInQueue.isEmpty();
+    return lastInQueue.isEmpty() && ready.isEmpty() && calls == 0;
   }
 
   /** Not at once: other batches may join the round. */

@@ -89,6 +89,7 @@ class PipelineTest {
     Pipeline connection = connect();
     send(connection, Job.Kind.READ, "flag");
     assertThat(rounds()).containsExactly(1);
+    assertThat(queues.isIdle()).isFalse();
     send(connection, Job.Kind.READ, "a");
     send(connection, Job.Kind.READ, "b");
     assertThat(rounds()).containsExactly(1);

@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,8 @@ final class ShardRebuild {
   private static final String UNREADABLE = "some keys are unreadable";
   private static final String DELETE_ADVICE =
       "no replica can read some of its keys: to give them up, run the `silkkv kv del` commands in"
-          + " this node's log, then write them again or restore them from a backup";
+          + " the shard's file lost-keys on this node, then write them again or restore them from"
+          + " a backup";
   static final String RECOVER_ADVICE =
       "the shard needs keys that cannot be read here: start all its replicas; if none of them"
           + " serves it, stop all nodes and run `silkkv recover`, or restore a backup";
@@ -188,15 +190,20 @@ final class ShardRebuild {
         && (snapshot == null || snapshot.last().index() <= index);
   }
 
-  private void advise(List<KeyRange> lost, boolean allAnswered) {
+  private void advise(List<KeyRange> lost, boolean allAnswered) throws IOException {
     if (!takesDeletes()) {
       advice = RECOVER_ADVICE;
     } else if (!allAnswered || lost.isEmpty()) {
       advice = WAIT_ADVICE;
     } else {
+      // The commands name keys, which stay out of the log.
+      String commands = lost.stream().map(ShardRebuild::deletion).collect(Collectors.joining());
+      LOG.error(
+          "shard {}: no replica can read some of its keys; to give them up, run the commands in {}",
+          store.shardId(),
+          store.rebuilds().noteLostKeys(commands));
       advice = DELETE_ADVICE;
       hopeless = unreadable;
-      lost.forEach(this::logLoss);
     }
   }
 
@@ -207,13 +214,12 @@ final class ShardRebuild {
         && shardId != ShardMap.META_SHARD_ID;
   }
 
-  private void logLoss(KeyRange keys) {
-    LOG.error(
-        "shard {}: no replica can read the keys from '{}' up to '{}'; to give them up: silkkv kv del --hex --range {} {}",
-        store.shardId(),
-        keys.start(),
-        keys.end(),
-        keys.start().isEmpty() ? "''" : HexFormat.of().formatHex(keys.start().toByteArray()),
-        HexFormat.of().formatHex(keys.end().toByteArray()));
+  private static String deletion(KeyRange keys) {
+    HexFormat hex = HexFormat.of();
+    boolean open = keys.start().isEmpty();
+    String start = open ? "''" : hex.formatHex(keys.start().toByteArray());
+    String range = start + " " + hex.formatHex(keys.end().toByteArray()) + (open ? " --yes" : "");
+    String comment = "# from '" + keys.start() + "' up to '" + keys.end() + "'\n";
+    return comment + "silkkv kv del --hex --range " + range + "\n";
   }
 }

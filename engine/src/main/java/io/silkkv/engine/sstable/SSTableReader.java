@@ -249,7 +249,7 @@ public final class SSTableReader implements AutoCloseable {
       }
       entry.seekToFirst();
       if (!entry.keyEquals(key) || entry.value().length() != reference.valueBytes()) {
-        throw file.corrupt(handle.offset(), "this is the value of another key");
+        throw file.corrupt(handle.offset(), "this is not the value that was referred to");
       }
       return cached == null ? entry.value() : entry.valueCopy();
     } finally {

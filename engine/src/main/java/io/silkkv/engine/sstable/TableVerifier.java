@@ -133,7 +133,7 @@ final class TableVerifier {
       throw data.corruptEntry("this key cannot have a TTL");
     }
     if (data.kind() == ValueKind.REFERENCE) {
-      checkReference(key);
+      checkReference();
     }
     checkFilter(key);
     visitor.accept(key, data.value());
@@ -150,7 +150,7 @@ final class TableVerifier {
     largestSequence = Math.max(largestSequence, lastSequence);
   }
 
-  private void checkReference(Slice key) {
+  private void checkReference() {
     if (table.footer().version() < SSTableFormat.REFERRING_VERSION
         || (BlobReference.decode(table.referenceAt(data)).expiresAt() != 0
             && !table.hasExpiring())) {

@@ -33,6 +33,7 @@ import io.silkkv.router.tls.TlsMode;
 import io.silkkv.v1.Reason;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,6 +104,14 @@ final class ClientPortTls implements ProtocolNegotiator {
     }
   }
 
+  /** Past gRPC, whose graceful close would let open streams go on. */
+  private static void drop(Channel channel) {
+    ChannelHandlerContext first = channel.pipeline().firstContext();
+    if (first != null) {
+      var unused = first.close();
+    }
+  }
+
   @Override
   public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
     return new Negotiation(grpc);
@@ -137,8 +146,15 @@ final class ClientPortTls implements ProtocolNegotiator {
       if (!(event instanceof SslHandshakeCompletionEvent handshake)) {
         context.fireUserEventTriggered(event);
       } else if (handshake.isSuccess()) {
-        serve(
-            channel, tls.identify(channel.pipeline().get(SslHandler.class).engine().getSession()));
+        SSLSession session = channel.pipeline().get(SslHandler.class).engine().getSession();
+        Peer peer = tls.identify(session);
+        serve(channel, peer);
+        if (!(peer instanceof Peer.Refused)) {
+          Runnable ended =
+              tls.closeWhenDistrusted(
+                  NodeTls.Port.CLIENT, channel.remoteAddress(), session, () -> drop(channel));
+          var unused = channel.closeFuture().addListener(closed -> ended.run());
+        }
       } else {
         tls.handshakeFailed(NodeTls.Port.CLIENT, channel.remoteAddress(), handshake.cause());
         context.fireExceptionCaught(handshake.cause());

@@ -141,7 +141,7 @@ class ClientPortTlsTest {
   }
 
   @Test
-  void newConnectionsUseNewFilesAndOpenOnesStay() throws IOException {
+  void newConnectionsUseNewFiles() throws IOException {
     Issued own = nodes.issue("n1");
     Issued user = clients.issue("before");
     NodeTls tls = listen(TlsMode.REQUIRE, own, ClientAuth.REQUIRED);
@@ -156,10 +156,36 @@ class ClientPortTlsTest {
     nextClients.issue("after").replace(user);
     assertThat(tls.reload()).isTrue();
 
-    assertThat(call(channel)).isEqualTo(new Peer.Client("before"));
-    channel.enterIdle();
-    // The channel may still be busy with its last call.
-    await().until(() -> call(channel).equals(new Peer.Client("after")));
+    await().ignoreExceptions().until(() -> call(channel).equals(new Peer.Client("after")));
     assertRefused(presenting(clients.issue("late")), "unknown CA");
+  }
+
+  @Test
+  void aStreamOutlastsARenewalButNotItsOwnCa() throws IOException {
+    String kept = Files.readString(nodes.file());
+    TestAuthority old = TestAuthority.create(dir, "old");
+    Files.writeString(nodes.file(), kept + Files.readString(old.file()));
+    Issued own = nodes.issue("n1");
+    NodeTls tls = listen(TlsMode.REQUIRE, own, ClientAuth.REQUIRED);
+    Issued user = clients.issue("before");
+    ManagedChannel innocent = presenting(user);
+    call(innocent);
+    clients.issue("after").replace(user);
+    ManagedChannel leaked = presenting(old.issue("n2"));
+    var stream = HealthGrpc.newBlockingStub(leaked).watch(HealthCheckRequest.getDefaultInstance());
+    stream.next();
+
+    nodes.issue("n1").replace(own);
+    String next = Files.readString(TestAuthority.create(dir, "next").file());
+    Files.writeString(nodes.file(), Files.readString(nodes.file()) + next);
+    assertThat(tls.reload()).isTrue();
+    assertThat(call(leaked)).isEqualTo(new Peer.Node("n2"));
+
+    Files.writeString(nodes.file(), kept + next);
+    assertThat(tls.reload()).isTrue();
+
+    await().until(() -> catchThrowable(stream::hasNext) != null);
+    assertRefused(leaked, "unknown CA");
+    assertThat(call(innocent)).isEqualTo(new Peer.Client("before"));
   }
 }

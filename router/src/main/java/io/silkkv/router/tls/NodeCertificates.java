@@ -57,6 +57,16 @@ record NodeCertificates(Identity own, Authority nodes, @Nullable Authority clien
     }
   }
 
+  /** Whether it has every CA of an earlier state. */
+  boolean keepsCasOf(NodeCertificates earlier) {
+    return nodes.anchors().containsAll(earlier.nodes.anchors())
+        && clientAnchors().containsAll(earlier.clientAnchors());
+  }
+
+  private List<X509Certificate> clientAnchors() {
+    return clients == null ? List.of() : clients.anchors();
+  }
+
   void checkNode(List<X509Certificate> chain, Authority.Validation validation)
       throws CertificateException {
     if (isClient(chain)) {

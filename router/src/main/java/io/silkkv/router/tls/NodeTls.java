@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -53,6 +55,9 @@ public final class NodeTls {
   private final AdvancedTlsX509KeyManager key = new AdvancedTlsX509KeyManager();
   private final List<Consumer<Refusal>> listeners = new CopyOnWriteArrayList<>();
   private final AtomicInteger plaintext = new AtomicInteger();
+
+  /** Bounded by the ports' limits on connections. */
+  private final Set<Runnable> rechecks = ConcurrentHashMap.newKeySet();
 
   /** PEM files: the node's chain and key, the CAs of nodes, and those of clients. */
   public record Files(Path cert, Path key, Path ca, @Nullable Path clientCa) {}
@@ -98,17 +103,26 @@ public final class NodeTls {
   }
 
   /**
-   * Uses changed files for handshakes from now on. Open connections stay.
+   * Uses changed files for handshakes from now on. Open connections stay, unless a CA has gone:
+   * then those end that would now be refused.
    *
    * @return whether anything changed
    * @throws CredentialFileException when they are broken; the old ones stay in use
    */
   public synchronized boolean reload() {
-    boolean changed = certificates != null && certificates.reload();
-    if (changed) {
-      current().own().presentWith(key);
+    if (certificates == null) {
+      return false;
     }
-    return changed;
+    NodeCertificates before = current();
+    if (!certificates.reload()) {
+      return false;
+    }
+    current().own().presentWith(key);
+    // Not at each renewal: nodes whose certificates have expired live on their open connections.
+    if (!current().keepsCasOf(before)) {
+      rechecks.forEach(Runnable::run);
+    }
+    return true;
   }
 
   /** When the first certificate expires in {@code cert}, {@code ca} and {@code client-ca}. */
@@ -175,15 +189,47 @@ public final class NodeTls {
 
   /** Who has completed a handshake. */
   public Peer identify(SSLSession session) {
-    try {
-      return current()
-          .identify(
-              Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList());
-    } catch (SSLPeerUnverifiedException none) {
-      return clientAuth == ClientAuth.OPTIONAL
-          ? new Peer.Anonymous()
-          : new Peer.Refused("no client certificate; this node requires one (tls.client-auth)");
+    List<X509Certificate> chain = chain(session);
+    if (!chain.isEmpty()) {
+      return current().identify(chain);
     }
+    return clientAuth == ClientAuth.OPTIONAL
+        ? new Peer.Anonymous()
+        : new Peer.Refused("no client certificate; this node requires one (tls.client-auth)");
+  }
+
+  private static List<X509Certificate> chain(SSLSession session) {
+    try {
+      return Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
+    } catch (SSLPeerUnverifiedException none) {
+      return List.of();
+    }
+  }
+
+  /**
+   * Closes an admitted connection once the CA of its certificate is taken away. Replacing a CA is
+   * the only remedy for a node's leaked key, and its holder would never connect anew.
+   *
+   * @param close must not block
+   * @return to be run when the connection has ended
+   */
+  public Runnable closeWhenDistrusted(
+      Port port, @Nullable SocketAddress remote, SSLSession session, Runnable close) {
+    List<X509Certificate> chain = chain(session);
+    if (chain.isEmpty()) {
+      return () -> {};
+    }
+    Runnable recheck =
+        () -> {
+          if (current().identify(chain) instanceof Peer.Refused refusal) {
+            refused(port, remote, refusal.reason());
+            close.run();
+          }
+        };
+    rechecks.add(recheck);
+    // The files may have changed since it was admitted.
+    recheck.run();
+    return () -> rechecks.remove(recheck);
   }
 
   /** Who has connected without TLS. */

@@ -127,7 +127,9 @@ final class RaftTls implements ProtocolNegotiator {
                 .handshakeFuture()
                 .addListener(
                     handshake -> {
-                      if (!handshake.isSuccess()) {
+                      if (handshake.isSuccess()) {
+                        closeWhenDistrusted(channel, handler);
+                      } else {
                         tls.handshakeFailed(NodeTls.Port.RAFT, remote, handshake.cause());
                       }
                     });
@@ -142,6 +144,20 @@ final class RaftTls implements ProtocolNegotiator {
         negotiate(channel, plaintext);
       }
       channel.pipeline().fireChannelRead(bytes);
+    }
+
+    private void closeWhenDistrusted(Channel channel, SslHandler handler) {
+      // From this context a close passes gRPC by, whose graceful one would let open streams go on.
+      ChannelHandlerContext socket = channel.pipeline().context(handler);
+      Runnable ended =
+          tls.closeWhenDistrusted(
+              NodeTls.Port.RAFT,
+              channel.remoteAddress(),
+              handler.engine().getSession(),
+              () -> {
+                var unused = socket.close();
+              });
+      var unused = channel.closeFuture().addListener(closed -> ended.run());
     }
 
     private void negotiate(Channel channel, ProtocolNegotiator chosen) {

@@ -73,10 +73,15 @@ class RaftTlsTest {
     var builder = NettyChannelBuilder.forAddress("127.0.0.1", port);
     ManagedChannel channel =
         (caller == null ? builder.usePlaintext() : builder.sslContext(caller)).build();
+    boolean admitted = admits(channel);
+    channel.shutdownNow();
+    return admitted;
+  }
+
+  private static boolean admits(ManagedChannel channel) {
     var stub = RaftServerProtocolServiceGrpc.newBlockingStub(channel);
     Throwable failure =
         catchThrowable(() -> stub.requestVote(RequestVoteRequestProto.getDefaultInstance()));
-    channel.shutdownNow();
     return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
   }
 
@@ -127,16 +132,24 @@ class RaftTlsTest {
   }
 
   @Test
-  void aCaThatWasDroppedCannotResumeItsSession() throws IOException {
+  void aCaThatWasDroppedKeepsNeitherItsConnectionNorItsSession() throws IOException {
     TestAuthority old = TestAuthority.create(dir, "old");
     String kept = Files.readString(nodes.file());
     Files.writeString(nodes.file(), kept + Files.readString(old.file()));
     NodeTls tls = node(TlsMode.REQUIRE);
     int port = listen(tls);
     SslContext caller = presenting(old.issue("n2"));
-    assertThat(admits(port, caller)).isTrue();
-    Files.writeString(nodes.file(), kept);
-    tls.reload();
+    ManagedChannel open =
+        NettyChannelBuilder.forAddress("127.0.0.1", port).sslContext(caller).build();
+    try {
+      assertThat(admits(open)).isTrue();
+      Files.writeString(nodes.file(), kept);
+      tls.reload();
+      await().until(() -> !admits(open));
+    } finally {
+      open.shutdownNow();
+    }
+    refusals.clear();
     assertRefused(port, caller, "unknown CA");
   }
 }

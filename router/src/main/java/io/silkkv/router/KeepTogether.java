@@ -86,12 +86,6 @@ public final class KeepTogether {
     return length < 0 ? key : key.substring(0, length);
   }
 
-  /** The nearest cut behind a key and its family; null when no key follows. */
-  public @Nullable ByteString cutAfter(ByteString key) {
-    int length = familyLength(key);
-    return length < 0 ? KeyOrder.next(key) : KeyOrder.endOfPrefix(key.substring(0, length));
-  }
-
   /** Whether two keys are of one family. */
   public boolean joins(ByteString one, ByteString other) {
     int length = familyLength(one);

@@ -17,16 +17,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KeepTogetherTest {
   @ParameterizedTest
   @CsvSource({
-    "2:/, user/42/name, user/42/, user/420",
-    "2:/, user/42, user/42, user/42\\x00",
-    "1:::, a:b::c, a:b::, a:b:;",
-    "1:\\x00, a\\x00b, a\\x00, a\\x01",
-    "prefix:2, abc, ab, ac",
-    "none, abc, abc, abc\\x00"
+    "2:/, user/42/name, user/42/",
+    "2:/, user/42, user/42",
+    "1:::, a:b::c, a:b::",
+    "1:\\x00, a\\x00b, a\\x00",
+    "prefix:2, abc, ab",
+    "none, abc, abc"
   })
-  void theNearestCutsLeaveAFamilyWhole(String rule, String of, String before, String after) {
+  void theNearestCutLeavesAFamilyWhole(String rule, String of, String before) {
     assertThat(KeepTogether.parse(rule).cutBefore(key(of))).isEqualTo(key(before));
-    assertThat(KeepTogether.parse(rule).cutAfter(key(of))).isEqualTo(key(after));
+
     assertThat(KeepTogether.parse(rule)).hasToString(rule);
   }
 

@@ -8,11 +8,10 @@ import io.silkkv.router.PlannedChanges;
 import io.silkkv.router.Shard;
 import io.silkkv.router.placement.Memory.Condition;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Splits shards that are too large or too hot, or says why not. */
@@ -147,13 +146,30 @@ final class Splits {
 
   /** The allowed cut near one of the keys whose smaller side is largest, if that is enough. */
   private @Nullable ByteString best(
-      Shard shard, List<ByteString> keys, ToLongFunction<ByteString> smallerSide, int least) {
-    return Stream.concat(keys.stream().map(rule::cutBefore), keys.stream().map(rule::cutAfter))
-        .filter(Objects::nonNull)
-        .filter(cut -> rule.allowsCut(cut) && shard.contains(cut) && !cut.equals(shard.start()))
+      Shard shard, List<ByteString> sample, ToLongFunction<ByteString> smallerSide, int least) {
+    List<ByteString> keys = sample.stream().filter(shard::contains).toList();
+    return keys.stream()
+        .map(rule::cutBefore)
+        .filter(cut -> shard.contains(cut) && !cut.equals(shard.start()))
         .filter(cut -> cut.size() <= Limits.MAX_KEY_BYTES && smallerSide.applyAsLong(cut) >= least)
         .max(Comparator.comparingLong(smallerSide))
+        // Without a key below it, a shorter cut may leave nothing on that side, again and again.
+        .map(cut -> below(keys, cut) == 0 ? cut : shortened(cut, keys))
         .orElse(null);
+  }
+
+  /**
+   * No more of a cut than tells it from the other keys. Every user reads the boundaries, and a
+   * whole key may be a secret, such as a session's. A prefix of an allowed cut is allowed too.
+   */
+  private static ByteString shortened(ByteString cut, List<ByteString> keys) {
+    int shared =
+        keys.stream()
+            .filter(key -> !key.startsWith(cut))
+            .mapToInt(other -> Arrays.mismatch(cut.toByteArray(), other.toByteArray()))
+            .max()
+            .orElseThrow();
+    return cut.substring(0, shared + 1);
   }
 
   private static long below(List<ByteString> keys, ByteString cut) {

@@ -81,7 +81,7 @@ class PlacementTest {
     List<Step> steps = withoutLeads(cluster.run(minutes(5)));
 
     assertThat(steps.get(0))
-        .hasToString("split shard 2 at \"t/80000000/\": it has 2.0 GiB, more than 512 MiB");
+        .hasToString("split shard 2 at \"t/80\": it has 2.0 GiB, more than 512 MiB");
     assertThat(cluster.map.shards())
         .hasSize(4)
         .noneMatch(shard -> cluster.map.keepsCut(shard.shardId()));

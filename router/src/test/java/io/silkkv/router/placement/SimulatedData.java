@@ -51,14 +51,13 @@ final class SimulatedData {
     return key == null ? END : position(key);
   }
 
-  /** Of a cut: a family's prefix, or the first key behind the family. */
+  /** Of a cut, which is the beginning of a family's prefix. */
   private static long position(ByteString cut) {
     if (cut.isEmpty()) {
       return 0;
     }
-    String text = cut.toStringUtf8();
-    long family = Long.parseLong(text.substring(2, 10), 16);
-    return (text.charAt(10) == '/' ? family : family + 1) << MEMBER_BITS;
+    String digits = (cut.toStringUtf8() + "00000000").substring(2, 10);
+    return Long.parseLong(digits, 16) << MEMBER_BITS;
   }
 
   private Range range(long shardId) {

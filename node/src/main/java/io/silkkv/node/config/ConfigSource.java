@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -54,7 +53,7 @@ final class ConfigSource {
   private static final int FILE_BYTES_MAX = 3 << 20;
 
   /** Edit distance up to which an unknown variable is taken for a typo. */
-  private static final int TYPO_DISTANCE = 3;
+  private static final int TYPO_DISTANCE = 2;
 
   private final Map<Setting<?>, Object> given = new LinkedHashMap<>();
 
@@ -116,7 +115,10 @@ final class ConfigSource {
     return Setting.CATALOG.all().stream().anyMatch(setting -> setting.key().startsWith(name + "."));
   }
 
-  /** Other programs set variables too, so unknown ones only warn. Their values may be secrets. */
+  /**
+   * A misspelt variable is refused like a misspelt key: the node would run without its setting. Any
+   * other unknown one may be another program's, and only warns. Their values may be secrets.
+   */
   void readEnvironment(Map<String, String> environment) {
     List<String> links = new ArrayList<>();
     for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
@@ -130,9 +132,14 @@ final class ConfigSource {
       } else if (Setting.CATALOG.knows(key) && variable(key).equals(name)) {
         put(key, variable.getValue(), "the environment, as " + name);
       } else {
-        Optional<String> meant = Setting.CATALOG.nearest(key, TYPO_DISTANCE);
-        String hint = meant.map(near -> "; did you mean '" + variable(near) + "'?").orElse("");
-        warnings.add("unknown environment variable " + name + " is ignored" + hint);
+        String unknown = "unknown environment variable " + name;
+        Setting.CATALOG
+            .nearest(key, TYPO_DISTANCE)
+            .ifPresentOrElse(
+                near ->
+                    violations.add(
+                        unknown + "; did you mean '" + variable(near) + "'? If not, unset it"),
+                () -> warnings.add(unknown + " is ignored"));
       }
     }
     if (!links.isEmpty()) {

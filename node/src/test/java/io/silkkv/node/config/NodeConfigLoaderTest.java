@@ -281,11 +281,19 @@ class NodeConfigLoaderTest {
   }
 
   @Test
-  void unknownVariablesOnlyWarn() {
+  void aMisspeltVariableIsRefused() {
+    Map<String, String> environment =
+        Map.of("SILKKV_NODE_DATADIR", "/mnt/secret", "SILKKV_ACCESS_ENFORCED", "true");
+    assertThatThrownBy(() -> NodeConfigLoader.load(file, environment, List.of(), Capacity.SMALL))
+        .hasMessageContaining("SILKKV_NODE_DATADIR; did you mean 'SILKKV_NODE_DATA_DIR'?")
+        .hasMessageContaining("SILKKV_ACCESS_ENFORCED; did you mean 'SILKKV_ACCESS_ENFORCE'?")
+        .hasMessageNotContaining("/mnt/secret");
+  }
+
+  @Test
+  void theVariablesOfOtherProgramsOnlyWarn() {
     Map<String, String> environment =
         Map.of(
-            "SILKKV_NODE_IDD",
-            "n2",
             "SILKKV_HOME",
             "/opt/silkkv",
             "SILKKV_JAVA_OPTS",
@@ -297,7 +305,6 @@ class NodeConfigLoaderTest {
     assertThat(NodeConfigLoader.load(file, environment, List.of(), Capacity.SMALL).warnings())
         .containsExactly(
             "unknown environment variable SILKKV_HOME is ignored",
-            "unknown environment variable SILKKV_NODE_IDD is ignored; did you mean 'SILKKV_NODE_ID'?",
             "variables that look like Kubernetes service links are ignored:"
                 + " [SILKKV_NODE_PORT_7400_TCP_ADDR, SILKKV_SERVICE_HOST]");
   }

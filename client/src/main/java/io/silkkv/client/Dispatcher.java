@@ -169,7 +169,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     watches.close();
     for (Operation<?> operation : List.copyOf(active)) {
       if (!(operation instanceof CloseSessionOperation)) {
-        fail(operation, new KvException.Closed(mayStillApply(operation)));
+        fail(operation, new KvException.Closed(mayHaveEffect(operation)));
       }
     }
     sessions.close();
@@ -372,7 +372,9 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     if (failure.getReason() == Reason.BATCH_TOO_LARGE && startParts(operation.splitSmaller())) {
       return;
     }
-    fail(operation, KvException.of(failure, operation.maybeApplied()));
+    fail(
+        operation,
+        KvException.of(failure, operation.maybeApplied() || operation.isPartlyApplied()));
   }
 
   private void tick() {
@@ -440,7 +442,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
 
   @Override
   public void expire(Operation<?> operation) {
-    boolean maybeApplied = mayStillApply(operation);
+    boolean maybeApplied = mayHaveEffect(operation);
     ErrorDetail replaced = loader.replaced();
     ErrorDetail last = replaced != null ? replaced : operation.lastFailure();
     KvException cause = last == null ? null : KvException.of(last, maybeApplied);
@@ -494,6 +496,10 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     if (parent != null && parentCompletion != null) {
       finish(parent, parentCompletion);
     }
+  }
+
+  private static boolean mayHaveEffect(Operation<?> operation) {
+    return operation.isPartlyApplied() || mayStillApply(operation);
   }
 
   private static boolean mayStillApply(Operation<?> operation) {

@@ -28,8 +28,8 @@ public abstract sealed class KvException extends RuntimeException {
   }
 
   /**
-   * Whether a write may have been applied. False means that it was not and never will be; always
-   * false for reads.
+   * Whether a write may have been applied, or a range delete has deleted a part. False means that
+   * it was not and never will be; always false for reads.
    */
   public boolean maybeApplied() {
     return maybeApplied;

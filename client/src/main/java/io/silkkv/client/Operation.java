@@ -224,6 +224,11 @@ abstract sealed class Operation<T>
     lastFailure = null;
   }
 
+  /** Whether an earlier step has changed keys, whatever becomes of the present one. */
+  boolean isPartlyApplied() {
+    return false;
+  }
+
   /** Whether another call is under way that makes this one's change. */
   final void carried(boolean underWay) {
     maybeApplied = underWay;

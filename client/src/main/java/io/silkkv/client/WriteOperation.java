@@ -34,11 +34,13 @@ final class WriteOperation<T> extends Operation<T> {
   private final @Nullable RangeDeletion range;
   private final Function<WriteResponse, T> outcome;
   private final WriteKeys keys;
+
   private WriteRequest request;
   private boolean commit;
   private boolean inOneShard = true;
   private boolean renewed;
   private boolean answered;
+  private boolean partlyApplied;
   private long marginNanos;
   private WriteSessions.@Nullable Ticket ticket;
 
@@ -60,6 +62,7 @@ final class WriteOperation<T> extends Operation<T> {
       Function<WriteResponse, T> outcome,
       long deadlineNanos) {
     super(deadlineNanos, request.getSerializedSize());
+
     this.request = request;
     this.keys = WriteKeys.of(request);
     this.range = range;
@@ -102,6 +105,7 @@ final class WriteOperation<T> extends Operation<T> {
     if (ticket != null) {
       attempt.setSession(ticket.attempt());
     }
+
     if (commit) {
       call.setCommit(attempt);
     } else {
@@ -126,6 +130,9 @@ final class WriteOperation<T> extends Operation<T> {
 
   @Override
   String what() {
+    if (partlyApplied) {
+      return "rest of the range delete";
+    }
     int changes = request.getMutationsCount();
     return (commit ? "commit" : "write") + (changes == 1 ? "" : " of " + changes + " changes");
   }
@@ -193,8 +200,14 @@ final class WriteOperation<T> extends Operation<T> {
       return false;
     }
     renewed = false;
+    partlyApplied = true;
     restart(nowNanos + range.nanosPerShard());
     return true;
+  }
+
+  @Override
+  boolean isPartlyApplied() {
+    return partlyApplied;
   }
 
   /** Its outcome is known, whatever became of earlier attempts. */

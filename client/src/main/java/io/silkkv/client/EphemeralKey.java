@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyText;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * A key that the client keeps alive, and that expires soon after the client has died. It is held
@@ -22,11 +23,19 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
   @GuardedBy("this")
   private boolean ended;
 
-  EphemeralKey(Renewals renewals, byte[] key, byte[] value, long sentNanos) {
+  /** What that write gave the key. */
+  @GuardedBy("this")
+  private long version;
+
+  /** Completes when the last renewal that was begun has ended. */
+  volatile CompletableFuture<?> renewal = CompletableFuture.completedFuture(true);
+
+  EphemeralKey(Renewals renewals, byte[] key, byte[] value, long sentNanos, long version) {
     this.renewals = renewals;
     this.key = key;
     this.value = value;
     this.renewedNanos = sentNanos;
+    this.version = version;
   }
 
   /** The key. */
@@ -89,7 +98,8 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
                     if (failure == null) {
                       outcome.complete(deleted);
                     } else {
-                      outcome.completeExceptionally(failure);
+                      outcome.completeExceptionally(
+                          failure instanceof CompletionException ? failure.getCause() : failure);
                     }
                   });
     }
@@ -105,8 +115,7 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
    * @param held whether the key was held until now
    */
   CompletableFuture<Boolean> delete(boolean held) {
-    // After a loss, the same value may be another's.
-    return held ? renewals.delete(key, value) : CompletableFuture.completedFuture(false);
+    return held ? renewals.delete(this) : CompletableFuture.completedFuture(false);
   }
 
   /** Ends without a loss and without a delete; false when it had ended. */
@@ -132,10 +141,15 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
   }
 
   /** An answer that comes too late revives nothing: somebody may have seen the loss. */
-  final synchronized void renewed(long sentNanos) {
+  final synchronized void renewed(long sentNanos, long newVersion) {
+    version = newVersion;
     if (isHeld()) {
       renewedNanos = sentNanos;
     }
+  }
+
+  final synchronized long version() {
+    return version;
   }
 
   final synchronized long renewedNanos() {

@@ -11,13 +11,13 @@ import java.util.concurrent.ExecutionException;
  * Keys that live as long as this process renews them, such as the addresses of a service. Each has
  * its own TTL, so they do not expire at one instant, and the loss of one leaves the others.
  *
- * <p>The lease knows its keys by their values: it cannot tell that another wrote the same value. To
- * exclude others, take a {@link KvLock}. Thread-safe.
+ * <p>A key belongs to whoever put it last, also if the value is the same: an earlier lease neither
+ * renews nor deletes it. To exclude others, take a {@link KvLock}. Thread-safe.
  */
 public final class KvLease implements AutoCloseable {
   private static final int MAX_KEYS = 1000;
 
-  /** Of a key with its value. So all fit one batch. */
+  /** Of a key with its value. */
   private static final int MAX_BYTES = 1024;
 
   private final Renewals renewals;
@@ -33,7 +33,7 @@ public final class KvLease implements AutoCloseable {
   KvLease(ClientCore core, Duration ttl, long deadlineNanos) {
     this.deadlineNanos = deadlineNanos;
     this.ttl = Renewals.checked(ttl);
-    this.renewals = new Renewals(core, ttl, deadlineNanos);
+    this.renewals = Renewals.ofLease(core, ttl, deadlineNanos);
   }
 
   /**
@@ -55,8 +55,11 @@ public final class KvLease implements AutoCloseable {
     makeRoom(key);
     try {
       long sent = renewals.core().now();
-      renewals.core().call(renewals.urgent(Requests.put(key, value, ttl, sent + deadlineNanos)));
-      return keep(new EphemeralKey(renewals, key.clone(), value.clone(), sent));
+      long version =
+          renewals
+              .core()
+              .call(renewals.urgent(Requests.put(key, value, ttl, sent + deadlineNanos)));
+      return keep(new EphemeralKey(renewals, key.clone(), value.clone(), sent, version));
     } finally {
       synchronized (this) {
         putsUnderWay--;

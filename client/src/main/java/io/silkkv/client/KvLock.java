@@ -15,7 +15,7 @@ public final class KvLock extends EphemeralKey {
   private final AtomicBoolean deleting = new AtomicBoolean();
 
   KvLock(Renewals renewals, byte[] key, byte[] value, long sentNanos, long token) {
-    super(renewals, key, value, sentNanos);
+    super(renewals, key, value, sentNanos, token);
     this.token = token;
   }
 

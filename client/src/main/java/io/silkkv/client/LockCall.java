@@ -41,7 +41,7 @@ final class LockCall<T> extends CompoundCall<T> {
     this.waitNanos = waitNanos;
     this.beganNanos = core.now();
     this.shape = shape;
-    this.renewals = new Renewals(core, options.lifetime(), deadlineNanos);
+    this.renewals = Renewals.ofLock(core, options.lifetime(), deadlineNanos);
   }
 
   static LockCall<KvLock> patient(ClientCore core, LockOptions options, long deadlineNanos) {

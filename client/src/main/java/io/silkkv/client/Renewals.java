@@ -31,6 +31,9 @@ final class Renewals {
   /** A renewal has a little over half of the TTL, and so four attempts. */
   private static final int ATTEMPTS_PER_LIFETIME = 8;
 
+  /** So many of a lease's largest keys fit into a write, with two conditions each. */
+  private static final int BATCH_KEYS = 500;
+
   private final ClientCore core;
   private final Duration ttl;
   private final long deadlineNanos;
@@ -45,6 +48,12 @@ final class Renewals {
   @GuardedBy("this")
   private boolean looking;
 
+  /**
+   * Whether a key must also have the version of its last write from here. A lease needs that, since
+   * its successor may put the same value; it does without in a cluster that keeps no versions.
+   */
+  private volatile boolean byVersion;
+
   // Confined to the I/O thread.
   private final Set<EphemeralKey> underWay = new HashSet<>();
   private String lastFailure = "";
@@ -52,11 +61,20 @@ final class Renewals {
   /**
    * @param deadlineNanos how long a delete may take
    */
-  Renewals(ClientCore core, Duration ttl, long deadlineNanos) {
+  private Renewals(ClientCore core, Duration ttl, long deadlineNanos, boolean byVersion) {
+    this.byVersion = byVersion;
     this.core = core;
     this.ttl = ttl;
     this.deadlineNanos = deadlineNanos;
     this.trustedNanos = ttl.toNanos() - ttl.toNanos() / 10;
+  }
+
+  static Renewals ofLock(ClientCore core, Duration ttl, long deadlineNanos) {
+    return new Renewals(core, ttl, deadlineNanos, false);
+  }
+
+  static Renewals ofLease(ClientCore core, Duration ttl, long deadlineNanos) {
+    return new Renewals(core, ttl, deadlineNanos, true);
   }
 
   static Duration checked(Duration ttl) {
@@ -105,9 +123,47 @@ final class Renewals {
     return List.copyOf(keys);
   }
 
-  /** Deletes a key if it has this value, in the order of the client's writes. */
-  CompletableFuture<Boolean> delete(byte[] key, byte[] value) {
-    KvBatch batch = KvBatch.create().ifValue(key, value).delete(key);
+  /** Deletes a key of a lease that is renewed no more, unless another has written it. */
+  CompletableFuture<Boolean> delete(EphemeralKey key) {
+    if (!byVersion) {
+      return delete(key.key(), key.value());
+    }
+    long version = key.version();
+    return send(KvBatch.create().ifVersion(key.key(), version).delete(key.key()))
+        .thenCompose(
+            deleted ->
+                deleted ? CompletableFuture.completedFuture(true) : deleteIfRenewed(key, version))
+        .exceptionallyCompose(
+            failure ->
+                givesUpVersions(failure.getCause())
+                    ? delete(key)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /** A renewal that was under way may have come first. */
+  private CompletableFuture<Boolean> deleteIfRenewed(EphemeralKey key, long tried) {
+    return key.renewal.thenCompose(
+        ended -> key.version() == tried ? CompletableFuture.completedFuture(false) : delete(key));
+  }
+
+  /** Whether a failure says that the cluster keeps no versions; then none is compared any more. */
+  private boolean givesUpVersions(@Nullable Throwable failure) {
+    boolean none =
+        failure instanceof KvException.InvalidRequest invalid
+            && invalid.reason() == ErrorReason.INVALID_ARGUMENT
+            && invalid.field().equals("conditions");
+    if (none) {
+      byVersion = false;
+    }
+    return none;
+  }
+
+  private CompletableFuture<Boolean> delete(byte[] key, byte[] value) {
+    return send(KvBatch.create().ifValue(key, value).delete(key));
+  }
+
+  /** In the order of the client's writes. */
+  private CompletableFuture<Boolean> send(KvBatch batch) {
     return core.submitOwn(
         Requests.write(batch, WriteResponse::getApplied, core.deadlineAfter(deadlineNanos)));
   }
@@ -188,19 +244,37 @@ final class Renewals {
     if (members.isEmpty()) {
       return;
     }
+    if (members.size() > BATCH_KEYS) {
+      renewHalves(members);
+      return;
+    }
     KvBatch batch = KvBatch.create();
     members.forEach(key -> key.guard(batch).touch(key.key(), ttl));
+    boolean comparesVersions = byVersion;
+    if (comparesVersions) {
+      members.forEach(key -> batch.ifVersion(key.key(), key.version()));
+    }
+    CompletableFuture<Boolean> over = new CompletableFuture<>();
+    members.forEach(key -> key.renewal = over);
     underWay.addAll(members);
     long sent = core.now();
     var unused =
         core.submitAhead(urgent(Requests.write(batch, sent + trustedNanos)))
-            .whenComplete((result, failure) -> ended(members, sent, result, failure));
+            .whenComplete(
+                (result, failure) -> {
+                  members.forEach(underWay::remove);
+                  if (comparesVersions && givesUpVersions(failure)) {
+                    renew(members);
+                  } else {
+                    ended(members, sent, result, failure);
+                  }
+                  over.complete(true);
+                });
   }
 
   /** What is neither renewed nor repeated here is due again at the next look. */
   private void ended(
       List<EphemeralKey> members, long sent, WriteResult result, @Nullable Throwable failure) {
-    members.forEach(underWay::remove);
     if (failure != null) {
       lastFailure = "; last failure: " + failure.getMessage();
       boolean refused =
@@ -211,9 +285,12 @@ final class Renewals {
       }
     } else if (result.applied()) {
       lastFailure = "";
-      members.forEach(key -> key.renewed(sent));
+      // The changes of a batch have consecutive versions.
+      for (int i = 0; i < members.size(); i++) {
+        members.get(i).renewed(sent, result.version() - (members.size() - 1 - i));
+      }
     } else {
-      int changed = result.failedCondition();
+      int changed = result.failedCondition() % members.size();
       members.get(changed).lose("its key was deleted or overwritten");
       renew(members.subList(0, changed));
       renewHalves(members.subList(changed + 1, members.size()));

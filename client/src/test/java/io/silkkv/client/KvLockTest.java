@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.router.KvErrors;
+import io.silkkv.v1.Condition;
+import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
@@ -20,11 +22,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The clock moves only when a test moves it. */
 class KvLockTest {
@@ -355,6 +359,67 @@ class KvLockTest {
     taken.forEach(key -> assertThat(key.lost().join()).contains("overwritten"));
     lease.close();
     assertThat(client.stream(ScanOptions.all())).hasSameSizeAs(taken);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaseLeavesTheKeyOfASuccessorWithTheSameValue(boolean renewsFirst) {
+    KvLease old = client.lease(TTL);
+    EphemeralKey taken = old.put("primary", "svc:8080");
+    EphemeralKey kept = old.put("replica", "svc:8080");
+    EphemeralKey successor = other.lease(TTL).put("primary", "svc:8080");
+    if (renewsFirst) {
+      passAThird(List.of(kept, successor));
+      assertThat(taken.isHeld()).isFalse();
+    }
+
+    old.close();
+
+    assertThat(client.stream(ScanOptions.all())).map(KvEntry::keyText).containsExactly("primary");
+    passAThird(List.of(successor));
+  }
+
+  @Test
+  void aLeaseDeletesAKeyWhoseRenewalIsUnderWay() {
+    EphemeralKey key = client.lease(TTL).put("member", "up");
+    CompletableFuture<CompletableFuture<Boolean>> released = new CompletableFuture<>();
+    cluster.script(
+        (node, call) -> {
+          if (isUrgentRenewal(call)) {
+            released.complete(key.giveUp());
+          }
+          return null;
+        });
+
+    pass(100);
+
+    assertThat(released.join().join()).isTrue();
+    assertThat(client.get("member")).isEmpty();
+  }
+
+  @Test
+  void aLeaseWorksInAClusterWithoutVersions() {
+    ErrorDetail none = KvErrors.badField(Reason.INVALID_ARGUMENT, "conditions", "no versions");
+    cluster.script(
+        (node, call) ->
+            call.getWrite().getConditionsList().stream().anyMatch(Condition::hasVersionEquals)
+                ? FakeCluster.error(none)
+                : null);
+
+    assertThat(client.lease(TTL).put("brief", "up").release().join()).isTrue();
+    try (KvLease lease = client.lease(TTL)) {
+      passAThird(List.of(lease.put("member", "up")));
+    }
+
+    assertThat(client.stream(ScanOptions.all())).isEmpty();
+  }
+
+  @Test
+  void aLeaseRenewsItsLargestKeys() {
+    KvLease lease = client.lease(TTL);
+    String prefix = "k".repeat(1020);
+
+    passAThird(IntStream.range(1000, 2000).mapToObj(i -> lease.put(prefix + i, "")).toList());
   }
 
   @Test

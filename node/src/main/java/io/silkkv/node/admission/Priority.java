@@ -52,25 +52,30 @@ public enum Priority {
     return !step.isEmpty() && StepCodec.finishes(step.byteAt(0));
   }
 
-  /** Every released client renews by touching keys, each on the condition of its value. */
+  /**
+   * A client renews by touching keys, each on the condition of its value. A lease then adds a
+   * condition on the version of each.
+   */
   private static boolean isRenewal(WriteRequest write) {
-    int keys = write.getConditionsCount();
-    if (keys == 0 || keys != write.getMutationsCount()) {
+    int keys = write.getMutationsCount();
+    int conditions = write.getConditionsCount();
+    if (keys == 0 || (conditions != keys && conditions != 2 * keys)) {
       return false;
     }
-    for (int i = 0; i < keys; i++) {
-      if (!renews(write.getConditions(i), write.getMutations(i))) {
+    for (int i = 0; i < conditions; i++) {
+      Condition condition = write.getConditions(i);
+      Mutation mutation = write.getMutations(i % keys);
+      if (!mutation.hasTouch()
+          || !condition.getKey().equals(mutation.getTouch().getKey())
+          || !(i < keys ? comparesSmallValue(condition) : condition.hasVersionEquals())) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean renews(Condition condition, Mutation mutation) {
-    return mutation.hasTouch()
-        && condition.hasValueEquals()
-        && condition.getValueEquals().size() <= RENEWED_VALUE_BYTES
-        && condition.getKey().equals(mutation.getTouch().getKey());
+  private static boolean comparesSmallValue(Condition condition) {
+    return condition.hasValueEquals() && condition.getValueEquals().size() <= RENEWED_VALUE_BYTES;
   }
 
   /**

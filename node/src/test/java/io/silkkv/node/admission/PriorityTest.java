@@ -46,6 +46,8 @@ class PriorityTest {
 
     assertThat(of(touch(onValue(36)), PLAIN)).isEqualTo(Priority.RENEWAL);
     assertThat(of(lease, BACKGROUND)).isEqualTo(Priority.RENEWAL);
+    lease.addConditions(onKey().setVersionEquals(7)).addConditions(onKey().setVersionEquals(8));
+    assertThat(of(lease, BACKGROUND)).isEqualTo(Priority.RENEWAL);
   }
 
   @Test
@@ -56,6 +58,8 @@ class PriorityTest {
             touch(onKey().setPresent(true)),
             touch(onValue(36)).clearConditions(),
             touch(onValue(5_000)),
+            touch(onKey().setVersionEquals(7)),
+            touch(onValue(36)).addConditions(onValue(5_000)),
             touch(onValue(36).clearKey()),
             touch(onValue(36)).addMutations(put),
             touch(onValue(36)).setMutations(0, put))) {

@@ -35,6 +35,9 @@ final class WriteOperation<T> extends Operation<T> {
   private final Function<WriteResponse, T> outcome;
   private final WriteKeys keys;
 
+  /** As the caller made it: of a range deletion, with the whole range. */
+  private final WriteRequest whole;
+
   private WriteRequest request;
   private boolean commit;
   private boolean inOneShard = true;
@@ -63,6 +66,7 @@ final class WriteOperation<T> extends Operation<T> {
       long deadlineNanos) {
     super(deadlineNanos, request.getSerializedSize());
 
+    this.whole = request;
     this.request = request;
     this.keys = WriteKeys.of(request);
     this.range = range;
@@ -106,6 +110,9 @@ final class WriteOperation<T> extends Operation<T> {
       attempt.setSession(ticket.attempt());
     }
 
+    if (range != null) {
+      attempt.setPartOf(whole.getMutations(0).getDeleteRange());
+    }
     if (commit) {
       call.setCommit(attempt);
     } else {

@@ -42,8 +42,12 @@ class KvClientRangeDeleteTest {
   }
 
   @Test
-  void aRefusalInTheFirstShardHasAKnownOutcome() {
-    refuseFrom("a", Reason.PERMISSION_DENIED);
+  void theFirstShardLearnsTheWholeRangeAndSoCanRefuseAllOfIt() {
+    cluster.script(
+        (node, call) ->
+            call.getWrite().getPartOf().getEnd().toStringUtf8().equals("z")
+                ? FakeCluster.error(KvErrors.refused(Reason.PERMISSION_DENIED, "only up to p"))
+                : null);
 
     assertThat(failure().maybeApplied()).isFalse();
     assertThat(keys()).containsExactly("b", "h", "q");

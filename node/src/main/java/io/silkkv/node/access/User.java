@@ -98,7 +98,13 @@ record User(
     if (write.hasCloseSession() && writable.isEmpty()) {
       return "write on some prefix";
     }
-    String lacking = first(write.getMutationsList(), this::toApply);
+    String lacking =
+        write.hasPartOf()
+            ? toClear(write.getPartOf().getStart(), write.getPartOf().getEnd())
+            : null;
+    if (lacking == null) {
+      lacking = first(write.getMutationsList(), this::toApply);
+    }
     return lacking != null ? lacking : first(write.getConditionsList(), this::toTest);
   }
 

@@ -96,6 +96,30 @@ class CallerTest {
     assertThat(get(root).getReason()).isEqualTo(Reason.UNAVAILABLE);
   }
 
+  @Test
+  void aPartOfARangeDeleteNeedsThePermissionForTheWhole() {
+    policy =
+        new Policy(
+            Protos.rules(
+                "add_role: 'r'",
+                "grant_prefix {role: 'r' grant {prefix: 'w/' write: true}}",
+                "add_user {user: 'ann' roles: 'r'}"),
+            true,
+            true);
+
+    assertThat(deletePart("start: 'w/' end: 'w0'")).isNull();
+    assertThat(deletePart("start: 'w/' end: 'x'").getMessage()).contains("needs write on all keys");
+    assertThat(deletePart("start: 'w/'").getReason()).isEqualTo(Reason.PERMISSION_DENIED);
+  }
+
+  private @Nullable ErrorDetail deletePart(String whole) {
+    String part = "mutations {delete_range {start: 'w/' end: 'w/5'}}";
+    return caller(new Peer.Client("ann"), null)
+        .refusal(
+            Protos.call("write {" + part + " part_of {" + whole + "}}"),
+            RequestHeader.getDefaultInstance());
+  }
+
   /** Ann and Bob share the role r, and Bob also has s. */
   private void limit(String ofR, String ofS) {
     monotonicMillis = -1_000_000;

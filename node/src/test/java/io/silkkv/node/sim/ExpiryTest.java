@@ -91,6 +91,21 @@ class ExpiryTest {
     assertThat(get()).isFalse();
   }
 
+  @Test
+  void whileTheLogTakesNoEntriesAnExpiredKeyIsNotReadAndOthersAre() {
+    put(10_000);
+    Duration stall = Duration.ofMinutes(2);
+    cluster.running().forEach(process -> process.host().stallLogs(stall));
+    world.run(Duration.ofSeconds(30));
+
+    GetRequest other = GetRequest.newBuilder().setKey(KEY_END).build();
+    assertThat(call(KvGrpc.getGetMethod(), other).getFound()).isFalse();
+    assertThat(attempt(KvGrpc.getGetMethod(), other.toBuilder().setKey(KEY).build())).isEmpty();
+
+    world.run(stall);
+    assertThat(get()).isFalse();
+  }
+
   private void assertEndsOnTime(String what, BooleanSupplier seesKey) {
     put(60_000);
     assertThat(seesKey.getAsBoolean()).as("a %s sees a live key", what).isTrue();
@@ -124,14 +139,19 @@ class ExpiryTest {
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
     long began = world.now();
     while (world.since(began).toMinutes() < 1) {
-      CompletableFuture<Optional<R>> answer = new CompletableFuture<>();
-      cluster.call(world.any(cluster.nodes), method, request, answer::complete);
-      world.runUntil(answer::isDone);
-      if (answer.join().isPresent()) {
-        return answer.join().get();
+      Optional<R> answer = attempt(method, request);
+      if (answer.isPresent()) {
+        return answer.get();
       }
       world.run(Duration.ofMillis(5));
     }
     throw new AssertionError("no answer to " + request);
+  }
+
+  private <Q, R> Optional<R> attempt(MethodDescriptor<Q, R> method, Q request) {
+    CompletableFuture<Optional<R>> answer = new CompletableFuture<>();
+    cluster.call(world.any(cluster.nodes), method, request, answer::complete);
+    world.runUntil(answer::isDone);
+    return answer.join();
   }
 }

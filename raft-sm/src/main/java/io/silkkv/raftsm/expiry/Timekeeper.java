@@ -37,7 +37,7 @@ public final class Timekeeper {
   /** A logged clock that is so far behind has not been moved for lack of a leader. */
   private static final long STALE_MILLIS = 2_500;
 
-  // Reads outlast a log that takes no entries: they wait for a stamp only for so many ticks. The
+  // Reads of live keys outlast a log that takes no entries: they wait only for so many ticks. The
   // first number ends before the clock is stale; the second is for a leader that has just come.
   private static final int GRACE_TICKS = 12;
   private static final int FIRST_GRACE_TICKS = 50;
@@ -91,9 +91,10 @@ public final class Timekeeper {
 
   /**
    * Whether a read that began at a time of the nano clock must wait for a stamp that hides a key.
+   * It has no grace: an expired session must not come alive because the log stands still.
    */
   public boolean holdsReadOf(long expiresAt, long beganNanos) {
-    return VersionedValue.isOver(expiresAt, clock.millisAt(beganNanos)) && grace > 0;
+    return VersionedValue.isOver(expiresAt, clock.millisAt(beganNanos));
   }
 
   /** A command with the stamp that it needs; null when it must wait for {@link #catchUp}. */

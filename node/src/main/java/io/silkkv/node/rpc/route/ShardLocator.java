@@ -7,11 +7,13 @@ import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Epoch;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -159,7 +161,9 @@ public final class ShardLocator {
   /** Retries a read once its shard has logged the present time. */
   public void awaitTime(PendingCall call, Replica leader) {
     leader.logTime(retries::wake);
-    retries.retryUntilDeadline(call, Stage.OTHER, Failures.ofClosed(leader.shardId()));
+    String why =
+        "the read met an expired key, and shard " + leader.shardId() + " has yet to log its expiry";
+    retries.retryUntilDeadline(call, Stage.OTHER, KvErrors.refused(Reason.UNAVAILABLE, why));
   }
 
   /** Fails or retries a call that its replica refused. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvElection;
+import io.silkkv.client.KvLease;
 import io.silkkv.client.KvLock;
 import io.silkkv.client.LockOptions;
 import java.io.IOException;
@@ -77,6 +78,24 @@ class LocksIT {
     assertThat(seen.take()).isEmpty();
     observing.cancel(false);
     TestCluster.within(TestCluster.START_LIMIT).until(() -> client.get("members/a").isEmpty());
+  }
+
+  @Test
+  void aLeaseDeletesItsRenewedKeysButNotThatOfItsSuccessor() {
+    Duration ttl = Duration.ofSeconds(15);
+    try (KvLease next = client.lease(Duration.ofHours(1))) {
+      try (KvLease old = client.lease(ttl)) {
+        List.of("hosts/a", "hosts/b", "hosts/c").forEach(key -> old.put(key, "up"));
+        long put = client.get("hosts/c").orElseThrow().version();
+        TestCluster.within(TestCluster.START_LIMIT)
+            .until(() -> client.get("hosts/c").orElseThrow().version() > put);
+        next.put("hosts/b", "up");
+      }
+
+      assertThat(client.batchGet("hosts/a", "hosts/b", "hosts/c"))
+          .map(Optional::isPresent)
+          .containsExactly(false, true, false);
+    }
   }
 
   @Test

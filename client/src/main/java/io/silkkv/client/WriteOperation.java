@@ -34,11 +34,16 @@ final class WriteOperation<T> extends Operation<T> {
   private final @Nullable RangeDeletion range;
   private final Function<WriteResponse, T> outcome;
   private final WriteKeys keys;
+
+  /** As the caller made it: of a range deletion, with the whole range. */
+  private final WriteRequest whole;
+
   private WriteRequest request;
   private boolean commit;
   private boolean inOneShard = true;
   private boolean renewed;
   private boolean answered;
+  private boolean partlyApplied;
   private long marginNanos;
   private WriteSessions.@Nullable Ticket ticket;
 
@@ -60,6 +65,8 @@ final class WriteOperation<T> extends Operation<T> {
       Function<WriteResponse, T> outcome,
       long deadlineNanos) {
     super(deadlineNanos, request.getSerializedSize());
+
+    this.whole = request;
     this.request = request;
     this.keys = WriteKeys.of(request);
     this.range = range;
@@ -102,6 +109,10 @@ final class WriteOperation<T> extends Operation<T> {
     if (ticket != null) {
       attempt.setSession(ticket.attempt());
     }
+
+    if (range != null) {
+      attempt.setPartOf(whole.getMutations(0).getDeleteRange());
+    }
     if (commit) {
       call.setCommit(attempt);
     } else {
@@ -126,6 +137,9 @@ final class WriteOperation<T> extends Operation<T> {
 
   @Override
   String what() {
+    if (partlyApplied) {
+      return "rest of the range delete";
+    }
     int changes = request.getMutationsCount();
     return (commit ? "commit" : "write") + (changes == 1 ? "" : " of " + changes + " changes");
   }
@@ -193,8 +207,14 @@ final class WriteOperation<T> extends Operation<T> {
       return false;
     }
     renewed = false;
+    partlyApplied = true;
     restart(nowNanos + range.nanosPerShard());
     return true;
+  }
+
+  @Override
+  boolean isPartlyApplied() {
+    return partlyApplied;
   }
 
   /** Its outcome is known, whatever became of earlier attempts. */

@@ -1,6 +1,5 @@
 package io.silkkv.node.access;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -75,7 +74,7 @@ final class SecureNodes implements AutoCloseable {
               .formatted(i, address(i, 0), address(i, 1), address(i, 2)));
     }
     Path file = Files.writeString(dir.resolve("node.yaml"), yaml);
-KvNode[] started = new KvNode[count];
+    KvNode[] started = new KvNode[count];
     Together.all(
         IntStream.range(0, count).boxed().toList(),
         i -> {
@@ -96,7 +95,9 @@ KvNode[] started = new KvNode[count];
         Files.writeString(dir.resolve("joiner.yaml"), yaml.substring(0, yaml.indexOf("cluster:")));
     List<String> all = new ArrayList<>(List.of(settings));
     all.addAll(List.of("node.address=" + address(count, 0), "cluster.seeds=" + address(0, 0)));
-    KvNode joined = launch(file, count, all, faults); running.add(joined); return joined;
+    KvNode joined = launch(file, count, all, faults);
+    running.add(joined);
+    return joined;
   }
 
   private KvNode launch(Path file, int node, List<String> settings, FaultHandler faults) {

@@ -455,6 +455,15 @@ public final class Setting<T> extends Declaration<T> {
           "true",
           "Counts Raft log writes as client I/O. Turn it off only to measure its effect.");
 
+  public static final Setting<Boolean> CLUSTER_LEASE_READS =
+      of(
+          "cluster.lease-reads",
+          flag(),
+          "false",
+          "Leaders answer reads without asking a majority while they hold a lease. That saves a"
+              + " round trip, but a leader whose clocks stood still, as in a paused VM, can return"
+              + " old values.");
+
   public static final Setting<Integer> RAFT_ELECTION_TIMEOUT_MIN_MILLIS =
       of(
           "raft.election-timeout-min-millis",

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,12 +74,10 @@ public final class GroupReplica implements Group {
     gate.watchedWhile(state.stores()::anyWatched);
     ProposalSink watched =
         new ApplyWatchdog(raft, raft::committedIndex, state::passed, clock, threads);
-    Runnable heartbeats =
-        () -> {
-          var unused = gate.confirm();
-        };
+
     this.holds = new HoldingSink(watched, threads);
-    this.log = new PacedSink(holds, raft.hosted().lag()::allowedRate, heartbeats, threads);
+    this.log =
+        new PacedSink(holds, raft.hosted().lag()::allowedRate, gate::triggerHeartbeats, threads);
     this.batcher =
         new ProposalBatcher(
             number(),
@@ -314,12 +313,12 @@ public final class GroupReplica implements Group {
    */
   @Override
   public CompletableFuture<Void> readBarrier() {
-    return readBarrier(name());
+    return readBarrier(name(), Runnable::run);
   }
 
-  CompletableFuture<Void> readBarrier(String name) {
+  CompletableFuture<Void> readBarrier(String name, Executor thread) {
     long start = threads.now();
-    return gate.confirm()
+    return gate.confirm(thread)
         .thenCompose(
             outcome -> {
               long now = threads.now();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param installedCheckpoints checkpoints that replaced the engine since this process started
  * @param proposedCommands commands that this replica put into the log since this process started
  * @param proposedEntries log entries that they shared
- * @param barrierWaits waits of linearizable reads for a majority, of those that found no lease
+ * @param barrierWaits waits of linearizable reads for a majority
  * @param repair how damage to its files is healed
  */
 public record ReplicaState(

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -207,14 +208,20 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return group.leaderPeerId();
   }
 
-  /**
-   * Whether a read of {@link #engine()} that starts now is linearizable. True only at a leader
-   * whose lease is held; when false, {@link #readBarrier} may still succeed.
-   */
   @Override
   public boolean canReadNow() {
     GroupReplica now = group;
-    return now.gate().leaseHeld() && now.serves(shardId()) && !time.holdsReads();
+    return now.gate().leadsAlone() && isServedBy(now);
+  }
+
+  @Override
+  public boolean holdsLease() {
+    GroupReplica now = group;
+    return now.gate().leaseHeld() && isServedBy(now);
+  }
+
+  private boolean isServedBy(GroupReplica leader) {
+    return leader.serves(shardId()) && !time.holdsReads();
   }
 
   /**
@@ -222,13 +229,13 @@ public final class ShardReplica implements Replica, AutoCloseable {
    * GroupReplica#readBarrier()}.
    */
   @Override
-  public CompletableFuture<Void> readBarrier() {
+  public CompletableFuture<Void> readBarrier(Executor thread) {
     GroupReplica now = group;
     if (now.leads() && !now.serves(shardId())) {
       // No quorum round would change that, and reads that wait for a merge ask again and again.
       return CompletableFuture.failedFuture(GroupRefusals.notServed(shardId()));
     }
-    return now.readBarrier(name)
+    return now.readBarrier(name, thread)
         .thenRun(
             () -> {
               if (!now.serves(shardId())) {
@@ -295,9 +302,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
     GroupReplica now = group;
     ReadGate gate = now.gate();
     long nanos = maxAge.toNanos();
-    return ((gate.leaseHeld() || gate.ageNanos() <= nanos)
-            && now.serves(shardId())
-            && !time.holdsReads())
+    return ((gate.leaseHeld() || gate.ageNanos() <= nanos) && isServedBy(now))
         || gate.unlessSuspended(reads.ageNanos()) <= nanos;
   }
 

@@ -69,7 +69,7 @@ abstract class ConsensusContract {
     others.forEach(this::stop);
 
     assertThat(refusal(put(old, "lost", 1)).reason()).isEqualTo(Reason.UNKNOWN_OUTCOME);
-    assertThat(shard(old).canReadNow()).isFalse();
+    assertThat(shard(old).holdsLease()).isFalse();
     stop(old);
     for (String name : others) {
       start(name, FOUNDERS);
@@ -87,12 +87,12 @@ abstract class ConsensusContract {
   void aTransferEndsTheLeaseFirstAndThenTheTerm() throws IOException {
     String old = found();
     String next = followers(old).get(0);
-    await(() -> shard(old).canReadNow());
+    await(() -> shard(old).holdsLease());
 
     CompletableFuture<Void> transfer = group(old).transferLeadership(next);
 
     assertThat(end(transfer)).isCompleted();
-    assertThat(shard(old).canReadNow()).isFalse();
+    assertThat(shard(old).holdsLease()).isFalse();
     assertThat(leader()).isEqualTo(next);
   }
 
@@ -142,7 +142,7 @@ abstract class ConsensusContract {
 
     assertThat(refusal(put(old, "a", 1)).reason()).isEqualTo(Reason.UNKNOWN_OUTCOME);
 
-    assertThat(shard(old).canReadNow()).isFalse();
+    assertThat(shard(old).holdsLease()).isFalse();
     String next = leader();
     assertThat(group(next).state().term()).isEqualTo(term + 1);
     assertThat(end(put(next, "b", 1))).isCompleted();
@@ -152,7 +152,7 @@ abstract class ConsensusContract {
     stallDisk(old, false);
     await(() -> has(old, "b"));
     assertThat(end(group(next).transferLeadership(old))).isCompleted();
-    await(() -> shard(old).canReadNow());
+    await(() -> shard(old).holdsLease());
   }
 
   @Test
@@ -165,7 +165,7 @@ abstract class ConsensusContract {
     var unused = group(old).transferLeadership(next);
 
     await(() -> group(next).state().ready());
-    assertThat(shard(old).canReadNow()).isFalse();
+    assertThat(shard(old).holdsLease()).isFalse();
     assertThat(group(next).state().term()).isEqualTo(term + 1);
     assertThat(end(put(next, "a", 1))).isCompleted();
   }

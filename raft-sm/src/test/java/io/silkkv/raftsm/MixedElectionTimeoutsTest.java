@@ -25,7 +25,7 @@ class MixedElectionTimeoutsTest {
           .until(
               () ->
                   cluster.transfer(cluster.awaitLeader(), "n1").isSuccess()
-                      && gate.confirm().join() == ReadGate.Outcome.CONFIRMED
+                      && gate.confirm(Runnable::run).join() == ReadGate.Outcome.CONFIRMED
                       && gate.leaseHeld());
 
       cluster.others("n1").forEach(cluster::stop);

@@ -10,9 +10,6 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,26 +38,25 @@ class RaftHostTest {
     ReadGate gate = cluster.gate(leader);
 
     Awaitility.await().until(gate::leaseHeld);
-    assertThat(gate.confirm().get()).isEqualTo(ReadGate.Outcome.CONFIRMED);
+    assertThat(gate.confirm(Runnable::run).get()).isEqualTo(ReadGate.Outcome.CONFIRMED);
     for (String name : cluster.others(leader)) {
       assertThat(cluster.gate(name).leaseHeld()).isFalse();
-      assertThat(cluster.gate(name).confirm()).isCompletedWithValue(ReadGate.Outcome.NOT_LEADER);
+      assertThat(cluster.gate(name).confirm(Runnable::run))
+          .isCompletedWithValue(ReadGate.Outcome.NOT_LEADER);
     }
   }
 
   @Test
-  void readsThatArriveTogetherShareHeartbeats() throws Exception {
+  void confirmationsNeedNoHeartbeats() throws Exception {
     String leader = cluster.awaitLeader();
     ReadGate gate = cluster.gate(leader);
     ReplicationMeter meter = cluster.host(leader).transport().meter();
     long before = meter.totals().appendsSent();
-    List<CompletableFuture<ReadGate.Outcome>> reads = new ArrayList<>();
+
     for (int i = 0; i < 1_000; i++) {
-      reads.add(gate.confirm());
+      assertThat(gate.confirm(Runnable::run).get()).isEqualTo(ReadGate.Outcome.CONFIRMED);
     }
-    for (CompletableFuture<ReadGate.Outcome> read : reads) {
-      assertThat(read.get()).isEqualTo(ReadGate.Outcome.CONFIRMED);
-    }
+
     assertThat(meter.totals().appendsSent() - before).isLessThan(500);
   }
 

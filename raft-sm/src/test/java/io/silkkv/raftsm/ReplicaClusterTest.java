@@ -71,13 +71,13 @@ class ReplicaClusterTest {
       }
       String leader = cluster.awaitLeader(2);
       ShardReplica replica = cluster.replica(leader, 2);
-      Awaitility.await().until(replica::canReadNow);
+      Awaitility.await().until(replica::holdsLease);
       replica.readBarrier().get();
       assertThat(cluster.get(leader, 2, "k1")).isEqualTo(value(1, 100));
 
       String next = cluster.others(leader).get(0);
       replica.transferLeadership(next).get();
-      assertThat(replica.canReadNow()).isFalse();
+      assertThat(replica.holdsLease()).isFalse();
       assertThat(cluster.awaitLeader(2)).isEqualTo(next);
       assertThat(cluster.get(next, 2, "k49")).isEqualTo(value(49, 100));
 
@@ -163,9 +163,9 @@ class ReplicaClusterTest {
       cluster.put(2, "k", value(1, 10));
       String leader = cluster.awaitLeader(2);
       ShardReplica replica = cluster.replica(leader, 2);
-      Awaitility.await().until(replica::canReadNow);
+      Awaitility.await().until(replica::holdsLease);
       cluster.others(leader).forEach(cluster::stop);
-      Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> !replica.canReadNow());
+      Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> !replica.holdsLease());
       assertThatThrownBy(() -> replica.readBarrier().get())
           .hasCauseInstanceOf(ProposalException.class);
     }

@@ -253,7 +253,7 @@ class SharedGroupsTest {
   void aLeaderAnswersNoReadOnceItHasProposedTheRelease() throws Exception {
     found(30, ALONE, 30, 31);
     ShardReplica leaving = cluster.replica("n3", 31);
-    await().until(leaving::canReadNow);
+    await().until(leaving::holdsLease);
 
     whileApplyingWaits(
         30,
@@ -572,7 +572,7 @@ class SharedGroupsTest {
   }
 
   private static void assertNoRead(ShardReplica replica) {
-    assertThat(replica.canReadNow()).isFalse();
+    assertThat(replica.holdsLease()).isFalse();
     assertThat(replica.fresherThan(Duration.ofHours(1))).isFalse();
     CompletableFuture<Void> barrier = replica.readBarrier();
     assertThat(barrier).as("refused without a quorum round").isDone();

@@ -89,7 +89,7 @@ final class GroupMeters {
         ReplicaState::proposedEntries);
     all.counter(
         "silkkv.replica.barrier.waits",
-        "Linearizable reads that waited for a majority because there was no lease",
+        "Reads that waited for a majority to confirm their leader",
         now -> now.barrierWaits().count());
     all.counter(
         "silkkv.replica.barrier.waited.seconds",

@@ -186,7 +186,7 @@ public final class GroupChanger {
 
   /** A map that was read in another term may be older than what a leader in between acted on. */
   private static boolean mayAct(Group group, long term, Replicated planned) {
-    return group.leads() && group.state().term() == term && isDue(planned, group.members());
+    return group.leads() && group.term() == term && isDue(planned, group.members());
   }
 
   /** The newest that is ready to receive, because a repair may be queued behind a stuck change. */

@@ -78,7 +78,7 @@ public final class LockAges {
 
   private @Nullable Moment currentAsOf(Replica replica) {
     Moment now = new Moment(nanoTime.getAsLong(), wallClock.millis());
-    if (replica.canReadNow()) {
+    if (replica.holdsLease()) {
       return now;
     }
     long ageNanos = replica.reads().ageNanos();

@@ -214,7 +214,7 @@ public final class LockQueue {
           open -> {
             if (nanosLeft.getAsLong() <= 0) {
               refuse("");
-            } else if (open || (replica.canReadNow() && heldOutOfOrder().isEmpty())) {
+            } else if (open || (replica.holdsLease() && heldOutOfOrder().isEmpty())) {
               checks += open ? 0 : 1;
               advance();
             } else {

@@ -10,9 +10,11 @@ import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
 import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.StreamCall;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,37 +66,64 @@ final class SnapshotGet {
                   .thenCompose(
                       second ->
                           second instanceof Answer.Read after
-                                  && !same(before.values(), after.values())
-                              ? CompletableFuture.completedFuture(withLocks)
-                                  .thenComposeAsync(Supplier::get, calls.loop())
+                              ? same(before.values(), after.values())
+                                  .thenCompose(
+                                      same ->
+                                          same
+                                              ? CompletableFuture.completedFuture(second)
+                                              : onLoop(withLocks))
                               : CompletableFuture.completedFuture(second));
             });
   }
 
-  private boolean same(BatchGetResponse before, BatchGetResponse after) {
+  private CompletableFuture<Answer> onLoop(Supplier<CompletableFuture<Answer>> read) {
+    return CompletableFuture.completedFuture(read).thenComposeAsync(Supplier::get, calls.loop());
+  }
+
+  private CompletableFuture<Boolean> same(BatchGetResponse before, BatchGetResponse after) {
+    Map<Long, List<ByteString>> unversioned = new TreeMap<>();
     for (int i = 0; i < keys.size(); i++) {
       GetResponse value = after.getValues(i);
       if (value.getFound() != before.getValues(i).getFound()
-          || value.getVersion() != before.getValues(i).getVersion()
-          || (value.getVersion() == 0 && !isUnwritten(keys.get(i)))) {
-        return false;
+          || value.getVersion() != before.getValues(i).getVersion()) {
+        return CompletableFuture.completedFuture(false);
+      }
+      if (value.getVersion() == 0) {
+        ByteString key = keys.get(i);
+        unversioned.computeIfAbsent(map.find(key).shardId(), id -> new ArrayList<>()).add(key);
       }
     }
-    return true;
+    CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+    for (Map.Entry<Long, List<ByteString>> shard : unversioned.entrySet()) {
+      all = all.thenCombine(areUnwritten(shard.getKey(), shard.getValue()), Boolean::logicalAnd);
+    }
+    return all;
   }
 
-  /** A key without a version may have come and gone, unless its whole shard has stood still. */
-  private boolean isUnwritten(ByteString key) {
-    long shardId = map.find(key).shardId();
+  /**
+   * A key without a version may have come and gone, unless its whole shard has stood still. Only a
+   * confirmed leader can tell that.
+   */
+  private CompletableFuture<Boolean> areUnwritten(long shardId, List<ByteString> unversioned) {
     Replica replica = replicas.replica(shardId);
-    if (replica == null || !replica.canReadNow()) {
-      return false;
+    if (replica == null || !hasStoodStill(shardId)) {
+      return CompletableFuture.completedFuture(false);
     }
+    return replica
+        .readBarrier(calls.loop())
+        .handle(
+            (confirmed, failure) ->
+                failure == null && hasStoodStill(shardId) && owns(replica, unversioned));
+  }
+
+  private boolean hasStoodStill(long shardId) {
     Long now = sequence(shardId);
+    return now != null && now.equals(sequences.get(shardId));
+  }
+
+  private static boolean owns(Replica replica, List<ByteString> some) {
     Slice end = replica.end();
-    return now != null
-        && now.equals(sequences.get(shardId))
-        && (end == null || Plan.slice(key).compareTo(end) < 0);
+    return end == null || some.stream().allMatch(key -> Plan.slice(key).compareTo(end) < 0);
   }
 
   private @Nullable Long sequence(long shardId) {

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -297,7 +298,17 @@ public final class FakeShard {
     }
 
     @Override
+    public boolean holdsLease() {
+      return canReadNow();
+    }
+
+    @Override
     public CompletableFuture<Void> readBarrier() {
+      return first.barrier;
+    }
+
+    @Override
+    public CompletableFuture<Void> readBarrier(Executor thread) {
       return first.barrier;
     }
 

@@ -37,6 +37,7 @@ final class DrawnSettings {
     draw(Setting.NODE_SHUTDOWN_MILLIS, "1", "300");
     draw(Setting.NODE_SLOW_MILLIS, "0");
     draw(Setting.ACCESS_ENFORCE, "true");
+    draw(Setting.CLUSTER_LEASE_READS, "true");
     draw(Setting.ENGINE_BLOCK_CACHE_BYTES, "1", "64KiB");
     draw(Setting.RAFT_PIPELINE_ENTRIES, "1", "16");
     draw(Setting.RAFT_LARGE_ENTRIES, "4");

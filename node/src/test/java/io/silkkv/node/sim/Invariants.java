@@ -72,7 +72,7 @@ final class Invariants {
     return widest != null
         && widest.contains(key)
         && (replica.end() == null || replica.end().compareTo(Slice.wrap(key.toByteArray())) > 0)
-        && replica.canReadNow();
+        && replica.holdsLease();
   }
 
   private void oneOwnerPerKey(List<Running> running) {

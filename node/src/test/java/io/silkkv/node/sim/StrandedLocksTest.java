@@ -191,7 +191,7 @@ class StrandedLocksTest extends TransactionFixture {
                             up ->
                                 !up.host().isPaused()
                                     && up.server().replica(5) != null
-                                    && up.server().replica(5).canReadNow()),
+                                    && up.server().replica(5).holdsLease()),
                 Duration.ofSeconds(15)))
         .isTrue();
 

@@ -21,6 +21,12 @@ public final class FollowerAcks {
   private final long[] createdAt = new long[REMEMBERED];
 
   @GuardedBy("this")
+  private final long[] tickets = new long[REMEMBERED];
+
+  @GuardedBy("this")
+  private long lastTicket;
+
+  @GuardedBy("this")
   private boolean acknowledged;
 
   @GuardedBy("this")
@@ -45,12 +51,19 @@ public final class FollowerAcks {
     return term;
   }
 
-  /** A request with this call id exists since {@code nanos}. */
-  public synchronized void sending(long callId, long nanos) {
+  /** A request with this call id exists since {@code nanos}, and has a ticket of the gate. */
+  synchronized void sending(long callId, long nanos, long ticket) {
     int slot = (int) (callId % REMEMBERED);
     callIds[slot] = callId;
     createdAt[slot] = nanos;
+    tickets[slot] = ticket;
     lastSent = nanos;
+    lastTicket = ticket;
+  }
+
+  /** That of the newest request. */
+  synchronized long lastTicket() {
+    return lastTicket;
   }
 
   /** Whether the follower has accepted the newest request. */
@@ -58,17 +71,22 @@ public final class FollowerAcks {
     return acknowledged && newest == lastSent;
   }
 
-  /** The follower accepted the request with this call id as coming from its leader. */
-  synchronized void acknowledge(long callId) {
+  /**
+   * The follower accepted the request with this call id as coming from its leader.
+   *
+   * @return its ticket; 0 if the request is forgotten
+   */
+  synchronized long acknowledge(long callId) {
     int slot = (int) (callId % REMEMBERED);
     if (callId < 0 || callIds[slot] != callId) {
-      return;
+      return 0;
     }
     long created = createdAt[slot];
     if (!acknowledged || created - newest > 0) {
       acknowledged = true;
       newest = created;
     }
+    return tickets[slot];
   }
 
   /** When the newest acknowledged request was created; empty when none was acknowledged. */

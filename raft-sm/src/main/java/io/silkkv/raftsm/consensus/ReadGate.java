@@ -8,10 +8,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,17 +31,19 @@ import org.jspecify.annotations.Nullable;
  * a majority accepted in the current term:
  *
  * <ul>
+ *   <li>{@link #confirm}: the majority accepted requests that are younger than the call. These are
+ *       the questions of the {@link RollCall}, and heartbeats for a follower that does not affirm
+ *       those. Their order is that of tickets, so no clock counts.
  *   <li>{@link #leaseHeld()}: the majority accepted requests that are younger than the lease.
- *       Voters wait longer than that before they elect another leader. Costs a look at both clocks.
- *   <li>{@link #confirm()}: the majority accepted requests that are younger than the call. Needs no
- *       promise about time. Calls that arrive together share one heartbeat round.
+ *       Voters wait longer than that before they elect another leader. Costs a look at both clocks,
+ *       and is wrong if they have stood still.
  * </ul>
  *
  * <p>Thread-safe. The lock is a leaf: nothing is called under it but {@link Leadership} and {@link
  * FollowerAcks}; futures are completed outside of it.
  */
 public final class ReadGate {
-  /** How a {@link #confirm()} ended. */
+  /** How a {@link #confirm} ended. */
   public enum Outcome {
     /** The applied state may be read now. */
     CONFIRMED,
@@ -52,9 +60,41 @@ public final class ReadGate {
   /** Waiting calls beyond this are refused. */
   public static final int MAX_WAITING = 65_536;
 
-  private record Waiting(long arrivedAt, long term, CompletableFuture<Outcome> future) {}
+  /**
+   * Calls of one thread between two requests. A request with this ticket or a higher is younger.
+   */
+  private record Batch(
+      long ticket,
+      long term,
+      long arrivedAt,
+      Executor thread,
+      List<CompletableFuture<Outcome>> calls) {
+    void complete(Outcome outcome) {
+      run(thread, () -> calls.forEach(call -> call.complete(outcome)));
+    }
+  }
 
-  private record Appender(FollowerAcks acks, Runnable triggerHeartbeat, Runnable tellCommitted) {}
+  /** A follower in one term. Guarded by the gate's lock. */
+  private static final class Follower {
+    private final FollowerAcks acks;
+    private final Runnable triggerHeartbeat;
+    private final Runnable tellCommitted;
+
+    /** The highest ticket of a request that it has accepted. */
+    private long accepted;
+
+    /** Whether it has not affirmed the last question. */
+    private boolean needsHeartbeats;
+
+    /** The lowest ticket that the last triggered heartbeat can have. */
+    private long triggered;
+
+    Follower(FollowerAcks acks, Runnable triggerHeartbeat, Runnable tellCommitted) {
+      this.acks = acks;
+      this.triggerHeartbeat = triggerHeartbeat;
+      this.tellCommitted = tellCommitted;
+    }
+  }
 
   /** A majority accepted requests created at or after {@code quorumAt} in {@code term}. */
   private record Proof(long term, long quorumAt) {}
@@ -62,7 +102,11 @@ public final class ReadGate {
   /** No lease of {@code term} or an earlier one counts before {@code until}. */
   private record Pause(long term, long until) {}
 
+  private static final Runnable NOTHING = () -> {};
+
+  private final UUID group;
   private final Leadership view;
+  private final RollCall rollCall;
   private final LongSupplier nanoTime;
   private final Suspends suspends;
   private final LongSupplier leaseNanos;
@@ -84,28 +128,38 @@ public final class ReadGate {
   private volatile BooleanSupplier watched = () -> false;
 
   @GuardedBy("this")
-  private final Map<String, Appender> appenders = new HashMap<>();
+  private final Map<String, Follower> followers = new HashMap<>();
 
   /** In order of arrival. */
   @GuardedBy("this")
-  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
 
-  /** Whether heartbeats were asked for that no reply has answered yet. */
   @GuardedBy("this")
-  private boolean roundUnderWay;
+  private int waitingCalls;
+
+  /** That of the next request, which takes it before it is sent. */
+  private final AtomicLong nextTicket = new AtomicLong(1);
+
+  /** The highest ticket that waited at the last tick. */
+  @GuardedBy("this")
+  private long ticketAtTick;
 
   /**
    * @param leaseNanos how long a majority's acknowledgement counts, from the creation of the
    *     request; must be shorter than the shortest election timeout by more than clocks drift apart
-   * @param timeout how long {@link #confirm()} waits for a majority
+   * @param timeout how long {@link #confirm} waits for a majority
    */
   public ReadGate(
+      UUID group,
       Leadership view,
+      RollCall rollCall,
       LongSupplier leaseNanos,
       Duration timeout,
       LongSupplier nanoTime,
       InstantSource wall) {
+    this.group = group;
     this.view = view;
+    this.rollCall = rollCall;
     this.leaseNanos = leaseNanos;
     this.timeoutNanos = timeout.toNanos();
     this.nanoTime = nanoTime;
@@ -113,7 +167,13 @@ public final class ReadGate {
     this.pause = new Pause(-1, nanoTime.getAsLong());
   }
 
-  /** Whether a read of the applied state that starts now is linearizable. Never blocks. */
+  /** Whether this is the only voter, and ready: then reads need no confirmation. Never blocks. */
+  public boolean leadsAlone() {
+    long term = view.term();
+    return alone() && view.leaderReady() && view.term() == term;
+  }
+
+  /** Whether a read that starts now is linearizable, provided that clocks run. Never blocks. */
   public boolean leaseHeld() {
     // In this order: terms only grow, so the term after "ready" tells in which term it was said.
     Proof p = proof;
@@ -159,37 +219,136 @@ public final class ReadGate {
 
   /**
    * Completes when a read of the applied state is linearizable, or with the reason why it is not.
-   * Never completes exceptionally. May complete on a network thread: continue elsewhere when the
-   * continuation can block.
+   * Never completes exceptionally.
+   *
+   * @param thread sends the question, so the calls of its present task share that, and completes
+   *     the result. A direct executor does so on a network thread, where nothing may block
    */
-  public CompletableFuture<Outcome> confirm() {
+  public CompletableFuture<Outcome> confirm(Executor thread) {
     // Noted before "ready" is asked: of a later term nobody has said that it is ready.
     long term = view.term();
     if (!view.leaderReady()) {
       return CompletableFuture.completedFuture(
           view.leader() ? Outcome.NOT_READY : Outcome.NOT_LEADER);
     }
-    if (alone()) {
+    if (alone() && view.term() == term) {
       return CompletableFuture.completedFuture(Outcome.CONFIRMED);
     }
-    CompletableFuture<Outcome> future = new CompletableFuture<>();
-    List<Runnable> triggers = List.of();
+    CompletableFuture<Outcome> call = new CompletableFuture<>();
+    List<String> voters;
     synchronized (this) {
-      if (waiting.size() >= MAX_WAITING) {
+      if (waitingCalls >= MAX_WAITING) {
         return CompletableFuture.completedFuture(Outcome.OVERLOADED);
       }
-      waiting.add(new Waiting(nanoTime.getAsLong(), term, future));
-      if (!roundUnderWay) {
-        triggers = startRound();
+      waitingCalls++;
+      long ticket = nextTicket.get();
+      Batch last = waiting.peekLast();
+      if (last != null
+          && last.ticket == ticket
+          && last.term == term
+          && last.thread.equals(thread)) {
+        last.calls.add(call);
+        return call;
+      }
+      waiting.add(
+          new Batch(ticket, term, nanoTime.getAsLong(), thread, new ArrayList<>(List.of(call))));
+      voters = new ArrayList<>(view.peers());
+    }
+    voters.addAll(view.previousPeers());
+    voters.removeIf(view.self()::equals);
+    rollCall.want(voters, this);
+    run(thread, rollCall::ask);
+    return call;
+  }
+
+  private static void run(Executor thread, Runnable task) {
+    try {
+      thread.execute(task);
+    } catch (RejectedExecutionException stopping) {
+      task.run();
+    }
+  }
+
+  /** What a peer is to be asked now; null if no call waits for it. */
+  synchronized RollCall.@Nullable Asked questionFor(String peerId) {
+    Follower follower = followers.get(peerId);
+    return follower == null || !isAwaited(follower)
+        ? null
+        : new RollCall.Asked(
+            this, new RollCall.Question(group, follower.acks.term()), nextTicket.getAndIncrement());
+  }
+
+  /** A peer has answered a question, or could not be asked. */
+  void onAnswer(String peerId, RollCall.Asked asked, boolean affirmed) {
+    List<Batch> confirmed;
+    Runnable heartbeat;
+    synchronized (this) {
+      Follower follower = followers.get(peerId);
+      if (follower == null || follower.acks.term() != asked.question().term()) {
+        return;
+      }
+      follower.needsHeartbeats = !affirmed;
+      confirmed = affirmed ? accept(follower, asked.ticket()) : List.of();
+      heartbeat = dueHeartbeat(follower);
+    }
+    heartbeat.run();
+    confirmed.forEach(batch -> batch.complete(Outcome.CONFIRMED));
+  }
+
+  @GuardedBy("this")
+  private boolean isAwaited(Follower follower) {
+    return !waiting.isEmpty() && waiting.getLast().ticket > follower.accepted;
+  }
+
+  /** Notes an accepted request, and takes the calls that a majority has confirmed with it. */
+  @GuardedBy("this")
+  private List<Batch> accept(Follower follower, long ticket) {
+    follower.accepted = Math.max(follower.accepted, ticket);
+    List<Batch> confirmed = new ArrayList<>();
+    while (!waiting.isEmpty() && isConfirmed(waiting.getFirst())) {
+      confirmed.add(takeFirst());
+    }
+    return confirmed;
+  }
+
+  @GuardedBy("this")
+  private boolean isConfirmed(Batch batch) {
+    Set<String> accepting = new HashSet<>();
+    accepting.add(view.self());
+    for (Follower follower : followers.values()) {
+      if (follower.accepted >= batch.ticket && follower.acks.term() == batch.term) {
+        accepting.add(follower.acks.peerId());
       }
     }
-    triggers.forEach(Runnable::run);
-    return future;
+    // The term last: it vouches for this node's own voice, and for the members that were counted.
+    return view.isMajority(accepting::contains) && view.leader() && view.term() == batch.term;
+  }
+
+  @GuardedBy("this")
+  private Batch takeFirst() {
+    Batch first = waiting.remove();
+    waitingCalls -= first.calls.size();
+    return first;
+  }
+
+  /**
+   * A follower has one heartbeat in flight for the calls that wait. A trigger is lost when it meets
+   * a request that is just leaving, so it is repeated with each reply until a younger one has left.
+   */
+  @GuardedBy("this")
+  private Runnable dueHeartbeat(Follower follower) {
+    boolean inFlight =
+        follower.accepted < follower.triggered && follower.acks.lastTicket() >= follower.triggered;
+    if (!follower.needsHeartbeats || inFlight || !isAwaited(follower)) {
+      return NOTHING;
+    }
+    follower.triggered = nextTicket.get();
+    return follower.triggerHeartbeat;
   }
 
   /**
    * No lease for a while. To be called before leadership is handed over, because the next leader is
-   * then elected without waiting for the lease to end. {@link #confirm()} goes on working. A later
+   * then elected without waiting for the lease to end. {@link #confirm} goes on working. A later
    * term has its lease at once: who accepts its requests has left the election, and refuses the
    * order to stand.
    */
@@ -212,9 +371,21 @@ public final class ReadGate {
   public void tellCommitted() {
     List<Runnable> tell;
     synchronized (this) {
-      tell = appenders.values().stream().map(Appender::tellCommitted).toList();
+      tell = followers.values().stream().map(follower -> follower.tellCommitted).toList();
     }
     tell.forEach(Runnable::run);
+  }
+
+  /** Sends each follower a heartbeat now, at a leader. */
+  public void triggerHeartbeats() {
+    if (!view.leader()) {
+      return;
+    }
+    List<Runnable> triggers;
+    synchronized (this) {
+      triggers = followers.values().stream().map(follower -> follower.triggerHeartbeat).toList();
+    }
+    triggers.forEach(Runnable::run);
   }
 
   /** Says when followers have watchers, which must not wait for the next heartbeat. */
@@ -227,54 +398,46 @@ public final class ReadGate {
     return watched.getAsBoolean();
   }
 
-  /** Gives up calls that have waited too long or whose term is over. Call every 100 ms or so. */
+  /**
+   * Gives up calls that have waited too long or whose term is over, and sends heartbeats for those
+   * that waited at the last tick already. Call every 100 ms or so.
+   */
   public void tick() {
-    boolean leader = view.leader();
-    long term = view.term();
-    List<Waiting> lost = new ArrayList<>();
-    List<Waiting> late = new ArrayList<>();
-    List<Runnable> triggers = List.of();
+    List<Runnable> actions = new ArrayList<>();
     synchronized (this) {
       long now = nanoTime.getAsLong();
-      for (Waiting next = waiting.peek(); next != null; next = waiting.peek()) {
-        if (!leader || next.term != term) {
-          lost.add(next);
-        } else if (now - next.arrivedAt >= timeoutNanos) {
-          late.add(next);
-        } else {
+      for (Batch next = waiting.peek(); next != null; next = waiting.peek()) {
+        boolean lost = !view.leader() || next.term != view.term();
+        if (!lost && now - next.arrivedAt < timeoutNanos) {
           break;
         }
-        waiting.remove();
+        Batch ended = takeFirst();
+        actions.add(() -> ended.complete(lost ? Outcome.NOT_LEADER : Outcome.TIMED_OUT));
       }
-      if (!waiting.isEmpty()) {
-        triggers = startRound();
+      if (!waiting.isEmpty() && waiting.getFirst().ticket <= ticketAtTick) {
+        actions.add(this::triggerHeartbeats);
       }
+      ticketAtTick = waiting.isEmpty() ? 0 : waiting.getLast().ticket;
     }
-    triggers.forEach(Runnable::run);
-    lost.forEach(w -> w.future.complete(Outcome.NOT_LEADER));
-    late.forEach(w -> w.future.complete(Outcome.TIMED_OUT));
+    actions.forEach(Runnable::run);
   }
 
   /** A new appender serves a follower, because a term began or an old appender failed. */
-  public void register(FollowerAcks acks, Runnable triggerHeartbeat, Runnable tellCommitted) {
-    synchronized (this) {
-      appenders.put(acks.peerId(), new Appender(acks, triggerHeartbeat, tellCommitted));
-      roundUnderWay = false;
-    }
+  public synchronized void register(
+      FollowerAcks acks, Runnable triggerHeartbeat, Runnable tellCommitted) {
+    followers.put(acks.peerId(), new Follower(acks, triggerHeartbeat, tellCommitted));
   }
 
-  /**
-   * Whether a reply that has arrived may release callers. Those who come later need a newer one.
-   */
-  public synchronized boolean hasWaiting() {
-    return !waiting.isEmpty();
+  /** An appender is about to send a request, which exists since {@code nanos}. */
+  public void onSending(FollowerAcks acks, long callId, long nanos) {
+    acks.sending(callId, nanos, nextTicket.getAndIncrement());
   }
 
   /** A follower accepted a request as coming from its leader. */
   public void onAcknowledged(FollowerAcks acks, long callId) {
-    acks.acknowledge(callId);
-    List<CompletableFuture<Outcome>> confirmed = new ArrayList<>();
-    List<Runnable> triggers = List.of();
+    long ticket = acks.acknowledge(callId);
+    List<Batch> confirmed;
+    Runnable heartbeat;
     synchronized (this) {
       Proof p = computeProof();
       if (p != null) {
@@ -284,29 +447,16 @@ public final class ReadGate {
           roundTripNanos = age;
         }
         proof = p;
-        for (Waiting next = waiting.peek(); next != null; next = waiting.peek()) {
-          if (next.term != p.term || p.quorumAt - next.arrivedAt < 0) {
-            break;
-          }
-          waiting.remove();
-          confirmed.add(next.future);
-        }
       }
-      // A trigger is lost when it meets a heartbeat that is just leaving, so every reply asks again
-      // while somebody waits.
-      roundUnderWay = false;
-      if (!waiting.isEmpty()) {
-        triggers = startRound();
+      Follower follower = followers.get(acks.peerId());
+      if (follower == null || follower.acks.term() != acks.term()) {
+        return;
       }
+      confirmed = accept(follower, ticket);
+      heartbeat = dueHeartbeat(follower);
     }
-    triggers.forEach(Runnable::run);
-    confirmed.forEach(f -> f.complete(Outcome.CONFIRMED));
-  }
-
-  @GuardedBy("this")
-  private List<Runnable> startRound() {
-    roundUnderWay = true;
-    return appenders.values().stream().map(Appender::triggerHeartbeat).toList();
+    heartbeat.run();
+    confirmed.forEach(batch -> batch.complete(Outcome.CONFIRMED));
   }
 
   private boolean alone() {
@@ -350,9 +500,9 @@ public final class ReadGate {
     long[] ages = new long[members.size()];
     int count = 0;
     for (String peer : members) {
-      Appender appender = appenders.get(peer);
-      if (appender != null && appender.acks.term() == term) {
-        OptionalLong newest = appender.acks.newest();
+      Follower follower = followers.get(peer);
+      if (follower != null && follower.acks.term() == term) {
+        OptionalLong newest = follower.acks.newest();
         if (newest.isPresent()) {
           ages[count++] = now - newest.getAsLong();
         }

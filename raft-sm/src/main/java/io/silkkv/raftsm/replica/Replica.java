@@ -16,6 +16,7 @@ import io.silkkv.raftsm.transaction.Locks;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +36,28 @@ public interface Replica {
   /** Raft peer that leads, as far as this replica knows; null when it knows none. */
   @Nullable String leaderPeerId();
 
-  /** Whether a read of {@link #engine()} that starts now is linearizable. */
+  /**
+   * Whether a read of {@link #engine()} that starts now is linearizable whatever the clocks do.
+   * That holds only for the sole voter of a group; other leaders need a {@link #readBarrier}.
+   */
   boolean canReadNow();
+
+  /** Whether such a read is linearizable provided that this node's clocks have not stood still. */
+  boolean holdsLease();
 
   /**
    * Completes when a read of {@link #engine()} is linearizable; fails with {@link
    * io.silkkv.raftsm.ProposalException}.
+   *
+   * @param thread completes the result, unless that is known at once. If it is the caller's event
+   *     loop, all reads of its present turn share a round
    */
-  CompletableFuture<Void> readBarrier();
+  CompletableFuture<Void> readBarrier(Executor thread);
+
+  /** The same, but it completes on a network thread. */
+  default CompletableFuture<Void> readBarrier() {
+    return readBarrier(Runnable::run);
+  }
 
   /** What readers of {@link #engine()} see, in the shard's clock, which grows across groups. */
   long appliedIndex();

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,14 @@ class StallWatchTest {
   private final List<String> abdications = new ArrayList<>();
   private final Group group = new Group();
   private final ReadGate gate =
-      new ReadGate(group, () -> 1, Duration.ofSeconds(5), () -> 0, () -> Instant.EPOCH);
+      new ReadGate(
+          new UUID(0, 2),
+          group,
+          new RollCall((peer, questions) -> new CompletableFuture<>()),
+          () -> 1,
+          Duration.ofSeconds(5),
+          () -> 0,
+          () -> Instant.EPOCH);
   private StallWatch watch = new StallWatch(2, group, group, gate, Duration.ofSeconds(1));
   private List<String> voters = List.of("a", "b", "c");
   private List<String> previous = List.of();
@@ -131,7 +139,7 @@ class StallWatchTest {
   void aStalledLeaderEndsItsLeaseAbdicatesOnceAndStaysOutUntilItSyncs() {
     FollowerAcks acks = new FollowerAcks("b", 5);
     gate.register(acks, () -> {}, () -> {});
-    acks.sending(1, 0);
+    gate.onSending(acks, 1, 0);
     gate.onAcknowledged(acks, 1);
     run(7, "bc");
     assertThat(gate.leaseHeld()).isTrue();

@@ -123,6 +123,14 @@ public final class Host implements Platform {
     pause(time);
   }
 
+  /** Both of its clocks stand still meanwhile, as those of a paused VM may. */
+  public void freeze(Duration time) {
+    long stoppedAt = elapsedNanos();
+    world.after(
+        time.minusNanos(1), () -> wallOffset = wallOffset.minusNanos(elapsedNanos() - stoppedAt));
+    suspend(time);
+  }
+
   /** Puts its wall clock so far ahead, beside its drift. */
   public void setWallClock(Duration offset) {
     wallOffset = offset;

@@ -4,8 +4,10 @@ import io.silkkv.raftsm.FoundingCheck;
 import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReplicaServerOptions;
+import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.consensus.Consensus;
 import io.silkkv.raftsm.consensus.RaftGroup;
+import io.silkkv.raftsm.consensus.RollCall;
 import io.silkkv.raftsm.group.RosterFiles;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.VoteBan;
@@ -14,7 +16,9 @@ import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.transfer.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -31,9 +36,13 @@ import java.util.function.LongPredicate;
 public final class ModelConsensus implements Consensus {
   private static final long TICK_MILLIS = 100;
 
+  /** A stream that has lost a message ends after this time. */
+  private static final Duration STREAM_PATIENCE = Duration.ofMillis(500);
+
   final Host host;
   final ReplicaServerOptions options;
   final GroupEnvironment environment;
+  final RollCall rollCall = new RollCall(this::ask);
   private final Disk disk;
   private final FoundingCheck founding;
   private final ScheduledExecutorService ticker;
@@ -138,6 +147,44 @@ public final class ModelConsensus implements Consensus {
                           .filter(group -> group.listens() && peer.founding.admits(named))
                           .ifPresent(delivery));
     }
+  }
+
+  private CompletableFuture<BitSet> ask(String peerId, List<RollCall.Question> questions) {
+    World world = host.world();
+    ModelConsensus peer =
+        world.raftPorts().values().stream()
+            .filter(each -> each.options.peerId().equals(peerId) && each.host.isAlive())
+            .findAny()
+            .orElse(null);
+    UUID own = founding.own();
+    if (peer == null
+        || founding.shuns(peerId)
+        || !peer.founding.admits(own == null ? null : own.toString())
+        || world.isRaftCut(host, peer.host)) {
+      return CompletableFuture.completedFuture(new BitSet());
+    }
+    CompletableFuture<BitSet> answer = new CompletableFuture<>();
+    Runnable delivery =
+        () -> {
+          BitSet affirmed = peer.affirm(questions);
+          boolean unused = world.send(peer.host, host, () -> answer.complete(affirmed));
+        };
+    boolean unused = world.send(host, peer.host, delivery);
+    world.after(STREAM_PATIENCE, () -> host.run(() -> answer.complete(new BitSet())));
+    return answer;
+  }
+
+  private BitSet affirm(List<RollCall.Question> questions) {
+    BitSet affirmed = new BitSet();
+    for (int i = 0; i < questions.size(); i++) {
+      ModelGroup member = groups.get(questions.get(i).group().getLeastSignificantBits());
+      affirmed.set(
+          i,
+          member != null
+              && member.role() != ReplicaState.Role.STOPPED
+              && member.term() == questions.get(i).term());
+    }
+    return affirmed;
   }
 
   boolean isDead(String peerId) {

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -138,7 +139,9 @@ final class ModelGroup
             node.host.timer("early-elections"));
     this.gate =
         new ReadGate(
+            new UUID(0, number),
             this,
+            node.rollCall,
             settings().lease()::toNanos,
             settings().readTimeout(),
             node.host.nanoTime(),

@@ -98,7 +98,7 @@ final class ModelLeader {
               send(follower);
             }
           };
-      group.gate().register(follower.acks, () -> heartbeat(follower), tell);
+      group.gate().register(follower.acks, () -> send(follower), tell);
     }
   }
 
@@ -177,20 +177,13 @@ final class ModelLeader {
     }
   }
 
-  /** One for all who ask at the same moment: each answer makes the gate ask again. */
-  private void heartbeat(Follower follower) {
-    if (group.now() - follower.sentAt > 5_000_000 || follower.answeredAt - follower.sentAt >= 0) {
-      send(follower);
-    }
-  }
-
   private void send(Follower follower) {
     if (ended || !follower.equals(followers.get(follower.peerId))) {
       return;
     }
     long call = calls++;
     follower.sentAt = group.now();
-    follower.acks.sending(call, follower.sentAt);
+    group.gate().onSending(follower.acks, call, follower.sentAt);
     Function<ModelGroup, Answer> request = request(follower);
     group.send(
         follower.peerId,

@@ -1,6 +1,8 @@
 package io.silkkv.node.rpc.read;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.node.config.ClusterSettings;
+import io.silkkv.node.config.Setting;
 import io.silkkv.node.figures.ShardLoads;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.rpc.call.Failures;
@@ -15,6 +17,7 @@ import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ReadIndexResponse;
 import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.RequestHeader;
@@ -30,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides where a read happens, by what its caller wants: at the leader (at once while it holds the
- * lease, else after a barrier), or at this node's replica once that is fresh enough. Thread-safe.
+ * Decides where a read happens, by what its caller wants: at the leader once a majority has
+ * confirmed it, or at this node's replica once that is fresh enough. Thread-safe.
  */
 public final class ReadSites {
   private static final Logger LOG = LoggerFactory.getLogger(ReadSites.class);
@@ -56,6 +59,11 @@ public final class ReadSites {
   private final LongAdder anyReplica = new LongAdder();
   private final LongAdder stale = new LongAdder();
 
+  /** Of the map that was seen last: parsing the setting for each read would cost too much. */
+  private volatile @Nullable Choice choice;
+
+  private record Choice(long mapVersion, boolean leaseReads) {}
+
   public ReadSites(
       ReplicaDirectory replicas,
       ShardLocator locator,
@@ -74,8 +82,8 @@ public final class ReadSites {
   }
 
   /**
-   * The site of a get that need not wait: it asks for the leader, this node holds the lease, and
-   * the shard has no locks. Null for all others, which take {@link #whenReadable}.
+   * The site of a get that need not wait: it asks for the leader, this node needs no confirmation,
+   * and the shard has no locks. Null for all others, which take {@link #whenReadable}.
    */
   @Nullable ReadSite readableNow(PendingCall call, Shard shard, ByteString key) {
     Replica replica = replicas.replica(shard.shardId());
@@ -83,11 +91,22 @@ public final class ReadSites {
       return null;
     }
     ReadSite site = new ReadSite(replica, null);
-    if (!replica.canReadNow() || !replica.locks().isEmpty()) {
+    if (!needsNoBarrier(replica) || !replica.locks().isEmpty()) {
       return null;
     }
     loads.read(shard, key);
     return site;
+  }
+
+  private boolean needsNoBarrier(Replica replica) {
+    ShardMap map = locator.map();
+    Choice known = choice;
+    if (known == null || known.mapVersion() != map.version()) {
+      ClusterSettings settings = new ClusterSettings(map.policy().settings());
+      known = new Choice(map.version(), settings.get(Setting.CLUSTER_LEASE_READS));
+      choice = known;
+    }
+    return known.leaseReads() ? replica.holdsLease() : replica.canReadNow();
   }
 
   /**
@@ -173,7 +192,7 @@ public final class ReadSites {
       return;
     }
     ReadSite site = new ReadSite(replica, null);
-    if (replica.canReadNow()) {
+    if (needsNoBarrier(replica)) {
       serve(call, shard, site, read);
       return;
     }
@@ -185,7 +204,7 @@ public final class ReadSites {
       work.enter(call, Stage.REPLICATION);
       var unused =
           replica
-              .readBarrier()
+              .readBarrier(threads.current())
               .whenComplete(
                   (ok, failure) -> {
                     call.letGo();
@@ -226,7 +245,7 @@ public final class ReadSites {
   private void here(PendingCall call, Shard shard, ReadSite site, Consumer<ReadSite> read) {
     Replica replica = site.replica();
     Duration maxAge = site.maxAge();
-    if (replica.canReadNow()) {
+    if (needsNoBarrier(replica)) {
       serve(call, shard, site, read);
       return;
     }

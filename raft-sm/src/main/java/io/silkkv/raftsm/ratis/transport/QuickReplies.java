@@ -1,9 +1,7 @@
 package io.silkkv.raftsm.ratis.transport;
 
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
@@ -15,8 +13,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * Lets a leader count a follower's acknowledgement on the event loop. A refusal may wait for the
- * appender, which may be reading the disk, so it goes to a pool. So does a reply that may release
- * reads. Thread-safe.
+ * appender, which may be reading the disk, so it goes to a pool. Thread-safe.
  */
 final class QuickReplies implements ClientInterceptor {
   /**
@@ -25,13 +22,12 @@ final class QuickReplies implements ClientInterceptor {
    */
   private static final int UNSENT_BYTES = 256 << 10;
 
-  private final Predicate<RaftGroupId> readsWait;
   private final LeaseLength lease;
   private final Executor pool;
 
-  QuickReplies(Predicate<RaftGroupId> readsWait, LeaseLength lease, Executor pool) {
+  QuickReplies(LeaseLength lease, Executor pool) {
     this.lease = lease;
-    this.readsWait = readsWait;
+
     this.pool = pool;
   }
 
@@ -54,11 +50,6 @@ final class QuickReplies implements ClientInterceptor {
     };
   }
 
-  private boolean isQuick(AppendEntriesReplyProto reply) {
-    return reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
-        && !readsWait.test(RaftGroupId.valueOf(reply.getServerReply().getRaftGroupId().getId()));
-  }
-
   private final class Replies<R> extends ClientCall.Listener<R> {
     private final ClientCall.Listener<R> appender;
     private final LoopOrPool callbacks;
@@ -77,7 +68,9 @@ final class QuickReplies implements ClientInterceptor {
     @Override
     public void onMessage(R message) {
       callbacks.run(
-          () -> message instanceof AppendEntriesReplyProto reply && isQuick(reply),
+          () ->
+              message instanceof AppendEntriesReplyProto reply
+                  && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS,
           () -> appender.onMessage(message));
     }
 

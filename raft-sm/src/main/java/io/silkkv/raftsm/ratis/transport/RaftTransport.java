@@ -5,6 +5,7 @@ import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.consensus.RollCall;
 import io.silkkv.raftsm.consensus.StallWatch;
 import io.silkkv.raftsm.group.ApplyLag;
 import io.silkkv.raftsm.ratis.log.LogWatch;
@@ -77,6 +78,8 @@ public final class RaftTransport {
   private final FoundingGuard founding;
   private final Trials trials;
   private final EntryStreams entryStreams;
+  private final RollCallStreams rollCallStreams;
+  private final RollCall rollCall;
   private final Set<RenewedAppender> appenders = ConcurrentHashMap.newKeySet();
   private final Set<RaftGroupId> admitted = ConcurrentHashMap.newKeySet();
   private final Set<RaftGroupId> forbidden = ConcurrentHashMap.newKeySet();
@@ -115,7 +118,9 @@ public final class RaftTransport {
     this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
     this.founding = new FoundingGuard(peerId, listener.founding());
     this.trials = new Trials(peerId, this, listener);
-    this.entryStreams = new EntryStreams(this, new QuickReplies(this::readsWait, lease, streams));
+    this.entryStreams = new EntryStreams(this, new QuickReplies(lease, streams));
+    this.rollCallStreams = new RollCallStreams(peer -> sideChannels().heartbeats(peer), streams);
+    this.rollCall = new RollCall(rollCallStreams);
   }
 
   /** The parameters to build the Raft server with. */
@@ -148,6 +153,7 @@ public final class RaftTransport {
             ConnectionLimit.forThisProcess(RaftTls.inbound(tls))
                 .guard(builder)
                 .addService(trials.service())
+                .addService(new RollCallService(peerId, this::affirms).definition())
                 .addStreamTracerFactory(MeteringTracer.factory(meter))
                 .intercept(new NewMemberGuard(this::division))
                 .intercept(new AckGuard(this::durableIndex))
@@ -256,11 +262,16 @@ public final class RaftTransport {
   public void beginClose() {
     earlyElections.shutdown();
     stallTimer.shutdown();
+    rollCallStreams.close();
   }
 
-  private boolean readsWait(RaftGroupId group) {
-    ReadGate gate = gates.get(group);
-    return gate != null && gate.hasWaiting();
+  private boolean affirms(RollCall.Question question) {
+    RaftGroupId group = RaftGroupId.valueOf(question.group());
+    // First, because the look-up waits for a group that starts.
+    RaftServer.Division member = refusesAll(group) ? null : division(group);
+    return member != null
+        && member.getInfo().isAlive()
+        && member.getInfo().getCurrentTerm() == question.term();
   }
 
   static RaftTransport in(Parameters parameters) {
@@ -280,7 +291,9 @@ public final class RaftTransport {
         group,
         id ->
             new ReadGate(
+                id.getUuid(),
                 new DivisionView(() -> division(id)),
+                rollCall,
                 lease::nanos,
                 settings.readTimeout(),
                 nanoTime,
@@ -417,6 +430,7 @@ public final class RaftTransport {
     gates.values().forEach(ReadGate::tick);
     appenders.forEach(RenewedAppender::renew);
     entryStreams.tick();
+    rollCallStreams.tick();
   }
 
   /** Replaces the connections to peers that answer nothing; that blocks the executor. */

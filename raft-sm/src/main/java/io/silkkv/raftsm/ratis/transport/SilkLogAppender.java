@@ -239,7 +239,7 @@ final class SilkLogAppender extends GrpcLogAppender {
           request.getEntriesCount() == 0 && request.hasPreviousLog()
               ? request.getPreviousLog().getIndex()
               : RaftLog.INVALID_LOG_INDEX;
-      acks.sending(callId, createdAt);
+      gate.onSending(acks, callId, createdAt);
       silentPeers.asked(getFollowerId(), createdAt);
       meter.appendSent(request.getSerializedSize());
     }

@@ -72,9 +72,15 @@ final class TrialCalls {
   }
 
   private static MethodDescriptor<byte[], byte[]> method(String name) {
+    return method(SERVICE, name, MethodDescriptor.MethodType.UNARY);
+  }
+
+  /** A method whose messages are plain bytes. */
+  static MethodDescriptor<byte[], byte[]> method(
+      String service, String name, MethodDescriptor.MethodType type) {
     return MethodDescriptor.newBuilder(new Unchanged(), new Unchanged())
-        .setType(MethodDescriptor.MethodType.UNARY)
-        .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name))
+        .setType(type)
+        .setFullMethodName(MethodDescriptor.generateFullMethodName(service, name))
         .build();
   }
 

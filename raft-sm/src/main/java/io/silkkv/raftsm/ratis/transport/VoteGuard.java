@@ -127,7 +127,7 @@ final class VoteGuard implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     String service = call.getMethodDescriptor().getServiceName();
-    if (TrialCalls.SERVICE.equals(service)) {
+    if (TrialCalls.SERVICE.equals(service) || RollCallService.SERVICE.equals(service)) {
       return next.startCall(call, headers);
     }
     if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service)) {

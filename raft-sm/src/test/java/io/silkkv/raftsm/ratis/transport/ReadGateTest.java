@@ -6,15 +6,22 @@ import io.silkkv.raftsm.consensus.FollowerAcks;
 import io.silkkv.raftsm.consensus.Leadership;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.consensus.ReadGate.Outcome;
+import io.silkkv.raftsm.consensus.RollCall;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.junit.jupiter.api.Test;
@@ -71,11 +78,44 @@ class ReadGateTest {
   private long now = Long.MAX_VALUE - Duration.ofMillis(700).toNanos();
 
   private Instant wall = Instant.EPOCH;
-  private final ReadGate gate = new ReadGate(group, LEASE::toNanos, TIMEOUT, () -> now, () -> wall);
+
+  /** The unanswered message of the roll call to each peer. */
+  private final Map<String, Message> messages = new HashMap<>();
+
+  private final RollCall rollCall = new RollCall(this::ask);
+  private final ReadGate gate = gate(1);
   private final Map<String, FollowerAcks> followers = new HashMap<>();
   private final AtomicInteger triggers = new AtomicInteger();
   private final AtomicInteger told = new AtomicInteger();
   private long callId;
+
+  private record Message(List<RollCall.Question> questions, CompletableFuture<BitSet> answer) {}
+
+  private ReadGate gate(long number) {
+    return new ReadGate(
+        new UUID(0, number), group, rollCall, LEASE::toNanos, TIMEOUT, () -> now, () -> wall);
+  }
+
+  private CompletableFuture<Outcome> confirm() {
+    return gate.confirm(Runnable::run);
+  }
+
+  private CompletableFuture<BitSet> ask(String peer, List<RollCall.Question> questions) {
+    Message message = new Message(questions, new CompletableFuture<>());
+    assertThat(messages.put(peer, message)).as("a message in flight").isNull();
+    return message.answer();
+  }
+
+  private void answer(String peer, boolean affirms) {
+    Message message = messages.remove(peer);
+    BitSet bits = new BitSet();
+    bits.set(0, message.questions().size(), affirms);
+    message.answer().complete(bits);
+  }
+
+  private void followers(String... peers) {
+    Stream.of(peers).forEach(this::follower);
+  }
 
   private FollowerAcks follower(String peer) {
     return followers.computeIfAbsent(
@@ -94,7 +134,7 @@ class ReadGateTest {
 
   private long send(String peer) {
     long id = callId++;
-    follower(peer).sending(id, now);
+    gate.onSending(follower(peer), id, now);
     return id;
   }
 
@@ -140,7 +180,7 @@ class ReadGateTest {
   void answerThatNamesAnotherLeaderExtendsNothing() {
     reply("b", send("b"), AppendResult.NOT_LEADER);
     assertThat(gate.leaseHeld()).isFalse();
-    CompletableFuture<Outcome> read = gate.confirm();
+    CompletableFuture<Outcome> read = confirm();
     reply("b", send("b"), AppendResult.NOT_LEADER);
     reply("c", send("c"), AppendResult.NOT_LEADER);
     assertThat(read).isNotDone();
@@ -189,7 +229,7 @@ class ReadGateTest {
     FollowerAcks old = follower("b");
     group.term = 6;
     assertThat(gate.leaseHeld()).isFalse();
-    old.sending(5_000, now);
+    gate.onSending(old, 5_000, now);
     gate.onAcknowledged(old, 5_000);
     assertThat(gate.leaseHeld()).isFalse();
     roundTrip("b");
@@ -201,54 +241,136 @@ class ReadGateTest {
     roundTrip("b");
     group.ready = false;
     assertThat(gate.leaseHeld()).isFalse();
-    assertThat(gate.confirm()).isCompletedWithValue(Outcome.NOT_READY);
+    assertThat(confirm()).isCompletedWithValue(Outcome.NOT_READY);
     group.leader = false;
-    assertThat(gate.confirm()).isCompletedWithValue(Outcome.NOT_LEADER);
+    assertThat(confirm()).isCompletedWithValue(Outcome.NOT_LEADER);
   }
 
   @Test
   void aGroupOfOneNeedsNobody() {
     group.peers = List.of("a");
     assertThat(gate.leaseHeld()).isTrue();
-    assertThat(gate.confirm()).isCompletedWithValue(Outcome.CONFIRMED);
+    assertThat(gate.leadsAlone()).isTrue();
+    assertThat(confirm()).isCompletedWithValue(Outcome.CONFIRMED);
+
+    group.previous = List.of("a", "b", "c");
+    assertThat(gate.leadsAlone()).isFalse();
   }
 
   @Test
-  void confirmationNeedsARequestThatIsYoungerThanTheCall() {
+  void confirmationNeedsARequestThatIsYoungerThanTheCallThoughNoClockMoves() {
     long early = send("b");
-    pass(1);
-    CompletableFuture<Outcome> read = gate.confirm();
+    CompletableFuture<Outcome> read = confirm();
     reply("b", early, AppendResult.SUCCESS);
+    assertThat(gate.leaseHeld()).isTrue();
     assertThat(read).isNotDone();
-    pass(1);
     roundTrip("b");
     assertThat(read).isCompletedWithValue(Outcome.CONFIRMED);
   }
 
   @Test
-  void callsShareARoundAndLateOnesStartTheNext() {
-    follower("b");
-    follower("c");
-    List<CompletableFuture<Outcome>> first = new ArrayList<>();
-    for (int i = 0; i < 100; i++) {
-      first.add(gate.confirm());
-    }
-    assertThat(triggers).hasValue(2);
-    pass(1);
-    long id = send("b");
-    pass(1);
-    CompletableFuture<Outcome> late = gate.confirm();
-    reply("b", id, AppendResult.SUCCESS);
+  void callsOfOneTurnShareARoundAndLateOnesTheNext() {
+    followers("b", "c");
+    Queue<Runnable> loop = new ArrayDeque<>();
+    Executor thread = loop::add;
+    var first = Stream.generate(() -> gate.confirm(thread)).limit(100).toList();
+    loop.remove().run();
+    var late = Stream.generate(this::confirm).limit(100).toList();
+
+    answer("b", true);
+    answer("c", true);
+    loop.remove().run();
+
     assertThat(first).allSatisfy(read -> assertThat(read).isCompletedWithValue(Outcome.CONFIRMED));
-    assertThat(late).isNotDone();
-    assertThat(triggers).hasValue(4);
-    roundTrip("c");
-    assertThat(late).isCompletedWithValue(Outcome.CONFIRMED);
+    assertThat(late).noneMatch(CompletableFuture::isDone);
+    answer("c", true);
+    assertThat(late).allSatisfy(read -> assertThat(read).isCompletedWithValue(Outcome.CONFIRMED));
+    answer("b", true);
+    assertThat(messages).isEmpty();
+    assertThat(loop).isEmpty();
+    assertThat(triggers).hasValue(0);
+    assertThat(gate.leaseHeld()).as("an answer promises nothing").isFalse();
+  }
+
+  @Test
+  void aThousandGroupsShareOneMessageAndEachHasItsOwnAnswer() {
+    Queue<Runnable> loop = new ArrayDeque<>();
+    List<CompletableFuture<Outcome>> reads = new ArrayList<>();
+    for (int number = 0; number < 1_000; number++) {
+      ReadGate each = gate(number);
+      each.register(new FollowerAcks("b", group.term), () -> {}, () -> {});
+      reads.add(each.confirm(loop::add));
+    }
+    loop.remove().run();
+    BitSet allButOne = new BitSet();
+    allButOne.set(0, 1_000);
+    allButOne.clear(7);
+
+    messages.remove("b").answer().complete(allButOne);
+    loop.forEach(Runnable::run);
+
+    assertThat(reads.remove(7)).isNotDone();
+    assertThat(reads).allSatisfy(read -> assertThat(read).isCompletedWithValue(Outcome.CONFIRMED));
+    assertThat(messages).isEmpty();
+  }
+
+  @Test
+  void aFollowerThatAffirmsNothingHasOneHeartbeatInFlight() {
+    followers("b");
+    CompletableFuture<Outcome> first = confirm();
+    answer("b", false);
+    long heartbeat = send("b");
+    List<CompletableFuture<Outcome>> later = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      later.add(confirm());
+      answer("b", false);
+    }
+    assertThat(triggers).hasValue(1);
+
+    reply("b", heartbeat, AppendResult.SUCCESS);
+    assertThat(first).isCompletedWithValue(Outcome.CONFIRMED);
+    assertThat(later).noneMatch(CompletableFuture::isDone);
+    roundTrip("b");
+
+    assertThat(later).allMatch(CompletableFuture::isDone);
+    assertThat(triggers).hasValue(2);
+  }
+
+  @Test
+  void aQuestionWithoutAnAnswerIsFollowedByHeartbeats() {
+    followers("b", "c");
+    var unused = confirm();
+    gate.tick();
+    assertThat(triggers).hasValue(0);
+    gate.tick();
+    assertThat(triggers).hasValue(2);
+  }
+
+  @Test
+  void onlyVotersConfirmAndDuringAChangeBothMajorities() {
+    group.previous = List.of("a", "d", "e");
+    followers("b", "c", "d", "e", "newcomer");
+    CompletableFuture<Outcome> read = confirm();
+    roundTrip("newcomer");
+    answer("b", true);
+    answer("c", true);
+    assertThat(read).isNotDone();
+    answer("e", true);
+    assertThat(read).isCompletedWithValue(Outcome.CONFIRMED);
+  }
+
+  @Test
+  void anAnswerConfirmsNothingOnceThisNodeHasLeftTheTerm() {
+    followers("b");
+    CompletableFuture<Outcome> read = confirm();
+    group.term++;
+    answer("b", true);
+    assertThat(read).isNotDone();
   }
 
   @Test
   void callsOfALostLeadershipAreToldSo() {
-    CompletableFuture<Outcome> read = gate.confirm();
+    CompletableFuture<Outcome> read = confirm();
     gate.tick();
     assertThat(read).isNotDone();
     group.term = 6;
@@ -265,7 +387,7 @@ class ReadGateTest {
     // The process stands still; meanwhile the others may have elected a leader and written.
     pass(10_000);
     assertThat(gate.leaseHeld()).isFalse();
-    CompletableFuture<Outcome> read = gate.confirm();
+    CompletableFuture<Outcome> read = confirm();
     // What the others said before that was waiting in the socket.
     reply("b", before, AppendResult.SUCCESS);
     assertThat(read).isNotDone();
@@ -281,7 +403,7 @@ class ReadGateTest {
 
   @Test
   void callsOfATermThatEndedAreNotConfirmedByTheNext() {
-    CompletableFuture<Outcome> read = gate.confirm();
+    CompletableFuture<Outcome> read = confirm();
     group.term = 8;
     pass(1);
     roundTrip("b");
@@ -292,7 +414,7 @@ class ReadGateTest {
 
   @Test
   void callsEndWhenNoMajorityAnswers() {
-    CompletableFuture<Outcome> read = gate.confirm();
+    CompletableFuture<Outcome> read = confirm();
     pass(TIMEOUT.toMillis() - 1);
     gate.tick();
     assertThat(read).isNotDone();
@@ -304,9 +426,9 @@ class ReadGateTest {
   @Test
   void tooManyWaitingCallsAreRefused() {
     for (int i = 0; i < ReadGate.MAX_WAITING; i++) {
-      assertThat(gate.confirm().isDone()).isFalse();
+      assertThat(confirm().isDone()).isFalse();
     }
-    assertThat(gate.confirm()).isCompletedWithValue(Outcome.OVERLOADED);
+    assertThat(confirm()).isCompletedWithValue(Outcome.OVERLOADED);
   }
 
   @Test
@@ -314,7 +436,7 @@ class ReadGateTest {
     roundTrip("b");
     gate.suspendLease(group.term(), Duration.ofSeconds(3));
     assertThat(gate.leaseHeld()).isFalse();
-    CompletableFuture<Outcome> read = gate.confirm();
+    CompletableFuture<Outcome> read = confirm();
     pass(1);
     roundTrip("b");
     assertThat(read).isCompletedWithValue(Outcome.CONFIRMED);
@@ -358,7 +480,7 @@ class ReadGateTest {
           group.term++;
           group.ready = false;
         };
-    CompletableFuture<Outcome> read = gate.confirm();
+    CompletableFuture<Outcome> read = confirm();
     group.afterReady = () -> {};
     pass(1);
     roundTrip("b");
@@ -423,7 +545,7 @@ class ReadGateTest {
   }
 
   private void answerAfter(String peer, long millis) {
-    follower(peer).sending(++callId, now);
+    gate.onSending(follower(peer), ++callId, now);
     pass(millis);
     gate.onAcknowledged(follower(peer), callId);
   }

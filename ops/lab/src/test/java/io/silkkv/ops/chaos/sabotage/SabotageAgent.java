@@ -67,7 +67,7 @@ public final class SabotageAgent {
           change(
               instrumentation,
               "io.silkkv.raftsm.consensus.ReadGate",
-              named("leaseHeld"),
+              named("leadsAlone"),
               Always.class);
       case SESSIONS_LOST -> {
         String table = "io.silkkv.raftsm.apply.SessionTable";

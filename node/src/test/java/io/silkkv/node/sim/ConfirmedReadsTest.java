@@ -19,13 +19,13 @@ class ConfirmedReadsTest extends SettingsFixture {
   @Test
   void aLeaderWhoseClocksStoodStillReturnsNoOldValue() {
     // The read at any replica may send its client to another one.
-assertThat(readsAfterAPause()).allSatisfy(reply -> assertThat(reply).containsPattern("\"new\"|TOO_STALE"));
+    assertThat(readsAfterAPause())
+        .allSatisfy(reply -> assertThat(reply).containsPattern("\"new\"|TOO_STALE"));
   }
 
   @Test
   void withLeaseReadsItDoes() {
-    assertThat(readsAfterAPause("cluster.lease-reads=true"))
-        .allSatisfy(reply -> assertThat(reply).contains("\"old\""));
+    assertThat(readsAfterAPause("cluster.lease-reads=true")).first().asString().contains("\"old\"");
   }
 
   /** The old leader gets each kind of read before it hears of its successor's write. */

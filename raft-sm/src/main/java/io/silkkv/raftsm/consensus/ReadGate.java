@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -242,13 +243,15 @@ public final class ReadGate {
       }
       waitingCalls++;
       long ticket = nextTicket.get();
-      Batch last = waiting.peekLast();
-      if (last != null
-          && last.ticket == ticket
-          && last.term == term
-          && last.thread.equals(thread)) {
-        last.calls.add(call);
-        return call;
+      for (Iterator<Batch> newest = waiting.descendingIterator(); newest.hasNext(); ) {
+        Batch batch = newest.next();
+        if (batch.ticket != ticket || batch.term != term) {
+          break;
+        }
+        if (batch.thread.equals(thread)) {
+          batch.calls.add(call);
+          return call;
+        }
       }
       waiting.add(
           new Batch(ticket, term, nanoTime.getAsLong(), thread, new ArrayList<>(List.of(call))));
@@ -407,12 +410,19 @@ public final class ReadGate {
     synchronized (this) {
       long now = nanoTime.getAsLong();
       for (Batch next = waiting.peek(); next != null; next = waiting.peek()) {
-        boolean lost = !view.leader() || next.term != view.term();
-        if (!lost && now - next.arrivedAt < timeoutNanos) {
+        Outcome outcome;
+        if (!view.leader() || next.term != view.term()) {
+          outcome = Outcome.NOT_LEADER;
+        } else if (isConfirmed(next)) {
+          // The members have changed.
+          outcome = Outcome.CONFIRMED;
+        } else if (now - next.arrivedAt >= timeoutNanos) {
+          outcome = Outcome.TIMED_OUT;
+        } else {
           break;
         }
         Batch ended = takeFirst();
-        actions.add(() -> ended.complete(lost ? Outcome.NOT_LEADER : Outcome.TIMED_OUT));
+        actions.add(() -> ended.complete(outcome));
       }
       if (!waiting.isEmpty() && waiting.getFirst().ticket <= ticketAtTick) {
         actions.add(this::triggerHeartbeats);

@@ -127,7 +127,7 @@ final class RollCallStreams implements RollCall.Line {
 
     @Override
     public void onMessage(byte[] answer) {
-      complete(BitSet.valueOf(answer));
+      takeAwaited().complete(BitSet.valueOf(answer));
     }
 
     @Override
@@ -137,7 +137,10 @@ final class RollCallStreams implements RollCall.Line {
     }
 
     void end() {
+      CompletableFuture<BitSet> answer;
       synchronized (this) {
+        // First, because a cancel may call back at once, and so under this monitor.
+        answer = takeAwaited();
         if (!ended) {
           ended = true;
           ticks = 0;
@@ -146,18 +149,13 @@ final class RollCallStreams implements RollCall.Line {
           }
         }
       }
-      complete(new BitSet(0));
+      answer.complete(new BitSet(0));
     }
 
-    private void complete(BitSet affirmed) {
-      CompletableFuture<BitSet> answer;
-      synchronized (this) {
-        answer = awaited;
-        awaited = null;
-      }
-      if (answer != null) {
-        answer.complete(affirmed);
-      }
+    private synchronized CompletableFuture<BitSet> takeAwaited() {
+      CompletableFuture<BitSet> answer = awaited;
+      awaited = null;
+      return answer == null ? new CompletableFuture<>() : answer;
     }
 
     /** Counts a tick, and tells whether the next question is to open a new stream. */

@@ -360,6 +360,16 @@ class ReadGateTest {
   }
 
   @Test
+  void aCallOutlivesTheRemovalOfTheVoterThatItWaitsFor() {
+    group.peers = List.of("a");
+    group.previous = List.of("a", "b");
+    CompletableFuture<Outcome> read = confirm();
+    group.previous = List.of();
+    gate.tick();
+    assertThat(read).isCompletedWithValue(Outcome.CONFIRMED);
+  }
+
+  @Test
   void anAnswerConfirmsNothingOnceThisNodeHasLeftTheTerm() {
     followers("b");
     CompletableFuture<Outcome> read = confirm();

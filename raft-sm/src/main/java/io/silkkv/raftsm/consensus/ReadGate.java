@@ -8,12 +8,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -141,6 +139,14 @@ public final class ReadGate {
   /** That of the next request, which takes it before it is sent. */
   private final AtomicLong nextTicket = new AtomicLong(1);
 
+  /** The followers whose answers made the last majority; empty while all are to be asked. */
+  @GuardedBy("this")
+  private List<String> quickest = List.of();
+
+  /** Whether a call of {@link #askAllIfWaiting} is scheduled. */
+  @GuardedBy("this")
+  private boolean timed;
+
   /** The highest ticket that waited at the last tick. */
   @GuardedBy("this")
   private long ticketAtTick;
@@ -236,13 +242,15 @@ public final class ReadGate {
       return CompletableFuture.completedFuture(Outcome.CONFIRMED);
     }
     CompletableFuture<Outcome> call = new CompletableFuture<>();
-    List<String> voters;
+    List<String> asked;
+    long ticket;
+    boolean startsTimer;
     synchronized (this) {
       if (waitingCalls >= MAX_WAITING) {
         return CompletableFuture.completedFuture(Outcome.OVERLOADED);
       }
       waitingCalls++;
-      long ticket = nextTicket.get();
+      ticket = nextTicket.get();
       for (Iterator<Batch> newest = waiting.descendingIterator(); newest.hasNext(); ) {
         Batch batch = newest.next();
         if (batch.ticket != ticket || batch.term != term) {
@@ -255,13 +263,43 @@ public final class ReadGate {
       }
       waiting.add(
           new Batch(ticket, term, nanoTime.getAsLong(), thread, new ArrayList<>(List.of(call))));
-      voters = new ArrayList<>(view.peers());
+      asked = quickest;
+      startsTimer = !timed && !asked.isEmpty();
+      timed |= startsTimer;
     }
+    rollCall.want(asked.isEmpty() ? otherVoters() : asked, this);
+    run(thread, rollCall::ask);
+    if (startsTimer) {
+      rollCall.afterPatience(() -> askAllIfWaiting(ticket));
+    }
+    return call;
+  }
+
+  private List<String> otherVoters() {
+    List<String> voters = new ArrayList<>(view.peers());
     voters.addAll(view.previousPeers());
     voters.removeIf(view.self()::equals);
-    rollCall.want(voters, this);
-    run(thread, rollCall::ask);
-    return call;
+    return voters;
+  }
+
+  /** Gives up on the quickest followers if a call with this ticket or a lower one still waits. */
+  private void askAllIfWaiting(long ticket) {
+    Runnable next = NOTHING;
+    synchronized (this) {
+      timed = !waiting.isEmpty() && waiting.getFirst().ticket > ticket;
+      if (timed) {
+        long newest = waiting.getLast().ticket;
+        next = () -> rollCall.afterPatience(() -> askAllIfWaiting(newest));
+      } else if (!waiting.isEmpty()) {
+        quickest = List.of();
+        next =
+            () -> {
+              rollCall.want(otherVoters(), this);
+              rollCall.ask();
+            };
+      }
+    }
+    next.run();
   }
 
   private static void run(Executor thread, Runnable task) {
@@ -292,6 +330,11 @@ public final class ReadGate {
       }
       follower.needsHeartbeats = !affirmed;
       confirmed = affirmed ? accept(follower, asked.ticket()) : List.of();
+      if (!affirmed && quickest.contains(peerId)) {
+        quickest = List.of();
+      } else if (!confirmed.isEmpty() && quickest.isEmpty()) {
+        quickest = accepting(confirmed.get(confirmed.size() - 1));
+      }
       heartbeat = dueHeartbeat(follower);
     }
     heartbeat.run();
@@ -316,15 +359,23 @@ public final class ReadGate {
 
   @GuardedBy("this")
   private boolean isConfirmed(Batch batch) {
-    Set<String> accepting = new HashSet<>();
-    accepting.add(view.self());
+    List<String> accepting = accepting(batch);
+    String self = view.self();
+    // The term last: it vouches for this node's own voice, and for the members that were counted.
+    return view.isMajority(voter -> voter.equals(self) || accepting.contains(voter))
+        && view.leader()
+        && view.term() == batch.term;
+  }
+
+  @GuardedBy("this")
+  private List<String> accepting(Batch batch) {
+    List<String> peerIds = new ArrayList<>();
     for (Follower follower : followers.values()) {
       if (follower.accepted >= batch.ticket && follower.acks.term() == batch.term) {
-        accepting.add(follower.acks.peerId());
+        peerIds.add(follower.acks.peerId());
       }
     }
-    // The term last: it vouches for this node's own voice, and for the members that were counted.
-    return view.isMajority(accepting::contains) && view.leader() && view.term() == batch.term;
+    return peerIds;
   }
 
   @GuardedBy("this")

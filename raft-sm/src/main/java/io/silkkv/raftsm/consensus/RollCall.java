@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.consensus;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
@@ -10,6 +11,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +45,11 @@ public final class RollCall {
 
   private record Turn(String peerId, Set<ReadGate> gates) {}
 
+  /** How long the quickest followers have for their answer before the others are asked too. */
+  private static final Duration PATIENCE = Duration.ofMillis(1);
+
   private final Line line;
+  private final ScheduledExecutorService timer;
 
   /** The gates that have a question, by peer. Sorted, so that a simulation repeats itself. */
   @GuardedBy("this")
@@ -51,8 +59,20 @@ public final class RollCall {
   @GuardedBy("this")
   private final Set<String> busy = new LinkedHashSet<>();
 
-  public RollCall(Line line) {
+  /**
+   * @param timer must not wait for the disk
+   */
+  public RollCall(Line line, ScheduledExecutorService timer) {
     this.line = line;
+    this.timer = timer;
+  }
+
+  void afterPatience(Runnable task) {
+    try {
+      var unused = timer.schedule(task, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException stopping) {
+      task.run();
+    }
   }
 
   /** The next message to each of these peers is to have a question of this gate. */

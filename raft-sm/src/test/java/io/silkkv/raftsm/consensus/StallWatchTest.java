@@ -2,6 +2,8 @@ package io.silkkv.raftsm.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.raftsm.sim.Host;
+import io.silkkv.raftsm.sim.World;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,7 +25,9 @@ class StallWatchTest {
       new ReadGate(
           new UUID(0, 2),
           group,
-          new RollCall((peer, questions) -> new CompletableFuture<>()),
+          new RollCall(
+              (peer, questions) -> new CompletableFuture<>(),
+              new Host(new World(0, line -> {}), "a", 1).timer("timer")),
           () -> 1,
           Duration.ofSeconds(5),
           () -> 0,

@@ -42,7 +42,7 @@ public final class ModelConsensus implements Consensus {
   final Host host;
   final ReplicaServerOptions options;
   final GroupEnvironment environment;
-  final RollCall rollCall = new RollCall(this::ask);
+  final RollCall rollCall;
   private final Disk disk;
   private final FoundingCheck founding;
   private final ScheduledExecutorService ticker;
@@ -59,6 +59,7 @@ public final class ModelConsensus implements Consensus {
     this.environment = environment;
     this.founding = environment.listener().founding();
     this.ticker = host.timer("raft-watcher");
+    this.rollCall = new RollCall(this::ask, host.timer("stall-watch"));
     for (UUID id : disk.logs().keySet()) {
       start(id);
     }

@@ -120,7 +120,7 @@ public final class RaftTransport {
     this.trials = new Trials(peerId, this, listener);
     this.entryStreams = new EntryStreams(this, new QuickReplies(lease, streams));
     this.rollCallStreams = new RollCallStreams(peer -> sideChannels().heartbeats(peer), streams);
-    this.rollCall = new RollCall(rollCallStreams);
+    this.rollCall = new RollCall(rollCallStreams, stallTimer);
   }
 
   /** The parameters to build the Raft server with. */

@@ -7,6 +7,8 @@ import io.silkkv.raftsm.consensus.Leadership;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.consensus.ReadGate.Outcome;
 import io.silkkv.raftsm.consensus.RollCall;
+import io.silkkv.raftsm.sim.Host;
+import io.silkkv.raftsm.sim.World;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -82,7 +84,9 @@ class ReadGateTest {
   /** The unanswered message of the roll call to each peer. */
   private final Map<String, Message> messages = new HashMap<>();
 
-  private final RollCall rollCall = new RollCall(this::ask);
+  private final World timers = new World(0, line -> {});
+  private final RollCall rollCall =
+      new RollCall(this::ask, new Host(timers, "a", 1).timer("timer"));
   private final ReadGate gate = gate(1);
   private final Map<String, FollowerAcks> followers = new HashMap<>();
   private final AtomicInteger triggers = new AtomicInteger();
@@ -334,6 +338,24 @@ class ReadGateTest {
 
     assertThat(later).allMatch(CompletableFuture::isDone);
     assertThat(triggers).hasValue(2);
+  }
+
+  @Test
+  void onlyTheQuickestMajorityIsAskedUntilItIsLate() {
+    followers("b", "c");
+    var unused = confirm();
+    answer("c", true);
+    answer("b", true);
+    CompletableFuture<Outcome> read = confirm();
+    assertThat(messages).containsOnlyKeys("c");
+
+    timers.run(Duration.ofMillis(2));
+    answer("b", true);
+
+    assertThat(read).isCompletedWithValue(Outcome.CONFIRMED);
+    answer("c", true);
+    unused = confirm();
+    assertThat(messages).containsOnlyKeys("b");
   }
 
   @Test

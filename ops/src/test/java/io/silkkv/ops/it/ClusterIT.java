@@ -372,7 +372,7 @@ class ClusterIT {
       cluster.node(follower).pause();
     }
     try {
-      // Reads are allowed until the lease ends, which is less than the shortest election timeout.
+      // A signal takes a moment to stop a process.
       within(Duration.ofSeconds(10))
           .until(() -> calls.tryGet(leader, "0/isolated", Duration.ofMillis(300)).isEmpty());
       for (int i = 0; i < 5; i++) {

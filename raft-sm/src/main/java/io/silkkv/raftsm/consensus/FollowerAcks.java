@@ -51,7 +51,10 @@ public final class FollowerAcks {
     return term;
   }
 
-  /** A request with this call id exists since {@code nanos}, and has a ticket of the gate. */
+  /**
+   * A request with this call id exists since {@code nanos}, and has a ticket of {@link
+   * Confirmations}.
+   */
   synchronized void sending(long callId, long nanos, long ticket) {
     int slot = (int) (callId % REMEMBERED);
     callIds[slot] = callId;

@@ -3,20 +3,15 @@ package io.silkkv.raftsm.consensus;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,16 +25,15 @@ import org.jspecify.annotations.Nullable;
  * a majority accepted in the current term:
  *
  * <ul>
- *   <li>{@link #confirm}: the majority accepted requests that are younger than the call. These are
- *       the questions of the {@link RollCall}, and heartbeats for a follower that does not affirm
- *       those. Their order is that of tickets, so no clock counts.
+ *   <li>{@link #confirm}: the majority accepted requests that are younger than the call. No clock
+ *       counts; see {@link Confirmations}.
  *   <li>{@link #leaseHeld()}: the majority accepted requests that are younger than the lease.
  *       Voters wait longer than that before they elect another leader. Costs a look at both clocks,
  *       and is wrong if they have stood still.
  * </ul>
  *
  * <p>Thread-safe. The lock is a leaf: nothing is called under it but {@link Leadership} and {@link
- * FollowerAcks}; futures are completed outside of it.
+ * FollowerAcks}.
  */
 public final class ReadGate {
   /** How a {@link #confirm} ended. */
@@ -59,41 +53,7 @@ public final class ReadGate {
   /** Waiting calls beyond this are refused. */
   public static final int MAX_WAITING = 65_536;
 
-  /**
-   * Calls of one thread between two requests. A request with this ticket or a higher is younger.
-   */
-  private record Batch(
-      long ticket,
-      long term,
-      long arrivedAt,
-      Executor thread,
-      List<CompletableFuture<Outcome>> calls) {
-    void complete(Outcome outcome) {
-      run(thread, () -> calls.forEach(call -> call.complete(outcome)));
-    }
-  }
-
-  /** A follower in one term. Guarded by the gate's lock. */
-  private static final class Follower {
-    private final FollowerAcks acks;
-    private final Runnable triggerHeartbeat;
-    private final Runnable tellCommitted;
-
-    /** The highest ticket of a request that it has accepted. */
-    private long accepted;
-
-    /** Whether it has not affirmed the last question. */
-    private boolean needsHeartbeats;
-
-    /** The lowest ticket that the last triggered heartbeat can have. */
-    private long triggered;
-
-    Follower(FollowerAcks acks, Runnable triggerHeartbeat, Runnable tellCommitted) {
-      this.acks = acks;
-      this.triggerHeartbeat = triggerHeartbeat;
-      this.tellCommitted = tellCommitted;
-    }
-  }
+  private record Appender(FollowerAcks acks, Runnable tellCommitted) {}
 
   /** A majority accepted requests created at or after {@code quorumAt} in {@code term}. */
   private record Proof(long term, long quorumAt) {}
@@ -101,15 +61,11 @@ public final class ReadGate {
   /** No lease of {@code term} or an earlier one counts before {@code until}. */
   private record Pause(long term, long until) {}
 
-  private static final Runnable NOTHING = () -> {};
-
-  private final UUID group;
   private final Leadership view;
-  private final RollCall rollCall;
+  private final Confirmations confirmations;
   private final LongSupplier nanoTime;
   private final Suspends suspends;
   private final LongSupplier leaseNanos;
-  private final long timeoutNanos;
 
   /** Written under the lock, read without it. */
   private volatile @Nullable Proof proof;
@@ -127,29 +83,7 @@ public final class ReadGate {
   private volatile BooleanSupplier watched = () -> false;
 
   @GuardedBy("this")
-  private final Map<String, Follower> followers = new HashMap<>();
-
-  /** In order of arrival. */
-  @GuardedBy("this")
-  private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
-
-  @GuardedBy("this")
-  private int waitingCalls;
-
-  /** That of the next request, which takes it before it is sent. */
-  private final AtomicLong nextTicket = new AtomicLong(1);
-
-  /** The followers whose answers made the last majority; empty while all are to be asked. */
-  @GuardedBy("this")
-  private List<String> quickest = List.of();
-
-  /** Whether a call of {@link #askAllIfWaiting} is scheduled. */
-  @GuardedBy("this")
-  private boolean timed;
-
-  /** The highest ticket that waited at the last tick. */
-  @GuardedBy("this")
-  private long ticketAtTick;
+  private final Map<String, Appender> appenders = new HashMap<>();
 
   /**
    * @param leaseNanos how long a majority's acknowledgement counts, from the creation of the
@@ -164,11 +98,9 @@ public final class ReadGate {
       Duration timeout,
       LongSupplier nanoTime,
       InstantSource wall) {
-    this.group = group;
     this.view = view;
-    this.rollCall = rollCall;
+    this.confirmations = new Confirmations(group, view, rollCall, timeout, nanoTime);
     this.leaseNanos = leaseNanos;
-    this.timeoutNanos = timeout.toNanos();
     this.nanoTime = nanoTime;
     this.suspends = new Suspends(wall, nanoTime);
     this.pause = new Pause(-1, nanoTime.getAsLong());
@@ -241,163 +173,7 @@ public final class ReadGate {
     if (alone() && view.term() == term) {
       return CompletableFuture.completedFuture(Outcome.CONFIRMED);
     }
-    CompletableFuture<Outcome> call = new CompletableFuture<>();
-    List<String> asked;
-    long ticket;
-    boolean startsTimer;
-    synchronized (this) {
-      if (waitingCalls >= MAX_WAITING) {
-        return CompletableFuture.completedFuture(Outcome.OVERLOADED);
-      }
-      waitingCalls++;
-      ticket = nextTicket.get();
-      for (Iterator<Batch> newest = waiting.descendingIterator(); newest.hasNext(); ) {
-        Batch batch = newest.next();
-        if (batch.ticket != ticket || batch.term != term) {
-          break;
-        }
-        if (batch.thread.equals(thread)) {
-          batch.calls.add(call);
-          return call;
-        }
-      }
-      waiting.add(
-          new Batch(ticket, term, nanoTime.getAsLong(), thread, new ArrayList<>(List.of(call))));
-      asked = quickest;
-      startsTimer = !timed && !asked.isEmpty();
-      timed |= startsTimer;
-    }
-    rollCall.want(asked.isEmpty() ? otherVoters() : asked, this);
-    run(thread, rollCall::ask);
-    if (startsTimer) {
-      rollCall.afterPatience(() -> askAllIfWaiting(ticket));
-    }
-    return call;
-  }
-
-  private List<String> otherVoters() {
-    List<String> voters = new ArrayList<>(view.peers());
-    voters.addAll(view.previousPeers());
-    voters.removeIf(view.self()::equals);
-    return voters;
-  }
-
-  /** Gives up on the quickest followers if a call with this ticket or a lower one still waits. */
-  private void askAllIfWaiting(long ticket) {
-    Runnable next = NOTHING;
-    synchronized (this) {
-      timed = !waiting.isEmpty() && waiting.getFirst().ticket > ticket;
-      if (timed) {
-        long newest = waiting.getLast().ticket;
-        next = () -> rollCall.afterPatience(() -> askAllIfWaiting(newest));
-      } else if (!waiting.isEmpty()) {
-        quickest = List.of();
-        next =
-            () -> {
-              rollCall.want(otherVoters(), this);
-              rollCall.ask();
-            };
-      }
-    }
-    next.run();
-  }
-
-  private static void run(Executor thread, Runnable task) {
-    try {
-      thread.execute(task);
-    } catch (RejectedExecutionException stopping) {
-      task.run();
-    }
-  }
-
-  /** What a peer is to be asked now; null if no call waits for it. */
-  synchronized RollCall.@Nullable Asked questionFor(String peerId) {
-    Follower follower = followers.get(peerId);
-    return follower == null || !isAwaited(follower)
-        ? null
-        : new RollCall.Asked(
-            this, new RollCall.Question(group, follower.acks.term()), nextTicket.getAndIncrement());
-  }
-
-  /** A peer has answered a question, or could not be asked. */
-  void onAnswer(String peerId, RollCall.Asked asked, boolean affirmed) {
-    List<Batch> confirmed;
-    Runnable heartbeat;
-    synchronized (this) {
-      Follower follower = followers.get(peerId);
-      if (follower == null || follower.acks.term() != asked.question().term()) {
-        return;
-      }
-      follower.needsHeartbeats = !affirmed;
-      confirmed = affirmed ? accept(follower, asked.ticket()) : List.of();
-      if (!affirmed && quickest.contains(peerId)) {
-        quickest = List.of();
-      } else if (!confirmed.isEmpty() && quickest.isEmpty()) {
-        quickest = accepting(confirmed.get(confirmed.size() - 1));
-      }
-      heartbeat = dueHeartbeat(follower);
-    }
-    heartbeat.run();
-    confirmed.forEach(batch -> batch.complete(Outcome.CONFIRMED));
-  }
-
-  @GuardedBy("this")
-  private boolean isAwaited(Follower follower) {
-    return !waiting.isEmpty() && waiting.getLast().ticket > follower.accepted;
-  }
-
-  /** Notes an accepted request, and takes the calls that a majority has confirmed with it. */
-  @GuardedBy("this")
-  private List<Batch> accept(Follower follower, long ticket) {
-    follower.accepted = Math.max(follower.accepted, ticket);
-    List<Batch> confirmed = new ArrayList<>();
-    while (!waiting.isEmpty() && isConfirmed(waiting.getFirst())) {
-      confirmed.add(takeFirst());
-    }
-    return confirmed;
-  }
-
-  @GuardedBy("this")
-  private boolean isConfirmed(Batch batch) {
-    List<String> accepting = accepting(batch);
-    String self = view.self();
-    // The term last: it vouches for this node's own voice, and for the members that were counted.
-    return view.isMajority(voter -> voter.equals(self) || accepting.contains(voter))
-        && view.leader()
-        && view.term() == batch.term;
-  }
-
-  @GuardedBy("this")
-  private List<String> accepting(Batch batch) {
-    List<String> peerIds = new ArrayList<>();
-    for (Follower follower : followers.values()) {
-      if (follower.accepted >= batch.ticket && follower.acks.term() == batch.term) {
-        peerIds.add(follower.acks.peerId());
-      }
-    }
-    return peerIds;
-  }
-
-  @GuardedBy("this")
-  private Batch takeFirst() {
-    Batch first = waiting.remove();
-    waitingCalls -= first.calls.size();
-    return first;
-  }
-
-  /**
-   * A follower has one heartbeat in flight for the calls that wait. A trigger is lost when it meets
-   * a request that is just leaving, so it is repeated with each reply until a younger one has left.
-   */
-  @GuardedBy("this")
-  private Runnable dueHeartbeat(Follower follower) {
-    boolean inFlight =
-        follower.accepted < follower.triggered && follower.acks.lastTicket() >= follower.triggered;
-    if (!follower.needsHeartbeats || inFlight || !isAwaited(follower)) {
-      return NOTHING;
-    }
-    follower.triggered = nextTicket.get();
-    return follower.triggerHeartbeat;
+    return confirmations.await(term, thread);
   }
 
   /**
@@ -425,21 +201,14 @@ public final class ReadGate {
   public void tellCommitted() {
     List<Runnable> tell;
     synchronized (this) {
-      tell = followers.values().stream().map(follower -> follower.tellCommitted).toList();
+      tell = appenders.values().stream().map(Appender::tellCommitted).toList();
     }
     tell.forEach(Runnable::run);
   }
 
   /** Sends each follower a heartbeat now, at a leader. */
   public void triggerHeartbeats() {
-    if (!view.leader()) {
-      return;
-    }
-    List<Runnable> triggers;
-    synchronized (this) {
-      triggers = followers.values().stream().map(follower -> follower.triggerHeartbeat).toList();
-    }
-    triggers.forEach(Runnable::run);
+    confirmations.triggerHeartbeats();
   }
 
   /** Says when followers have watchers, which must not wait for the next heartbeat. */
@@ -452,53 +221,28 @@ public final class ReadGate {
     return watched.getAsBoolean();
   }
 
-  /**
-   * Gives up calls that have waited too long or whose term is over, and sends heartbeats for those
-   * that waited at the last tick already. Call every 100 ms or so.
-   */
+  /** Gives up calls that have waited too long or whose term is over. Call every 100 ms or so. */
   public void tick() {
-    List<Runnable> actions = new ArrayList<>();
-    synchronized (this) {
-      long now = nanoTime.getAsLong();
-      for (Batch next = waiting.peek(); next != null; next = waiting.peek()) {
-        Outcome outcome;
-        if (!view.leader() || next.term != view.term()) {
-          outcome = Outcome.NOT_LEADER;
-        } else if (isConfirmed(next)) {
-          // The members have changed.
-          outcome = Outcome.CONFIRMED;
-        } else if (now - next.arrivedAt >= timeoutNanos) {
-          outcome = Outcome.TIMED_OUT;
-        } else {
-          break;
-        }
-        Batch ended = takeFirst();
-        actions.add(() -> ended.complete(outcome));
-      }
-      if (!waiting.isEmpty() && waiting.getFirst().ticket <= ticketAtTick) {
-        actions.add(this::triggerHeartbeats);
-      }
-      ticketAtTick = waiting.isEmpty() ? 0 : waiting.getLast().ticket;
-    }
-    actions.forEach(Runnable::run);
+    confirmations.tick();
   }
 
   /** A new appender serves a follower, because a term began or an old appender failed. */
-  public synchronized void register(
-      FollowerAcks acks, Runnable triggerHeartbeat, Runnable tellCommitted) {
-    followers.put(acks.peerId(), new Follower(acks, triggerHeartbeat, tellCommitted));
+  public void register(FollowerAcks acks, Runnable triggerHeartbeat, Runnable tellCommitted) {
+    synchronized (this) {
+      appenders.put(acks.peerId(), new Appender(acks, tellCommitted));
+    }
+    confirmations.register(acks, triggerHeartbeat);
   }
 
   /** An appender is about to send a request, which exists since {@code nanos}. */
   public void onSending(FollowerAcks acks, long callId, long nanos) {
-    acks.sending(callId, nanos, nextTicket.getAndIncrement());
+    acks.sending(callId, nanos, confirmations.drawTicket());
   }
 
   /** A follower accepted a request as coming from its leader. */
   public void onAcknowledged(FollowerAcks acks, long callId) {
     long ticket = acks.acknowledge(callId);
-    List<Batch> confirmed;
-    Runnable heartbeat;
+
     synchronized (this) {
       Proof p = computeProof();
       if (p != null) {
@@ -509,15 +253,8 @@ public final class ReadGate {
         }
         proof = p;
       }
-      Follower follower = followers.get(acks.peerId());
-      if (follower == null || follower.acks.term() != acks.term()) {
-        return;
-      }
-      confirmed = accept(follower, ticket);
-      heartbeat = dueHeartbeat(follower);
     }
-    heartbeat.run();
-    confirmed.forEach(batch -> batch.complete(Outcome.CONFIRMED));
+    confirmations.onAcknowledged(acks, ticket);
   }
 
   private boolean alone() {
@@ -561,9 +298,9 @@ public final class ReadGate {
     long[] ages = new long[members.size()];
     int count = 0;
     for (String peer : members) {
-      Follower follower = followers.get(peer);
-      if (follower != null && follower.acks.term() == term) {
-        OptionalLong newest = follower.acks.newest();
+      Appender appender = appenders.get(peer);
+      if (appender != null && appender.acks.term() == term) {
+        OptionalLong newest = appender.acks.newest();
         if (newest.isPresent()) {
           ages[count++] = now - newest.getAsLong();
         }

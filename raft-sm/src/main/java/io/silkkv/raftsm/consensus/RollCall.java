@@ -40,10 +40,10 @@ public final class RollCall {
     CompletableFuture<BitSet> ask(String peerId, List<Question> questions);
   }
 
-  /** A question of a gate, which is younger than all reads with this ticket or a lower one. */
-  record Asked(ReadGate gate, Question question, long ticket) {}
+  /** A question of a group, which is younger than all reads with this ticket or a lower one. */
+  record Asked(Confirmations group, Question question, long ticket) {}
 
-  private record Turn(String peerId, Set<ReadGate> gates) {}
+  private record Turn(String peerId, Set<Confirmations> groups) {}
 
   /** How long the quickest followers have for their answer before the others are asked too. */
   private static final Duration PATIENCE = Duration.ofMillis(1);
@@ -51,9 +51,9 @@ public final class RollCall {
   private final Line line;
   private final ScheduledExecutorService timer;
 
-  /** The gates that have a question, by peer. Sorted, so that a simulation repeats itself. */
+  /** The groups that have a question, by peer. Sorted, so that a simulation repeats itself. */
   @GuardedBy("this")
-  private final Map<String, Set<ReadGate>> wanted = new TreeMap<>();
+  private final Map<String, Set<Confirmations>> wanted = new TreeMap<>();
 
   /** The peers whose answer is awaited. */
   @GuardedBy("this")
@@ -75,10 +75,10 @@ public final class RollCall {
     }
   }
 
-  /** The next message to each of these peers is to have a question of this gate. */
-  synchronized void want(List<String> peerIds, ReadGate gate) {
+  /** The next message to each of these peers is to have a question of this group. */
+  synchronized void want(List<String> peerIds, Confirmations group) {
     for (String peerId : peerIds) {
-      wanted.computeIfAbsent(peerId, id -> new LinkedHashSet<>()).add(gate);
+      wanted.computeIfAbsent(peerId, id -> new LinkedHashSet<>()).add(group);
     }
   }
 
@@ -86,10 +86,10 @@ public final class RollCall {
   void ask() {
     for (Turn turn = nextTurn(); turn != null; turn = nextTurn()) {
       String peerId = turn.peerId();
-      List<Asked> asked = new ArrayList<>(turn.gates().size());
-      List<Question> questions = new ArrayList<>(turn.gates().size());
-      for (ReadGate gate : turn.gates()) {
-        Asked next = gate.questionFor(peerId);
+      List<Asked> asked = new ArrayList<>(turn.groups().size());
+      List<Question> questions = new ArrayList<>(turn.groups().size());
+      for (Confirmations group : turn.groups()) {
+        Asked next = group.questionFor(peerId);
         if (next != null) {
           asked.add(next);
           questions.add(next.question());
@@ -113,7 +113,7 @@ public final class RollCall {
   }
 
   private synchronized @Nullable Turn nextTurn() {
-    for (Map.Entry<String, Set<ReadGate>> next : wanted.entrySet()) {
+    for (Map.Entry<String, Set<Confirmations>> next : wanted.entrySet()) {
       if (busy.add(next.getKey())) {
         Turn turn = new Turn(next.getKey(), next.getValue());
         wanted.remove(turn.peerId());
@@ -128,7 +128,7 @@ public final class RollCall {
       busy.remove(peerId);
     }
     for (int i = 0; i < asked.size(); i++) {
-      asked.get(i).gate().onAnswer(peerId, asked.get(i), affirmed.get(i));
+      asked.get(i).group().onAnswer(peerId, asked.get(i), affirmed.get(i));
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.silkkv.node.access;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -80,12 +79,8 @@ final class SecureNodes implements AutoCloseable {
         IntStream.range(0, count).boxed().toList(),
         i -> {
           List<String> all = new ArrayList<>(List.of(settings));
-          all.addAll(List.of("node.id=n" + i, "node.data-dir=" + data(i)));
-          started[i] =
-              KvNode.start(
-                  NodeConfigLoader.load(file, Map.of(), all, Capacity.SMALL),
-                  new FaultHandler(code -> {}),
-                  System::nanoTime);
+          all.add("node.id=n" + i);
+          started[i] = launch(file, i, all, new FaultHandler(code -> {}));
         });
     running.addAll(List.of(started));
     for (KvNode node : running) {
@@ -100,16 +95,15 @@ final class SecureNodes implements AutoCloseable {
         Files.writeString(dir.resolve("joiner.yaml"), yaml.substring(0, yaml.indexOf("cluster:")));
     List<String> all = new ArrayList<>(List.of(settings));
     all.addAll(List.of("node.address=" + address(count, 0), "cluster.seeds=" + address(0, 0)));
-    return launch(file, count, all, faults);
+    KvNode joined = launch(file, count, all, faults);
+    running.add(joined);
+    return joined;
   }
 
-  @CanIgnoreReturnValue
   private KvNode launch(Path file, int node, List<String> settings, FaultHandler faults) {
     settings.add("node.data-dir=" + data(node));
     var config = NodeConfigLoader.load(file, Map.of(), settings, Capacity.SMALL);
-    KvNode started = KvNode.start(config, faults, System::nanoTime);
-    running.add(started);
-    return started;
+    return KvNode.start(config, faults, System::nanoTime);
   }
 
   /** Port 0 is for gRPC, 1 for Raft, 2 for HTTP. */

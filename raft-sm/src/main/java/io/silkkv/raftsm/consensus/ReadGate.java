@@ -3,15 +3,15 @@ package io.silkkv.raftsm.consensus;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,17 +25,18 @@ import org.jspecify.annotations.Nullable;
  * a majority accepted in the current term:
  *
  * <ul>
+ *   <li>{@link #confirm}: the majority accepted requests that are younger than the call. No clock
+ *       counts; see {@link Confirmations}.
  *   <li>{@link #leaseHeld()}: the majority accepted requests that are younger than the lease.
- *       Voters wait longer than that before they elect another leader. Costs a look at both clocks.
- *   <li>{@link #confirm()}: the majority accepted requests that are younger than the call. Needs no
- *       promise about time. Calls that arrive together share one heartbeat round.
+ *       Voters wait longer than that before they elect another leader. Costs a look at both clocks,
+ *       and is wrong if they have stood still.
  * </ul>
  *
  * <p>Thread-safe. The lock is a leaf: nothing is called under it but {@link Leadership} and {@link
- * FollowerAcks}; futures are completed outside of it.
+ * FollowerAcks}.
  */
 public final class ReadGate {
-  /** How a {@link #confirm()} ended. */
+  /** How a {@link #confirm} ended. */
   public enum Outcome {
     /** The applied state may be read now. */
     CONFIRMED,
@@ -52,9 +53,7 @@ public final class ReadGate {
   /** Waiting calls beyond this are refused. */
   public static final int MAX_WAITING = 65_536;
 
-  private record Waiting(long arrivedAt, long term, CompletableFuture<Outcome> future) {}
-
-  private record Appender(FollowerAcks acks, Runnable triggerHeartbeat, Runnable tellCommitted) {}
+  private record Appender(FollowerAcks acks, Runnable tellCommitted) {}
 
   /** A majority accepted requests created at or after {@code quorumAt} in {@code term}. */
   private record Proof(long term, long quorumAt) {}
@@ -63,10 +62,10 @@ public final class ReadGate {
   private record Pause(long term, long until) {}
 
   private final Leadership view;
+  private final Confirmations confirmations;
   private final LongSupplier nanoTime;
   private final Suspends suspends;
   private final LongSupplier leaseNanos;
-  private final long timeoutNanos;
 
   /** Written under the lock, read without it. */
   private volatile @Nullable Proof proof;
@@ -86,34 +85,34 @@ public final class ReadGate {
   @GuardedBy("this")
   private final Map<String, Appender> appenders = new HashMap<>();
 
-  /** In order of arrival. */
-  @GuardedBy("this")
-  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-
-  /** Whether heartbeats were asked for that no reply has answered yet. */
-  @GuardedBy("this")
-  private boolean roundUnderWay;
-
   /**
    * @param leaseNanos how long a majority's acknowledgement counts, from the creation of the
    *     request; must be shorter than the shortest election timeout by more than clocks drift apart
-   * @param timeout how long {@link #confirm()} waits for a majority
+   * @param timeout how long {@link #confirm} waits for a majority
    */
   public ReadGate(
+      UUID group,
       Leadership view,
+      RollCall rollCall,
       LongSupplier leaseNanos,
       Duration timeout,
       LongSupplier nanoTime,
       InstantSource wall) {
     this.view = view;
+    this.confirmations = new Confirmations(group, view, rollCall, timeout, nanoTime);
     this.leaseNanos = leaseNanos;
-    this.timeoutNanos = timeout.toNanos();
     this.nanoTime = nanoTime;
     this.suspends = new Suspends(wall, nanoTime);
     this.pause = new Pause(-1, nanoTime.getAsLong());
   }
 
-  /** Whether a read of the applied state that starts now is linearizable. Never blocks. */
+  /** Whether this is the only voter, and ready: then reads need no confirmation. Never blocks. */
+  public boolean leadsAlone() {
+    long term = view.term();
+    return alone() && view.leaderReady() && view.term() == term;
+  }
+
+  /** Whether a read that starts now is linearizable, provided that clocks run. Never blocks. */
   public boolean leaseHeld() {
     // In this order: terms only grow, so the term after "ready" tells in which term it was said.
     Proof p = proof;
@@ -159,37 +158,27 @@ public final class ReadGate {
 
   /**
    * Completes when a read of the applied state is linearizable, or with the reason why it is not.
-   * Never completes exceptionally. May complete on a network thread: continue elsewhere when the
-   * continuation can block.
+   * Never completes exceptionally.
+   *
+   * @param thread sends the question, so the calls of its present task share that, and completes
+   *     the result. A direct executor does so on a network thread, where nothing may block
    */
-  public CompletableFuture<Outcome> confirm() {
+  public CompletableFuture<Outcome> confirm(Executor thread) {
     // Noted before "ready" is asked: of a later term nobody has said that it is ready.
     long term = view.term();
     if (!view.leaderReady()) {
       return CompletableFuture.completedFuture(
           view.leader() ? Outcome.NOT_READY : Outcome.NOT_LEADER);
     }
-    if (alone()) {
+    if (alone() && view.term() == term) {
       return CompletableFuture.completedFuture(Outcome.CONFIRMED);
     }
-    CompletableFuture<Outcome> future = new CompletableFuture<>();
-    List<Runnable> triggers = List.of();
-    synchronized (this) {
-      if (waiting.size() >= MAX_WAITING) {
-        return CompletableFuture.completedFuture(Outcome.OVERLOADED);
-      }
-      waiting.add(new Waiting(nanoTime.getAsLong(), term, future));
-      if (!roundUnderWay) {
-        triggers = startRound();
-      }
-    }
-    triggers.forEach(Runnable::run);
-    return future;
+    return confirmations.await(term, thread);
   }
 
   /**
    * No lease for a while. To be called before leadership is handed over, because the next leader is
-   * then elected without waiting for the lease to end. {@link #confirm()} goes on working. A later
+   * then elected without waiting for the lease to end. {@link #confirm} goes on working. A later
    * term has its lease at once: who accepts its requests has left the election, and refuses the
    * order to stand.
    */
@@ -217,6 +206,11 @@ public final class ReadGate {
     tell.forEach(Runnable::run);
   }
 
+  /** Sends each follower a heartbeat now, at a leader. */
+  public void triggerHeartbeats() {
+    confirmations.triggerHeartbeats();
+  }
+
   /** Says when followers have watchers, which must not wait for the next heartbeat. */
   public void watchedWhile(BooleanSupplier condition) {
     watched = condition;
@@ -229,52 +223,26 @@ public final class ReadGate {
 
   /** Gives up calls that have waited too long or whose term is over. Call every 100 ms or so. */
   public void tick() {
-    boolean leader = view.leader();
-    long term = view.term();
-    List<Waiting> lost = new ArrayList<>();
-    List<Waiting> late = new ArrayList<>();
-    List<Runnable> triggers = List.of();
-    synchronized (this) {
-      long now = nanoTime.getAsLong();
-      for (Waiting next = waiting.peek(); next != null; next = waiting.peek()) {
-        if (!leader || next.term != term) {
-          lost.add(next);
-        } else if (now - next.arrivedAt >= timeoutNanos) {
-          late.add(next);
-        } else {
-          break;
-        }
-        waiting.remove();
-      }
-      if (!waiting.isEmpty()) {
-        triggers = startRound();
-      }
-    }
-    triggers.forEach(Runnable::run);
-    lost.forEach(w -> w.future.complete(Outcome.NOT_LEADER));
-    late.forEach(w -> w.future.complete(Outcome.TIMED_OUT));
+    confirmations.tick();
   }
 
   /** A new appender serves a follower, because a term began or an old appender failed. */
   public void register(FollowerAcks acks, Runnable triggerHeartbeat, Runnable tellCommitted) {
     synchronized (this) {
-      appenders.put(acks.peerId(), new Appender(acks, triggerHeartbeat, tellCommitted));
-      roundUnderWay = false;
+      appenders.put(acks.peerId(), new Appender(acks, tellCommitted));
     }
+    confirmations.register(acks, triggerHeartbeat);
   }
 
-  /**
-   * Whether a reply that has arrived may release callers. Those who come later need a newer one.
-   */
-  public synchronized boolean hasWaiting() {
-    return !waiting.isEmpty();
+  /** An appender is about to send a request, which exists since {@code nanos}. */
+  public void onSending(FollowerAcks acks, long callId, long nanos) {
+    acks.sending(callId, nanos, confirmations.drawTicket());
   }
 
   /** A follower accepted a request as coming from its leader. */
   public void onAcknowledged(FollowerAcks acks, long callId) {
-    acks.acknowledge(callId);
-    List<CompletableFuture<Outcome>> confirmed = new ArrayList<>();
-    List<Runnable> triggers = List.of();
+    long ticket = acks.acknowledge(callId);
+
     synchronized (this) {
       Proof p = computeProof();
       if (p != null) {
@@ -284,29 +252,9 @@ public final class ReadGate {
           roundTripNanos = age;
         }
         proof = p;
-        for (Waiting next = waiting.peek(); next != null; next = waiting.peek()) {
-          if (next.term != p.term || p.quorumAt - next.arrivedAt < 0) {
-            break;
-          }
-          waiting.remove();
-          confirmed.add(next.future);
-        }
-      }
-      // A trigger is lost when it meets a heartbeat that is just leaving, so every reply asks again
-      // while somebody waits.
-      roundUnderWay = false;
-      if (!waiting.isEmpty()) {
-        triggers = startRound();
       }
     }
-    triggers.forEach(Runnable::run);
-    confirmed.forEach(f -> f.complete(Outcome.CONFIRMED));
-  }
-
-  @GuardedBy("this")
-  private List<Runnable> startRound() {
-    roundUnderWay = true;
-    return appenders.values().stream().map(Appender::triggerHeartbeat).toList();
+    confirmations.onAcknowledged(acks, ticket);
   }
 
   private boolean alone() {

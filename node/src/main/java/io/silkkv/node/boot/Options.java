@@ -1,4 +1,6 @@
 package io.silkkv.node.boot;
+import java.util.stream.Collectors;
+import java.util.ArrayList;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.io.DirectIo;
@@ -39,10 +41,6 @@ public final class Options {
         config.get(Setting.CLUSTER_SPLIT_AT).isEmpty()
             ? SplitPoints.evenly(config.get(Setting.CLUSTER_SHARDS))
             : SplitPoints.parse(config.get(Setting.CLUSTER_SPLIT_AT));
-    // Founders must derive the same groups, in whatever order they list each other.
-    // A node that joins may have the members of the meta group first.
-    Comparator<NodeInfo> order =
-        config.get(Setting.CLUSTER_JOIN) ? (a, b) -> 0 : Comparator.comparing(NodeInfo::nodeId);
     List<NodeInfo> nodes =
         config.get(Setting.CLUSTER_NODES).stream()
             .map(
@@ -52,8 +50,12 @@ public final class Options {
                         member.address().toString(),
                         member.raft().toString(),
                         member.http().toString()))
-            .sorted(order)
-            .toList();
+            .collect(Collectors.toCollection(ArrayList::new));
+    // Founders must derive the same groups, in whatever order they list each other.
+    // A node that joins may have the members of the meta group first.
+    if (!config.get(Setting.CLUSTER_JOIN)) {
+      nodes.sort(Comparator.comparing(NodeInfo::nodeId));
+    }
     int groups =
         GroupCount.wanted(
             config.get(Setting.CLUSTER_GROUPS), nodes, node -> config.capacity().processors());

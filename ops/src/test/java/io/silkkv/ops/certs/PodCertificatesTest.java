@@ -38,7 +38,7 @@ class PodCertificatesTest {
   @TempDir private Path dir;
 
   PodCertificatesTest() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(PATH, this::answer);
     server.start();
   }

@@ -61,8 +61,6 @@ final class Confirmations {
     }
   }
 
-  private static final Runnable NOTHING = () -> {};
-
   private final UUID group;
   private final Leadership view;
   private final RollCall rollCall;
@@ -148,7 +146,7 @@ final class Confirmations {
 
   /** Gives up on the quickest followers if a call with this ticket or a lower one still waits. */
   private void askAllIfWaiting(long ticket) {
-    Runnable next = NOTHING;
+    Runnable next = () -> {};
     synchronized (this) {
       timed = !waiting.isEmpty() && waiting.getFirst().ticket > ticket;
       if (timed) {
@@ -284,7 +282,7 @@ final class Confirmations {
     boolean inFlight =
         follower.accepted < follower.triggered && follower.acks.lastTicket() >= follower.triggered;
     if (!follower.needsHeartbeats || inFlight || !isAwaited(follower)) {
-      return NOTHING;
+      return () -> {};
     }
     follower.triggered = nextTicket.get();
     return follower.triggerHeartbeat;

@@ -1,6 +1,4 @@
 package io.silkkv.node.boot;
-import java.util.stream.Collectors;
-import java.util.ArrayList;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.io.DirectIo;
@@ -28,8 +26,10 @@ import io.silkkv.router.tls.CredentialFileException;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.router.tls.TlsMode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Translates the configuration into the options of the node's parts. */
 public final class Options {

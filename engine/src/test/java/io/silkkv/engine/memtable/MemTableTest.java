@@ -273,7 +273,7 @@ class MemTableTest {
     table.add(ValueKind.PUT, Slice.utf8("a"), 7, Slice.utf8("x"));
     assertThatThrownBy(() -> table.add(ValueKind.DELETE, Slice.utf8("a"), 7, Slice.EMPTY))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("sequence 7 of key a");
+        .hasMessageContaining("sequence 7 of a key");
     assertThat(table.entryCount()).isEqualTo(1);
   }
 

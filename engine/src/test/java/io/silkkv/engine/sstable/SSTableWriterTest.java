@@ -47,7 +47,7 @@ final class SSTableWriterTest {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> add(writer, wrong))
           .withMessageContaining("must ascend")
-          .withMessageContaining("m @5");
+          .withMessageContaining("follows that of 5");
     }
     add(writer, Tables.delete("m", 4));
     add(writer, Tables.put("n", 9, ""));

@@ -75,7 +75,7 @@ class EntryCodecTest {
                 + HexFormat.of().toHexDigits(crcOf(entry)));
     assertThat(EntryCodec.decode(7, entry)).isEqualTo(split);
     assertThatThrownBy(() -> new Split(3, Slice.utf8("m"), Slice.utf8("m")))
-        .hasMessageContaining("not before its end");
+        .hasMessageContaining("would not begin before its end");
   }
 
   @Test

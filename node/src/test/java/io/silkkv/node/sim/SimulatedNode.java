@@ -150,7 +150,8 @@ final class SimulatedNode {
       exited = false;
       diskFailed = false;
       world.note(name + " starts on the disk " + disk.label());
-      process.runBlocking(() -> boot(process, mounted, faulty));
+      NodeConfig config = cluster.layout.config(name, joins(mounted), cluster.isFounded(), listed);
+      process.runBlocking(() -> boot(process, mounted, faulty, config));
     }
   }
 
@@ -339,11 +340,10 @@ final class SimulatedNode {
     }
   }
 
-  private void boot(Host process, Disk mounted, FileSystem faulty) {
+  private void boot(Host process, Disk mounted, FileSystem faulty, NodeConfig config) {
     var mount = new SimulatedMount(process, faulty, mounted.files(), quotas);
     var server = new SimulatedServer(process, mounted, this::makeRoom);
     var machine = new SimulatedMachine(process, mount, cluster.ports, server);
-    NodeConfig config = cluster.layout.config(name, joins(mounted), cluster.isFounded(), listed);
     FaultHandler[] faults = new FaultHandler[1];
     faults[0] = new FaultHandler(code -> stopsItself(process, mount, faults[0].fault()));
     try {
@@ -351,7 +351,7 @@ final class SimulatedNode {
           process,
           config,
           machine,
-          () -> boot(process, mounted, faulty),
+          () -> boot(process, mounted, faulty, config),
           failure -> stopsItself(process, mount, "no start: " + failure))) {
         return;
       }

@@ -230,7 +230,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- The gateway's Netty, and that of jetcd, whose gRPC and Vert.x bring different releases. -->
+      <!-- The Netty of the node and the gateway, and that of jetcd, whose gRPC and Vert.x bring different releases. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

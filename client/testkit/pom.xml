@@ -125,7 +125,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <includeScope>runtime</includeScope>
-          <excludeArtifactIds>silkkv-sdk,silkkv-client,silkkv-testkit-cluster</excludeArtifactIds>
+          <excludeArtifactIds>silkkv-sdk,silkkv-client,grpc-netty-shaded,silkkv-testkit-cluster</excludeArtifactIds>
         </configuration>
         <executions>
           <execution>

@@ -34,7 +34,7 @@
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
     </dependency>
-    <!-- The peer in benchmarks. Not shipped: it brings a second Netty that gRPC might choose. -->
+    <!-- The peer in benchmarks. Not shipped. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>

@@ -14,7 +14,7 @@
   <logger name="org.apache.ratis.thirdparty.io.netty.util.concurrent.SingleThreadEventExecutor" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
   <!-- It warns with a stack trace for each call whose client leaves before it has read the reply. -->
-  <logger name="io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler" level="ERROR"/>
+  <logger name="io.grpc.netty.NettyServerHandler" level="ERROR"/>
   <root level="${silkkv.log.level:-INFO}">
     <appender-ref ref="STDERR"/>
   </root>

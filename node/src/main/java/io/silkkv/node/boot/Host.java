@@ -6,6 +6,7 @@ import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.router.Plural;
+import io.silkkv.router.tls.Musl;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -19,9 +20,8 @@ import org.slf4j.LoggerFactory;
 public final class Host {
   private static final Logger LOG = LoggerFactory.getLogger(Host.class);
 
-  /** Packages under which gRPC and Ratis each carry a Netty. */
-  private static final List<String> NETTY_PREFIXES =
-      List.of("io.grpc.netty.shaded", "org.apache.ratis.thirdparty");
+  /** The package of the client port's Netty. */
+  private static final String NETTY = "io.netty";
 
   /** The smallest CPU quota, in cores, at which a node keeps its goodput in an overload. */
   private static final double LEAST_CPUS = 0.5;
@@ -77,8 +77,9 @@ public final class Host {
    */
   public static void loadLibraries(Path dataDir) {
     String usable = NativeLibraries.load(dataDir).toString();
-    for (String prefix : NETTY_PREFIXES) {
-      System.getProperties().putIfAbsent(prefix + ".io.netty.native.workdir", usable);
+    for (String netty : List.of(NETTY, "org.apache.ratis.thirdparty.io.netty")) {
+      System.getProperties().putIfAbsent(netty + ".native.workdir", usable);
     }
+    Musl.avoidBoringSsl(NETTY);
   }
 }

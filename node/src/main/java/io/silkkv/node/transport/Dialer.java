@@ -2,8 +2,8 @@ package io.silkkv.node.transport;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
 import io.silkkv.router.Limits;
 import io.silkkv.router.names.NodeResolver;
 import java.util.concurrent.TimeUnit;

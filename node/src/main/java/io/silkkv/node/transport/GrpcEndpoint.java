@@ -6,7 +6,7 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerInterceptor;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.Limits;
 import io.silkkv.router.tls.NodeTls;

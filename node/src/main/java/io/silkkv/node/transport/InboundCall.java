@@ -3,7 +3,7 @@ package io.silkkv.node.transport;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBuf;
 import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.router.KvErrors;

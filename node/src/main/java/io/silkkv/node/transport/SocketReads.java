@@ -1,7 +1,7 @@
 package io.silkkv.node.transport;
 
-import io.grpc.netty.shaded.io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.netty.channel.EventLoop;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -3,7 +3,7 @@ package io.silkkv.node.access;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Together;
 import io.silkkv.node.KvNode;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Attributes;
 import io.grpc.Server;
 import io.grpc.ServerTransportFilter;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.transport.GrpcThreads;

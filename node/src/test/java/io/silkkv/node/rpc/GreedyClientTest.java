@@ -15,7 +15,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.transport.Connections;
 import io.silkkv.router.KvErrors;

@@ -3,7 +3,7 @@ package io.silkkv.node.rpc;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.api.CorruptionException;

@@ -1,7 +1,7 @@
 package io.silkkv.node.transport;
 
 import io.grpc.Context;
-import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.silkkv.node.admission.ClientLimits;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.silkkv.node.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.netty.channel.Channel;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;

@@ -141,7 +141,7 @@ class ArchitectureTest {
           .resideOutsideOfPackage("io.silkkv.node.transport")
           .should()
           .dependOnClassesThat()
-          .resideInAPackage("io.grpc.netty..");
+          .resideInAnyPackage("io.grpc.netty..", "io.netty..");
 
   @ArchTest
   static final ArchRule onlyOnePackageTreeImportsRatis =

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** A client's side of TLS. Each handshake reads the files again. Thread-safe. */
 public final class ClientTls {
   static {
-    Musl.avoidBoringSsl(Path.of("/proc/self/maps"), System.getProperties());
+    // The SDK's build relocates this text together with Netty.
+    Musl.avoidBoringSsl("io.grpc.netty.shaded.io.netty");
   }
 
   private final PeerCheck trust;

@@ -19,8 +19,8 @@ class MuslTest {
     Path maps = Files.writeString(directory.resolve("maps"), "7f00-7f01 r-xp 0 00:1f 7 " + library);
     Properties system = new Properties();
 
-    Musl.avoidBoringSsl(directory.resolve("missing"), system);
-    Musl.avoidBoringSsl(maps, system);
+    Musl.avoidBoringSsl("io.netty", directory.resolve("missing"), system);
+    Musl.avoidBoringSsl("io.netty", maps, system);
 
     assertThat(system).hasSize(settings);
   }

@@ -13,6 +13,7 @@
   <!-- Its warning is the only sign that an event loop has ended; see LoggedErrors. -->
   <logger name="org.apache.ratis.thirdparty.io.netty.util.concurrent.SingleThreadEventExecutor" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
+  <logger name="io.netty" level="WARN"/>
   <!-- It warns with a stack trace for each call whose client leaves before it has read the reply. -->
   <logger name="io.grpc.netty.NettyServerHandler" level="ERROR"/>
   <root level="${silkkv.log.level:-INFO}">

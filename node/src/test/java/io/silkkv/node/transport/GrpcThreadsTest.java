@@ -3,12 +3,24 @@ package io.silkkv.node.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.handler.ssl.OpenSsl;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class GrpcThreadsTest {
+  /** Each comes in a jar of its own, without which the client port would only be slower. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void epollAndBoringSslLoad() {
+    assertThat(Epoll.unavailabilityCause()).isNull();
+    assertThat(OpenSsl.unavailabilityCause()).isNull();
+  }
+
   @Test
   void successiveConnectionsGetDifferentLoopsWhateverRunsBetweenThem() throws Exception {
     Set<Executor> used = new HashSet<>();

@@ -73,9 +73,12 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     this.retryPolicy = new RetryPolicy(runtime.random());
     this.sessions = new WriteSessions(runtime.sessionIds(), this::closeSession);
     this.streams =
-        new NodeStreams(this::open, options.endpointsOnly() ? options.endpoints() : List.of());
-    this.routes =
-        new RouteCache(options.endpoints(), streams, runtime.nanoTime(), sessions::retain);
+        new NodeStreams(
+            this::open,
+            options.endpointsOnly() ? options.endpoints() : List.of(),
+            loop,
+            runtime.nanoTime());
+    this.routes = new RouteCache(options.endpoints(), streams, sessions::retain);
     this.loader =
         new MapLoader(
             options.endpoints(),
@@ -228,6 +231,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     }
 
     windows.answered(attempt);
+    streams.served(attempt, reply);
     budget.succeeded(operation);
     if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
       sessions.known(write.ticket());
@@ -255,6 +259,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   private void attemptFailed(Attempt attempt, ErrorDetail failure) {
     Operation<?> operation = attempt.operation();
     windows.failed(attempt, failure);
+    streams.unserved(attempt, failure.getReason());
     hedges.failed(attempt, failure);
     if (attempt == operation.hedge()) {
       operation.setHedge(null);
@@ -348,7 +353,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     operation.fill(call, header.build());
     StreamCall request = call.build();
     Link link = options.bulk().apart() ? Link.of(request) : Link.SHORT;
-    NodeStream stream = streams.at(address, link);
+    NodeStream stream = streams.forCall(request, address, link);
     Attempt attempt = new Attempt(operation, shard, node.nodeId(), stream, request, window, now);
     boolean needsLeader = !mode.spreads() && operation.wantedNode() == null;
     attempt.expect(timeout, needsLeader ? leader : null);
@@ -442,6 +447,10 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
 
   @Override
   public void expire(Operation<?> operation) {
+    Attempt attempt = operation.attempt();
+    if (attempt != null && attempt.isSent()) {
+      streams.unserved(attempt, Reason.DEADLINE_EXCEEDED);
+    }
     boolean maybeApplied = mayHaveEffect(operation);
     ErrorDetail replaced = loader.replaced();
     ErrorDetail last = replaced != null ? replaced : operation.lastFailure();

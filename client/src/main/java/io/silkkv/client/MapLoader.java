@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.router.HostPort;
 import io.silkkv.router.KvErrors;
-import io.silkkv.router.Link;
 import io.silkkv.router.MapChanges;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.names.Addressee;
@@ -36,10 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class MapLoader {
   private static final long LEAST_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Without calls. Else a client would know no node once all of its map's were replaced. */
-  private static final long IDLE_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
+  /** Also without calls: a client must hear of a new node before the last one it knows is gone. */
+  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final List<HostPort> endpoints;
   private final RouteCache routes;
@@ -184,8 +182,11 @@ final class MapLoader {
     if (closed) {
       return;
     }
-    refreshIfOlderThan(IDLE_PERIOD_NANOS);
-    loop.schedule(this::refreshWhileIdle, PERIOD_NANOS);
+    long wait = refreshedAtNanos + PERIOD_NANOS - nanoTime.getAsLong();
+    if (wait <= 0) {
+      refresh();
+    }
+    loop.schedule(this::refreshWhileIdle, wait <= 0 ? PERIOD_NANOS : wait);
   }
 
   private void schedule(long delayNanos) {
@@ -285,8 +286,7 @@ final class MapLoader {
     if (closed) {
       return;
     }
-    MapRequest.send(
-        streams.at(address, Link.SHORT), MapChanges.request(known).build(), loop, answer);
+    MapRequest.send(streams, address, MapChanges.request(known).build(), loop, answer);
   }
 
   private void install(String address, GetShardMapResponse response) {

@@ -3,6 +3,8 @@ package io.silkkv.client;
 import io.grpc.ClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.Link;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
@@ -26,12 +28,20 @@ final class MapRequest implements StreamObserver<GetShardMapResponse> {
   private static final long LONGEST_SECONDS = 30;
 
   private final ClientCall<GetShardMapRequest, GetShardMapResponse> call;
+  private final NodeStreams streams;
+  private final NodeStream node;
   private final TransferTime transfer;
   private final ClientLoop loop;
   private final StreamObserver<GetShardMapResponse> answer;
   private boolean ended;
 
-  private MapRequest(NodeStream node, ClientLoop loop, StreamObserver<GetShardMapResponse> answer) {
+  private MapRequest(
+      NodeStreams streams,
+      NodeStream node,
+      ClientLoop loop,
+      StreamObserver<GetShardMapResponse> answer) {
+    this.streams = streams;
+    this.node = node;
     this.transfer = node.transfer();
     this.call =
         node.channel()
@@ -43,11 +53,12 @@ final class MapRequest implements StreamObserver<GetShardMapResponse> {
   }
 
   static void send(
-      NodeStream node,
+      NodeStreams streams,
+      String address,
       GetShardMapRequest request,
       ClientLoop loop,
       StreamObserver<GetShardMapResponse> answer) {
-    MapRequest sent = new MapRequest(node, loop, answer);
+    MapRequest sent = new MapRequest(streams, streams.at(address, Link.SHORT), loop, answer);
     ClientCalls.asyncUnaryCall(sent.call, request, sent);
     sent.giveUpAfter(TIMEOUT_NANOS);
   }
@@ -78,12 +89,19 @@ final class MapRequest implements StreamObserver<GetShardMapResponse> {
 
   @Override
   public void onNext(GetShardMapResponse response) {
+    streams.served(node, Need.MAP);
     answer.onNext(response);
   }
 
   @Override
   public void onError(Throwable failure) {
     ended = true;
+    if (KvErrors.fromStatus(failure).getRetryAfterMillis() > 0) {
+      // It has no map, or no time. Others may have both.
+      streams.refused(node, Need.MAP);
+    } else {
+      streams.unserved(node, Need.MAP, 0);
+    }
     answer.onError(failure);
   }
 

@@ -47,24 +47,35 @@ final class NodeChoice {
         operation.readMode().spreads()
             ? chooseReplica(known, shard, operation)
             : chooseLeader(known, shard, operation);
-    return isUsable(replica) ? replica : forwarder(known, operation).orElse(replica);
+    Need need = Need.of(operation, shard);
+    // A client that reaches all replicas finds the leader by itself.
+    boolean shunned = (streams.isConfined() || isElsewhere(replica)) && isShunned(replica, need);
+    return isUsable(replica) && !shunned
+        ? replica
+        : forwarder(known, operation, need).orElse(replica);
   }
 
   /**
-   * A node at one of the application's endpoints, for a call whose replicas are out of reach. Any
-   * node forwards. Behind a load balancer it is the only way, so it is taken even after a failure.
+   * A node at one of the application's endpoints, for a call whose replicas are out of reach or do
+   * not serve it. Any node forwards. Behind a load balancer it is the only way, so it is taken even
+   * after a failure.
    */
-  private Optional<NodeInfo> forwarder(ShardMap known, Operation<?> operation) {
+  private Optional<NodeInfo> forwarder(ShardMap known, Operation<?> operation, Need need) {
     return known.nodes().stream()
         .filter(routes::isAtEndpoint)
         .filter(node -> isUsable(node) || (isElsewhere(node) && !operation.avoids(node.nodeId())))
         .min(
             Comparator.comparing((NodeInfo node) -> !isUsable(node))
+                .thenComparing(node -> isShunned(node, need))
                 .thenComparing(node -> operation.avoids(node.nodeId())));
   }
 
   private boolean isUsable(NodeInfo node) {
     return streams.isUsable(routes.address(node));
+  }
+
+  private boolean isShunned(NodeInfo node, Need need) {
+    return streams.isShunned(routes.address(node), need);
   }
 
   /** Whether the client reaches it at another address than the map's. */
@@ -102,11 +113,12 @@ final class NodeChoice {
       operation.staleNodes().clear();
     }
     int first = readTurn++;
+    Need need = Need.of(operation, shard);
     NodeInfo best = null;
     long bestCost = Long.MAX_VALUE;
     for (int i = 0; i < replicas.size(); i++) {
       NodeInfo node = known.node(replicas.get(Math.floorMod(first + i, replicas.size())).nodeId());
-      long cost = cost(node, operation);
+      long cost = cost(node, operation, need);
       if (cost < bestCost) {
         best = node;
         bestCost = cost;
@@ -142,12 +154,13 @@ final class NodeChoice {
   }
 
   /** What speaks against a node most is in the highest bits. */
-  private long cost(NodeInfo node, Operation<?> operation) {
+  private long cost(NodeInfo node, Operation<?> operation, Need need) {
     String address = routes.address(node);
     long failed = operation.avoids(node.nodeId()) ? 1L << 48 : 0;
     long stale = operation.staleNodes().contains(node.nodeId()) ? 1L << 46 : 0;
     long unreachable = streams.isUsable(address) ? 0 : 1L << 47;
-    return failed + stale + unreachable + streams.outstanding(address);
+    long shunned = streams.isShunned(address, need) ? 1L << 45 : 0;
+    return failed + stale + unreachable + shunned + streams.outstanding(address);
   }
 
   private @Nullable String firstReplica(Shard shard, Predicate<String> wanted) {

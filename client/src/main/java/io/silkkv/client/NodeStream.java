@@ -46,6 +46,7 @@ final class NodeStream {
   private final LongSupplier nanoTime;
   private final RetryPolicy retryPolicy;
   private final TransferTime transfer;
+  private final Outages outages;
 
   /** Of large calls that are under way at a time; a larger one goes alone. */
   private final int windowBytes;
@@ -98,6 +99,21 @@ final class NodeStream {
     this.windowBytes = windowBytes;
     this.replies = replies;
     this.transfer = new TransferTime(nanoTime);
+    this.outages = new Outages();
+    this.retryAtNanos = nanoTime.getAsLong();
+  }
+
+  /** The successor of a stream, on the same channel. */
+  NodeStream(NodeStream left) {
+    this.address = left.address;
+    this.channel = left.channel;
+    this.loop = left.loop;
+    this.nanoTime = left.nanoTime;
+    this.retryPolicy = left.retryPolicy;
+    this.windowBytes = left.windowBytes;
+    this.replies = left.replies;
+    this.transfer = left.transfer;
+    this.outages = left.outages;
     this.retryAtNanos = nanoTime.getAsLong();
   }
 
@@ -113,6 +129,10 @@ final class NodeStream {
 
   TransferTime transfer() {
     return transfer;
+  }
+
+  Outages outages() {
+    return outages;
   }
 
   /** Whether a call has a chance here now: connected, or not known to be unreachable. */
@@ -138,6 +158,13 @@ final class NodeStream {
   /** Calls without an answer. */
   int outstanding() {
     return inFlight.size() + pending.size() + pendingLarge.size();
+  }
+
+  /** Whether anybody waits for an answer. */
+  boolean isAwaited() {
+    return !inFlight.isEmpty()
+        || !pending.stream().allMatch(Attempt::isAbandoned)
+        || !pendingLarge.stream().allMatch(Attempt::isAbandoned);
   }
 
   void send(Attempt attempt) {
@@ -205,11 +232,18 @@ final class NodeStream {
     }
   }
 
-  void shutdown() {
+  /** Ends the stream without failing its calls. The channel stays. */
+  void close() {
+    pending.clear();
+    pendingLarge.clear();
     if (connection != null) {
-      connection.call.cancel("the client is closed", null);
+      connection.call.cancel("the client has no more calls", null);
       connection = null;
     }
+  }
+
+  void shutdown() {
+    close();
     channel.shutdownNow();
   }
 

@@ -2,6 +2,11 @@ package io.silkkv.client;
 
 import io.silkkv.router.HostPort;
 import io.silkkv.router.Link;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -11,9 +16,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The streams by node address, one for each link. Confined to the I/O thread. */
+/**
+ * The streams by node address, one for each link. An address may hide several nodes, so a stream
+ * with lasting {@link Outages} gets a successor on a new connection. Confined to the I/O thread.
+ */
 final class NodeStreams {
   /** A JVM keeps a resolved name for 30 s by default, and a tunnel may lead elsewhere for good. */
   private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -32,9 +42,30 @@ final class NodeStreams {
   /** The only addresses that may be called; empty if any may. They take turns as stand-ins. */
   private final List<String> allowed;
 
-  NodeStreams(Function<String, NodeStream> opener, List<HostPort> allowed) {
+  private final LongSupplier nanoTime;
+  private final LeftStreams left;
+
+  /** Those of the map. Each has one node, so a new connection would gain nothing. */
+  private Set<String> nodeAddresses = Set.of();
+
+  NodeStreams(
+      Function<String, NodeStream> opener,
+      List<HostPort> allowed,
+      ClientLoop loop,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.left = new LeftStreams(loop, nanoTime);
     this.opener = opener;
     this.allowed = new ArrayList<>(allowed.stream().map(HostPort::toString).toList());
+  }
+
+  void mapChanged(ShardMap map) {
+    nodeAddresses = map.nodes().stream().map(NodeInfo::address).collect(Collectors.toSet());
+  }
+
+  /** Whether the application keeps the client to some addresses. */
+  boolean isConfined() {
+    return !allowed.isEmpty();
   }
 
   /** Whether the application lets the client connect there. */
@@ -58,6 +89,12 @@ final class NodeStreams {
     return other == null ? stream : other;
   }
 
+  /** The stream that takes a call which is meant for an address. */
+  NodeStream forCall(StreamCall call, String address, Link link) {
+    NodeStream holder = left.holderOf(call);
+    return holder != null ? holder : at(address, link);
+  }
+
   /** A node at its limit of connections refuses a client's second one, and serves the first. */
   private @Nullable NodeStream established(String address) {
     for (Map<String, NodeStream> streams : all) {
@@ -76,8 +113,74 @@ final class NodeStreams {
     }
   }
 
+  void served(Attempt attempt, StreamReply reply) {
+    served(attempt.stream(), Need.of(attempt.operation(), attempt.shard()));
+    if (reply.hasScan()) {
+      left.scanned(attempt, reply.getScan());
+    }
+  }
+
+  void served(NodeStream stream, Need need) {
+    stream.outages().served(need);
+  }
+
+  /** An attempt has failed, or has run out of time. */
+  void unserved(Attempt attempt, Reason reason) {
+    if (!RetryPolicy.mayBeOfTheNode(reason)) {
+      return;
+    }
+    left.failed(attempt);
+    Need need = Need.of(attempt.operation(), attempt.shard());
+    long since = attempt.sinceNanos();
+    if (reason == Reason.SHUTTING_DOWN) {
+      refused(attempt.stream(), need);
+    } else if (attempt.window().answeredSince(since) || attempt.window().refusedSince(since)) {
+      // Its wait tells of a busy group.
+      unserved(attempt.stream(), need, 0);
+    } else {
+      unserved(attempt.stream(), need, attempt.waitedNanos(nanoTime.getAsLong()));
+    }
+  }
+
+  /** The node has said that waiting for it is no use. */
+  void refused(NodeStream stream, Need need) {
+    unserved(stream, need, Outages.PATIENCE_NANOS);
+  }
+
+  /** A call has waited so long in vain. Its stream is left if that is worth a try. */
+  void unserved(NodeStream stream, Need need, long waitedNanos) {
+    long now = nanoTime.getAsLong();
+    if (!isLeft(stream)
+        && stream.outages().failed(need, waitedNanos, now)
+        && !nodeAddresses.contains(stream.address())) {
+      stream.outages().left(now);
+      NodeStream successor = new NodeStream(stream);
+      all.forEach(streams -> streams.replace(stream.address(), stream, successor));
+      left.add(stream);
+      // Calls in flight keep their connection.
+      stream.channel().enterIdle();
+    }
+  }
+
+  /** Whether new calls go over another connection. */
+  boolean isLeft(NodeStream stream) {
+    return small.get(stream.address()) != stream && bulk.get(stream.address()) != stream;
+  }
+
+  /** See {@link Outages#shuns}. */
+  boolean isShunned(String address, Need need) {
+    for (Map<String, NodeStream> streams : all) {
+      NodeStream stream = streams.get(address);
+      if (stream != null && stream.outages().shuns(need, nanoTime.getAsLong())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Another node answers there: the next call resolves the name again. */
-  void reconnect(String address, long nowNanos) {
+  void reconnect(String address) {
+    long nowNanos = nanoTime.getAsLong();
     Long last = reconnectedAt.get(address);
     if (last != null && nowNanos - last < RECONNECT_NANOS) {
       return;
@@ -153,6 +256,7 @@ final class NodeStreams {
   }
 
   void shutdown() {
+    left.close();
     for (Map<String, NodeStream> streams : all) {
       streams.values().forEach(NodeStream::shutdown);
       streams.clear();

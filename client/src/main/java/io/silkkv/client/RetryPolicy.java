@@ -78,6 +78,16 @@ final class RetryPolicy {
     };
   }
 
+  /** Whether another node might have served the call. No node gets around a leader's load. */
+  static boolean mayBeOfTheNode(Reason reason) {
+    return switch (advice(reason)) {
+      case NEW_ROUTE, OTHER_NODE, OTHER_REPLICA -> true;
+      case FAIL, SECOND_OPINION, NEW_SESSION -> false;
+      case LATER ->
+          reason != Reason.OVERLOADED && reason != Reason.RATE_LIMITED && reason != Reason.CONFLICT;
+    };
+  }
+
   /**
    * Nanoseconds until the next attempt; notes the attempt in the operation. A new route or another
    * node is tried at once, but only twice in a row: nodes that send a call in circles must not make

@@ -9,7 +9,6 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetShardMapResponse;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class RouteCache {
   private final NodeAddresses addresses;
   private final NodeStreams streams;
-  private final LongSupplier nanoTime;
   private final Consumer<ShardMap> changed;
   private final Leaders leaders = new Leaders();
   private @Nullable ShardMap map;
@@ -32,14 +30,9 @@ final class RouteCache {
   /**
    * @param changed told of each new map
    */
-  RouteCache(
-      List<HostPort> endpoints,
-      NodeStreams streams,
-      LongSupplier nanoTime,
-      Consumer<ShardMap> changed) {
+  RouteCache(List<HostPort> endpoints, NodeStreams streams, Consumer<ShardMap> changed) {
     this.addresses = new NodeAddresses(endpoints);
     this.streams = streams;
-    this.nanoTime = nanoTime;
     this.changed = changed;
   }
 
@@ -182,7 +175,7 @@ final class RouteCache {
       addresses.answered(address, known.findNode(response.getNodeId()));
     }
     if (isAnotherNodes(address, response.getNodeId())) {
-      streams.reconnect(address, nanoTime.getAsLong());
+      streams.reconnect(address);
     }
   }
 
@@ -197,6 +190,7 @@ final class RouteCache {
   private void use(ShardMap next) {
     map = next;
     leaders.mapChanged(next);
+    streams.mapChanged(next);
     changed.accept(next);
   }
 

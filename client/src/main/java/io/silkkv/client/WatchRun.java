@@ -43,6 +43,7 @@ final class WatchRun implements KvWatch.Source {
   private @Nullable WatchStream stream;
   private long id;
   private long credit;
+  private long askedNanos;
 
   // Since a node last served it.
   private long troubleNanos;
@@ -86,7 +87,7 @@ final class WatchRun implements KvWatch.Source {
       Thread.currentThread().interrupt();
       throw new KvException.Interrupted(false, interrupt);
     } catch (TimeoutException late) {
-      cancel();
+      streams.execute(this::expire);
       throw new KvException.DeadlineExceeded(
           "the watch did not open before its deadline; last failure: "
               + Objects.requireNonNullElse(lockedKey, lastFailure),
@@ -102,12 +103,18 @@ final class WatchRun implements KvWatch.Source {
     if (ended) {
       return;
     }
-    WatchStream chosen = streams.choose(token.cursor().getKey());
+    WatchStream chosen = streams.choose(key());
+    askedNanos = nanoTime();
     stream = chosen;
     id = chosen.add(this);
     credit = isBeforeScan() ? 0 : Math.max(0, room());
     chosen.send(
         request().setOpen(token.cursor()).setCreditBytes((int) credit).setAddsCredit(true).build());
+  }
+
+  /** The watched key or prefix. */
+  ByteString key() {
+    return token.cursor().getKey();
   }
 
   private boolean isBeforeScan() {
@@ -272,6 +279,15 @@ final class WatchRun implements KvWatch.Source {
     if (watch != null) {
       watch.fail(cause);
     }
+  }
+
+  /** The deadline has come before the node's refusal, so the next watch must not wait there too. */
+  private void expire() {
+    if (stream != null && watch == null) {
+      streams.avoid(stream.address());
+      streams.unserved(stream, this, nanoTime() - askedNanos);
+    }
+    end();
   }
 
   private void end() {

@@ -18,6 +18,7 @@ import java.util.Map;
 /** The watches of a client at one node. It ends with its last watch. Confined to the I/O thread. */
 final class WatchStream extends ClientCall.Listener<WatchResponse> {
   private final String address;
+  private final NodeStream node;
   private final ManagedChannel channel;
   private final TransferTime transfer;
   private final ClientCall<WatchRequest, WatchResponse> call;
@@ -34,6 +35,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
 
   private WatchStream(String address, NodeStream node, WatchStreams streams) {
     this.address = address;
+    this.node = node;
     this.channel = node.channel();
     this.transfer = node.transfer();
     this.transferNanos = transfer.totalNanos();
@@ -54,6 +56,11 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
 
   String address() {
     return address;
+  }
+
+  /** The stream of calls whose connection it shares. */
+  NodeStream node() {
+    return node;
   }
 
   /** Returns the id of the watch here. */
@@ -94,6 +101,9 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
       if (run != null && update.hasError()) {
         refused(run, update);
       } else if (run != null) {
+        if (update.hasOpened()) {
+          streams.served(this, run);
+        }
         run.take(update);
       }
     }
@@ -109,6 +119,9 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
       // The files may hold newer credentials, which only a new stream sends.
       end(error);
     } else {
+      if (RetryPolicy.mayBeOfTheNode(error.getReason()) || error.getReason() == Reason.OVERLOADED) {
+        streams.refused(this, run);
+      }
       runs.remove(update.getWatchId());
       endIfEmpty();
       run.failed(error);
@@ -125,8 +138,8 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     String why = KvErrors.fromStatus(status.asException(trailers)).getMessage();
     if (denial != null) {
       end(denial);
-
     } else {
+      runs.values().forEach(run -> streams.unserved(this, run, 0));
       end(KvErrors.refused(Reason.UNAVAILABLE, "the connection to " + address + " ended: " + why));
     }
   }
@@ -137,7 +150,8 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     }
   }
 
-  private void end(ErrorDetail why) {
+  /** Its watches resume elsewhere, if the reason allows that. */
+  void end(ErrorDetail why) {
     ended = true;
     call.cancel("its watches have ended", null);
     streams.ended(this);

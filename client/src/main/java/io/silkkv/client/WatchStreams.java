@@ -2,10 +2,12 @@ package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.router.HostPort;
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +43,9 @@ final class WatchStreams {
 
   private final Set<WatchRun> runs = new LinkedHashSet<>();
   private final Map<String, WatchStream> streams = new HashMap<>();
+
+  /** By address, a stream on a connection that was left. It keeps the watches that it serves. */
+  private final Map<String, WatchStream> left = new HashMap<>();
 
   /** Addresses that have failed, and when, counted in failures. Bounded by the known addresses. */
   private final Map<String, Long> failedAt = new HashMap<>();
@@ -122,14 +128,27 @@ final class WatchStreams {
       looking = true;
       loop.schedule(this::look, LOOK_NANOS);
     }
+    retireIfLeft(address);
     return streams.computeIfAbsent(
         address, at -> WatchStream.open(at, nodes.at(at, Link.BULK), this));
   }
 
+  private void retireIfLeft(String address) {
+    WatchStream stream = streams.get(address);
+    if (stream != null && nodes.isLeft(stream.node())) {
+      streams.remove(address);
+      if (left.putIfAbsent(address, stream) != null) {
+        // Or a long outage of one group would pile up connections.
+        stream.end(KvErrors.refused(Reason.UNAVAILABLE, "the node at " + address + " was left"));
+      }
+    }
+  }
+
   private void look() {
-    List.copyOf(streams.values())
+    Stream.concat(streams.values().stream(), left.values().stream())
+        .toList()
         .forEach(stream -> stream.look(LOOK_NANOS, SILENT_LOOKS * LOOK_NANOS));
-    looking = !streams.isEmpty();
+    looking = !streams.isEmpty() || !left.isEmpty();
     if (looking) {
       loop.schedule(this::look, LOOK_NANOS);
     }
@@ -144,7 +163,27 @@ final class WatchStreams {
     failedAt.put(address, ++failures);
   }
 
+  void served(WatchStream stream, WatchRun run) {
+    nodes.served(stream.node(), need(run));
+  }
+
+  /** See {@link NodeStreams#refused}. */
+  void refused(WatchStream stream, WatchRun run) {
+    nodes.refused(stream.node(), need(run));
+  }
+
+  /** A watch has waited so long in vain. */
+  void unserved(WatchStream stream, WatchRun run, long waitedNanos) {
+    nodes.unserved(stream.node(), need(run), waitedNanos);
+  }
+
+  private Need need(WatchRun run) {
+    ShardMap map = routes.map();
+    return new Need(Need.Kind.WATCH, map == null ? 0 : map.find(run.key()).groupNumber());
+  }
+
   void ended(WatchStream stream) {
+    left.remove(stream.address(), stream);
     streams.remove(stream.address(), stream);
   }
 

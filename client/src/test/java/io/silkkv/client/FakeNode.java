@@ -10,11 +10,13 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.StreamRequest;
@@ -41,6 +43,8 @@ final class FakeNode {
   private final AtomicLong mapRequests = new AtomicLong();
   private volatile CountDownLatch gate = new CountDownLatch(0);
   private volatile boolean silent;
+  private volatile Runnable withoutMap;
+  private final FakeWatches watches = new FakeWatches();
   private Server server;
   private ServerCredentials credentials = InsecureServerCredentials.create();
   private List<ServerInterceptor> guards = List.of();
@@ -91,6 +95,24 @@ final class FakeNode {
   /** Answers nothing any more, like a stopped process whose connections stay. */
   void silent(boolean on) {
     silent = on;
+  }
+
+  /** Refuses all questions about the map from now on, each after this task. */
+  void withoutMap(Runnable task) {
+    withoutMap = task;
+  }
+
+  FakeWatches watches() {
+    return watches;
+  }
+
+  /** Sends a reply that a script has held back. Streams without that call ignore it. */
+  void answerLate(StreamReply reply) {
+    for (StreamObserver<StreamResponse> stream : streams) {
+      synchronized (stream) {
+        stream.onNext(StreamResponse.newBuilder().addReplies(reply).build());
+      }
+    }
   }
 
   /** Lets stream messages wait until the latch opens. */
@@ -144,6 +166,7 @@ final class FakeNode {
               })
           .addService(ServerInterceptors.intercept(new KvFake(), guards))
           .addService(ServerInterceptors.intercept(new AdminFake(), guards))
+          .addService(ServerInterceptors.intercept(watches, guards))
           .build()
           .start();
     } catch (IOException failure) {
@@ -155,6 +178,11 @@ final class FakeNode {
     @Override
     public void getShardMap(
         GetShardMapRequest request, StreamObserver<GetShardMapResponse> observer) {
+      if (withoutMap != null) {
+        withoutMap.run();
+        observer.onError(KvErrors.toStatus(KvErrors.retryLater(Reason.UNAVAILABLE, 20, "no map")));
+        return;
+      }
       if (request.getIdentityOnly()) {
         observer.onNext(GetShardMapResponse.newBuilder().setIdentity(cluster.identity).build());
         observer.onCompleted();

@@ -98,7 +98,7 @@ class KvClientWaitTest {
       client.put("a", "1");
       long before = cluster.node("n1").mapRequests();
 
-      nanos.addAndGet(Duration.ofSeconds(30).toNanos());
+      nanos.addAndGet(Duration.ofSeconds(5).toNanos());
 
       Awaitility.await().forever().until(() -> cluster.node("n1").mapRequests() > before);
     }

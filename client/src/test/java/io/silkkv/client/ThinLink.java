@@ -21,13 +21,20 @@ final class ThinLink implements AutoCloseable {
   /** Runs before each piece on its way to the client, and may wait. */
   private volatile Pace pace = bytes -> {};
 
+  private volatile int port;
+
   interface Pace {
     void before(int bytes) throws InterruptedException;
   }
 
   ThinLink(String target) throws IOException {
-    int port = HostPort.parse(target).port();
-    var unused = threads.submit(() -> accept(port));
+    port = HostPort.parse(target).port();
+    var unused = threads.submit(this::accept);
+  }
+
+  /** For the connections to come. */
+  void leadTo(String target) {
+    port = HostPort.parse(target).port();
   }
 
   String address() {
@@ -38,7 +45,7 @@ final class ThinLink implements AutoCloseable {
     pace = next;
   }
 
-  private Void accept(int port) throws IOException {
+  private Void accept() throws IOException {
     while (true) {
       Socket near = listening.accept();
       Socket far = new Socket(InetAddress.getLoopbackAddress(), port);

@@ -36,6 +36,7 @@ final class ConfigSource {
           "SILKKV_JAVA_HOME",
           "SILKKV_JAVA_OPTS",
           "SILKKV_ENDPOINT",
+          "SILKKV_ENDPOINTS_ONLY",
           "SILKKV_EXPECTED_CLUSTER_ID",
           "SILKKV_CACERT",
           "SILKKV_CERT",

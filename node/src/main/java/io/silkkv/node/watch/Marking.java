@@ -30,6 +30,9 @@ final class Marking {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** Longer than an election, and short enough for a client to try another node in its deadline. */
+  private static final long OPENING_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   /** A client that opens a watch must hear of a locked key before its deadline. */
   private static final long LOCKED_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -90,7 +93,8 @@ final class Marking {
 
   /** Why it should be given up; null while there is hope. */
   @Nullable ErrorDetail failure() {
-    long limit = problem.getReason() == Reason.CONFLICT ? LOCKED_LIMIT_NANOS : LIMIT_NANOS;
+    long usual = opening == null ? LIMIT_NANOS : OPENING_LIMIT_NANOS;
+    long limit = problem.getReason() == Reason.CONFLICT ? LOCKED_LIMIT_NANOS : usual;
     return !complete && nanoTime.getAsLong() - stuckSinceNanos > limit ? problem : null;
   }
 

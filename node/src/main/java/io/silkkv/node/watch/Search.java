@@ -9,7 +9,9 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.HistoryPage;
 import io.silkkv.v1.Reason;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -76,6 +78,8 @@ final class Search {
     private final Consumer<Outcome> then;
     private final List<String> nodes;
     private final List<HistoryPage.Status> answers = new ArrayList<>();
+    private final Set<String> silent = new HashSet<>();
+    private final long beganNanos = nanoTime.getAsLong();
     private int asked;
 
     Round(long after, long known, Consumer<Outcome> then, List<String> first) {
@@ -86,6 +90,10 @@ final class Search {
     }
 
     void ask() {
+      if (isCutOff()) {
+        then.accept(new Failed(unavailable()));
+        return;
+      }
       if (asked == nodes.size() && !addOthers()) {
         then.accept(verdict());
         return;
@@ -93,6 +101,20 @@ final class Search {
       String node = nodes.get(asked++);
       var unused =
           cluster.read(node, shardId, after).whenComplete((page, failure) -> answered(node, page));
+    }
+
+    /** Where packets vanish, each further node would cost the watchers a whole timeout. */
+    private boolean isCutOff() {
+      if (silent.isEmpty()
+          || nanoTime.getAsLong() - beganNanos < UNAVAILABLE_NANOS
+          || answers.contains(HistoryPage.Status.LOST)) {
+        return false;
+      }
+      Shard shard = cluster.map().byId(shardId);
+      return shard != null
+          && shard.replicas().stream()
+              .map(ReplicaRef::nodeId)
+              .allMatch(node -> silent.contains(node) || node.equals(cluster.self()));
     }
 
     /** Replicas first. Any other node may have been one. */
@@ -110,6 +132,7 @@ final class Search {
 
     private void answered(String node, @Nullable HistoryPage page) {
       if (page == null) {
+        silent.add(node);
         ask();
       } else if (page.getStatus() != HistoryPage.Status.CURRENT) {
         answers.add(page.getStatus());

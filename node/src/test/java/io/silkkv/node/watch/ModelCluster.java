@@ -53,6 +53,12 @@ final class ModelCluster {
   /** Nodes that reach no other, and whose replicas are not current. */
   final Set<String> cutOff = new HashSet<>();
 
+  /** Whether their calls run into a timeout, and are not refused. */
+  boolean packetsVanish;
+
+  /** The calls that wait for it, by its time. */
+  private final Map<CompletableFuture<?>, Long> timeouts = new LinkedHashMap<>();
+
   private final RandomGenerator random;
   private final NavigableMap<ByteString, Model> shards = new TreeMap<>(KeyOrder::compare);
   private final Map<String, Node> nodes = new LinkedHashMap<>();
@@ -97,6 +103,12 @@ final class ModelCluster {
   /** Lets time pass. Nodes learn the map late. */
   void tick(int millis) {
     now += TimeUnit.MILLISECONDS.toNanos(millis);
+    for (CompletableFuture<?> call : List.copyOf(timeouts.keySet())) {
+      if (timeouts.get(call) <= now) {
+        timeouts.remove(call);
+        call.completeExceptionally(new IOException("timed out"));
+      }
+    }
     if (random.nextInt(3) == 0) {
       map = currentMap();
     }
@@ -105,6 +117,15 @@ final class ModelCluster {
       node.local.tick();
       node.watches.tick();
     }
+  }
+
+  private CompletableFuture<HistoryPage> unanswered() {
+    if (!packetsVanish) {
+      return CompletableFuture.failedFuture(new IOException("cut off"));
+    }
+    CompletableFuture<HistoryPage> call = new CompletableFuture<>();
+    timeouts.put(call, now + TimeUnit.SECONDS.toNanos(3));
+    return call;
   }
 
   ByteString randomKey() {
@@ -274,7 +295,7 @@ final class ModelCluster {
               .local
               .read(shardId, after)
               .thenApply(page -> page.toBuilder().setAcceptedLoss(acceptedLoss).build())
-          : CompletableFuture.failedFuture(new IOException("cut off"));
+          : unanswered();
     }
 
     @Override

@@ -227,6 +227,23 @@ class WatchesTest {
   }
 
   @Test
+  void aCutOffNodeWaitsOnlyForTheTimeoutsOfTheReplicas() {
+    ModelWatcher watcher = open("n0", PLENTY);
+    cluster.packetsVanish = true;
+    cluster.cutOff.add("n0");
+    pass(7);
+    assertThat(watcher.error.getReason()).isEqualTo(Reason.UNAVAILABLE);
+  }
+
+  @Test
+  void aCutOffNodeRefusesANewWatchWellBeforeTheDefaultDeadline() {
+    cluster.cutOff.add("n0");
+    ModelWatcher watcher = open("n0", PLENTY);
+    pass(3);
+    assertThat(watcher.error.getReason()).isEqualTo(Reason.UNAVAILABLE);
+  }
+
+  @Test
   void revokedRightsEndAWatchBeforeItsNextChangeAndAlsoAQuietOne() {
     ModelWatcher busy = open("n0", PLENTY);
     ModelWatcher quiet = new ModelWatcher(cluster, "untouched", false);

@@ -102,18 +102,24 @@ public final class AdminClient implements AutoCloseable {
 
   /** For the cluster of the first endpoint that answers. */
   public AdminClient(List<String> endpoints, Duration deadline, Credentials credentials) {
-    this(endpoints, deadline, credentials, new ClusterPin());
+    this(endpoints, deadline, credentials, new ClusterPin(), false);
   }
 
   /**
    * @param endpoints host:port of nodes; the first that answers is asked for the shard map
    * @param deadline of each call
+   * @param endpointsOnly whether other nodes are called only through a relay
    */
   public AdminClient(
-      List<String> endpoints, Duration deadline, Credentials credentials, ClusterPin cluster) {
+      List<String> endpoints,
+      Duration deadline,
+      Credentials credentials,
+      ClusterPin cluster,
+      boolean endpointsOnly) {
     this.deadline = deadline;
     this.routes =
-        new NodeRoutes(List.copyOf(endpoints), briefly(QUICK_MILLIS), credentials, cluster);
+        new NodeRoutes(
+            List.copyOf(endpoints), briefly(QUICK_MILLIS), credentials, cluster, endpointsOnly);
     this.maps = new MapLookup(List.copyOf(endpoints), deadline, routes);
   }
 

@@ -32,6 +32,7 @@ public final class ConnectionOptions {
       List.of("127.0.0.1:7400", "127.0.0.1:7410", "127.0.0.1:7420");
 
   public static final String ENDPOINT_VARIABLE = "SILKKV_ENDPOINT";
+  private static final String ENDPOINTS_ONLY_VARIABLE = "SILKKV_ENDPOINTS_ONLY";
   public static final String CLUSTER_VARIABLE = "SILKKV_EXPECTED_CLUSTER_ID";
 
   /** Ample for a JVM that starts on a busy machine. An endpoint that is down fails much sooner. */
@@ -49,6 +50,14 @@ public final class ConnectionOptions {
               + ENDPOINT_VARIABLE
               + ", else those of 'silkkv up': 127.0.0.1 with ports 7400, 7410, 7420).")
   private List<String> endpoints = new ArrayList<>();
+
+  @Option(
+      names = "--endpoints-only",
+      description =
+          "Connect to no other address than the endpoints, whose nodes pass calls on (or "
+              + ENDPOINTS_ONLY_VARIABLE
+              + "=true).")
+  private @Nullable Boolean endpointsOnly;
 
   @Option(
       names = "--cluster-id",
@@ -125,6 +134,19 @@ public final class ConnectionOptions {
     return addresses;
   }
 
+  boolean endpointsOnly() {
+    if (endpointsOnly != null) {
+      return endpointsOnly;
+    }
+    String given = inherited(ENDPOINTS_ONLY_VARIABLE);
+    if (!given.isEmpty() && !given.equalsIgnoreCase("true") && !given.equalsIgnoreCase("false")) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          ENDPOINTS_ONLY_VARIABLE + " is '" + given + "', but must be true or false");
+    }
+    return Boolean.parseBoolean(given);
+  }
+
   private synchronized String inherited(String variable) {
     return environment.getOrDefault(variable, "").strip();
   }
@@ -153,6 +175,7 @@ public final class ConnectionOptions {
     return credentials()
         .clientBuilder()
         .endpoints(endpoints())
+        .endpointsOnly(endpointsOnly())
         .sharedClusterId(pin().id())
         .deadline(deadline(defaultSeconds));
   }
@@ -198,7 +221,7 @@ public final class ConnectionOptions {
   }
 
   public AdminClient admin(Duration deadline) {
-    return new AdminClient(endpoints(), deadline, credentials(), pin());
+    return new AdminClient(endpoints(), deadline, credentials(), pin(), endpointsOnly());
   }
 
   /**

@@ -2,11 +2,13 @@ package io.silkkv.ops.admin;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.Channel;
+import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.CallFailures;
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.names.Addressee;
 import io.silkkv.router.names.ClusterPin;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
@@ -29,7 +32,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the newest shard map that the nodes know, though some may be silent. Thread-safe. */
+/**
+ * Finds the newest shard map that the nodes know, though some may be silent. The node that answers
+ * first relays the command's calls, so one that cannot serve is left for another, also behind the
+ * same address. Thread-safe.
+ */
 final class MapLookup {
   private static final Logger LOG = LoggerFactory.getLogger(MapLookup.class);
 
@@ -42,12 +49,21 @@ final class MapLookup {
   /** So long an endpoint may be silent before the next is asked too. */
   private static final long HEDGE_MILLIS = 1_000;
 
+  /** Further connections in one search for a sound node. A balancer may choose at random. */
+  private static final int RECONNECTS = 4;
+
+  /** Between searches: commands poll while a group has no leader. */
+  private static final long SEARCH_PAUSE_SECONDS = 5;
+
   private final List<String> endpoints;
   private final Duration deadline;
   private final NodeRoutes routes;
 
   /** The endpoint that answered last. Written by any thread. */
   private volatile String quickest = "";
+
+  /** Written by any thread. */
+  private volatile Deadline nextSearch = Deadline.after(0, TimeUnit.SECONDS);
 
   MapLookup(List<String> endpoints, Duration deadline, NodeRoutes routes) {
     this.endpoints = endpoints;
@@ -60,14 +76,63 @@ final class MapLookup {
    * @throws OpsException when no node answers, or none with that version
    */
   ClusterMap newest(long least) {
+    Asked first = firstAnswer(quickest);
+    MapSurvey survey = survey(first.address(), first.answer(), least);
+    if (survey.firstSeemsCutOff()
+        && (routes.isEndpointsOnly() || mayHideOthers(first))
+        && nextSearch.isExpired()) {
+      survey = search(first, least).orElse(survey);
+      nextSearch = Deadline.after(SEARCH_PAUSE_SECONDS, TimeUnit.SECONDS);
+    }
+    if (survey.newest().version() < least) {
+      throw new OpsException(ExitCode.UNAVAILABLE, "no node that answers knows of the change yet");
+    }
+    return survey.result();
+  }
+
+  private static boolean mayHideOthers(Asked endpoint) {
+    return endpoint.answer().getMap().getNodesList().stream()
+        .noneMatch(node -> node.getAddress().equals(endpoint.address()));
+  }
+
+  /** The survey of another node at the endpoints, which is not cut off. */
+  private Optional<MapSurvey> search(Asked cutOff, long least) {
+    Set<String> tried = new HashSet<>(Set.of(cutOff.answer().getNodeId()));
+    Asked asked = cutOff;
+    for (int i = 0; i < RECONNECTS; i++) {
+      if (mayHideOthers(asked)) {
+        routes.reconnect(asked.address());
+      }
+      try {
+        asked =
+            firstAnswer(endpoints.get((endpoints.indexOf(asked.address()) + 1) % endpoints.size()));
+      } catch (OpsException e) {
+        LOG.debug("no other node answers", e);
+        break;
+      }
+      if (tried.add(asked.answer().getNodeId())) {
+        MapSurvey survey = survey(asked.address(), asked.answer(), least);
+        if (!survey.firstSeemsCutOff()) {
+          return Optional.of(survey);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * @param preferred the endpoint to ask first, if it is one
+   */
+  private Asked firstAnswer(String preferred) {
     List<String> failures = new ArrayList<>();
     List<StatusRuntimeException> causes = new ArrayList<>();
     // Holds one answer per endpoint at most.
     BlockingQueue<Asked> answers = new LinkedBlockingQueue<>();
     Deque<String> unasked = new ArrayDeque<>(endpoints);
-    if (unasked.remove(quickest)) {
-      unasked.addFirst(quickest);
+    if (unasked.remove(preferred)) {
+      unasked.addFirst(preferred);
     }
+    int reconnects = 0;
     while (causes.size() < endpoints.size()) {
       if (!unasked.isEmpty()) {
         String endpoint = unasked.removeFirst();
@@ -84,25 +149,41 @@ final class MapLookup {
         }
         quickest = asked.address();
         routes.answered(asked.address(), answer);
-        return survey(asked.address(), answer, least);
+        return asked;
       } catch (StatusRuntimeException e) {
+        boolean refused = FailedCalls.asksForRetry(KvErrors.fromStatus(e));
+        if ((refused || e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED)
+            && nextSearch.isExpired()) {
+          routes.reconnect(asked.address());
+          if (refused && reconnects++ < RECONNECTS) {
+            unasked.addLast(asked.address());
+            continue;
+          }
+        }
         causes.add(e);
         String why = CallFailures.describe(e);
         failures.add(asked.address() + (why.equals(CallFailures.REFUSED) ? "" : " (" + why + ")"));
       }
     }
+    if (reconnects > 0) {
+      nextSearch = Deadline.after(SEARCH_PAUSE_SECONDS, TimeUnit.SECONDS);
+    }
+    throw noAnswer(causes, failures);
+  }
+
+  private OpsException noAnswer(List<StatusRuntimeException> causes, List<String> failures) {
     // Only now: one node with bad files must not hide the others.
     causes.forEach(Refusals::check);
     for (StatusRuntimeException cause : causes) {
       if (Addressee.isWrongCluster(cause.getTrailers())) {
         // An endpoint that was right before may lead to the right cluster again.
-        throw new OpsException(
+        return new OpsException(
             quickest.isEmpty() ? ExitCode.BAD_INPUT : ExitCode.UNAVAILABLE,
             CallLabels.address(cause).orElse("") + ": " + CallFailures.describe(cause),
             cause);
       }
     }
-    throw new OpsException(
+    return new OpsException(
         ExitCode.UNAVAILABLE,
         "no node answers at "
             + String.join(", ", failures)
@@ -164,7 +245,7 @@ final class MapLookup {
    * One node's map may be behind, so the others are asked too, all at once. Those that are out of
    * reach are then asked through the endpoint.
    */
-  private ClusterMap survey(String endpoint, GetShardMapResponse first, long least) {
+  private MapSurvey survey(String endpoint, GetShardMapResponse first, long least) {
     MapSurvey survey = new MapSurvey(first);
     Set<String> asked = new HashSet<>(Set.of(endpoint));
     Set<NodeInfo> relayed = new HashSet<>();
@@ -201,10 +282,7 @@ final class MapLookup {
         break;
       }
     }
-    if (survey.newest().version() < least) {
-      throw new OpsException(ExitCode.UNAVAILABLE, "no node that answers knows of the change yet");
-    }
-    return survey.result();
+    return survey;
   }
 
   private void askForMap(

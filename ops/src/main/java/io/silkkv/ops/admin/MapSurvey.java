@@ -25,7 +25,10 @@ final class MapSurvey {
 
   private final Set<String> answered = new HashSet<>();
 
+  private final boolean firstKnowsLeader;
+
   MapSurvey(GetShardMapResponse first) {
+    firstKnowsLeader = first.getLeadersCount() > 0;
     newest = ShardMap.fromProto(first.getMap());
     add(first);
   }
@@ -55,6 +58,12 @@ final class MapSurvey {
   boolean complete() {
     return newest.all().stream()
         .allMatch(shard -> confirmed.contains(leaders.get(shard.groupNumber())));
+  }
+
+  /** Whether a leader may be missing only because the first node does not reach it. */
+  boolean firstSeemsCutOff() {
+    int silent = silent().size();
+    return !complete() && silent > 0 && (!firstKnowsLeader || 2 * silent >= newest.nodes().size());
   }
 
   /** The nodes that have not answered so far. */

@@ -43,6 +43,7 @@ final class NodeRoutes implements AutoCloseable {
   private final Duration patience;
   private final ChannelCredentials credentials;
   private final ClusterPin pin;
+  private final boolean endpointsOnly;
 
   /** By address; bounded by the endpoints and the nodes. */
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
@@ -56,11 +57,26 @@ final class NodeRoutes implements AutoCloseable {
   /**
    * @param patience how long an endpoint may take to say whose it is
    */
-  NodeRoutes(List<String> endpoints, Duration patience, Credentials credentials, ClusterPin pin) {
+  NodeRoutes(
+      List<String> endpoints,
+      Duration patience,
+      Credentials credentials,
+      ClusterPin pin,
+      boolean endpointsOnly) {
     this.endpoints = endpoints;
+    this.endpointsOnly = endpointsOnly;
     this.patience = patience;
     this.credentials = credentials.forChannels();
     this.pin = pin;
+  }
+
+  boolean isEndpointsOnly() {
+    return endpointsOnly;
+  }
+
+  /** The next call to an endpoint takes a new connection. Those in flight keep theirs. */
+  void reconnect(String endpoint) {
+    open(endpoint).enterIdle();
   }
 
   /** An endpoint has sent the shard map. */
@@ -122,7 +138,11 @@ final class NodeRoutes implements AutoCloseable {
 
   /** The channel to an address, without a deadline. */
   Channel at(String address) {
-    return ClientInterceptors.intercept(open(address), new CallLabels(address));
+    Channel channel =
+        endpointsOnly && !endpoints.contains(address)
+            ? new ForbiddenChannel(address)
+            : open(address);
+    return ClientInterceptors.intercept(channel, new CallLabels(address));
   }
 
   ManagedChannel open(String address) {

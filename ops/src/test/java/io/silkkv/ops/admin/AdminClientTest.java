@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Attributes;
 import io.grpc.Server;
+import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -15,6 +17,7 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.names.ClusterPin;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.FlushRequest;
@@ -37,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,6 +65,10 @@ class AdminClientTest {
     @Override
     public void getShardMap(
         GetShardMapRequest request, StreamObserver<GetShardMapResponse> response) {
+      if (answer == null) {
+        response.onError(KvErrors.toStatus(KvErrors.retryLater(Reason.UNAVAILABLE, 20, "no map")));
+        return;
+      }
       response.onNext(answer);
       response.onCompleted();
     }
@@ -78,6 +86,7 @@ class AdminClientTest {
 
   private final List<Server> servers = new ArrayList<>();
   private final List<FakeAdmin> nodes = new ArrayList<>();
+  private final AtomicInteger balanced = new AtomicInteger();
   private ShardMap map;
 
   @BeforeEach
@@ -119,6 +128,59 @@ class AdminClientTest {
             answer.addLeaders(
                 ShardLeader.newBuilder().setShardId(shard).setGroup(shard).setNodeId(leader)));
     nodes.get(node - 1).answer = answer.build();
+  }
+
+  /** An address whose connections get these answers in turn; null is a node without a map. */
+  private String balancer(GetShardMapResponse... answers) throws IOException {
+    FakeAdmin hidden = new FakeAdmin();
+    Server server =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .addService(hidden)
+            .addTransportFilter(
+                new ServerTransportFilter() {
+                  @Override
+                  public Attributes transportReady(Attributes attributes) {
+                    hidden.answer = answers[balanced.getAndIncrement() % answers.length];
+                    return attributes;
+                  }
+                })
+            .build()
+            .start();
+    servers.add(server);
+    return "127.0.0.1:" + server.getPort();
+  }
+
+  private GetShardMapResponse answerOf(int node) {
+    return nodes.get(node - 1).answer.toBuilder().setNodeId("n" + node).build();
+  }
+
+  private static AdminClient only(String endpoint) {
+    return new AdminClient(
+        List.of(endpoint), DEADLINE, Credentials.PLAINTEXT, new ClusterPin(), true);
+  }
+
+  @Test
+  void nodesWithoutAMapOrALeaderAreLeftForAnotherBehindTheSameAddress() throws IOException {
+    knows(2, Map.of(FIRST, "n2", FIRST + 1, "n2", FIRST + 2, "n2"));
+
+    try (AdminClient admin = only(balancer(null, answerOf(1), answerOf(2)))) {
+      assertThat(admin.leader(FIRST)).contains("n2");
+      assertThat(admin.leader(FIRST)).contains("n2");
+    }
+    assertThat(balanced).hasValue(3);
+  }
+
+  @Test
+  void withEndpointsOnlyOtherNodesAreAskedThroughTheEndpoint() {
+    nodes.get(1).status = NodeStatus.newBuilder().setNodeId("reached directly").build();
+
+    try (AdminClient admin = only(address(1))) {
+      assertThat(admin.statuses(map).get(map.node("n2")).failure()).contains("--endpoints-only");
+
+      nodes.get(0).answer = answerOf(1).toBuilder().setRelays(true).build();
+      assertThat(admin.statuses(admin.map().shards()).get(map.node("n2")).status())
+          .isEqualTo(nodes.get(0).status);
+    }
   }
 
   @Test

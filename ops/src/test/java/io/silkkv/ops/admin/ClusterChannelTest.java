@@ -71,7 +71,8 @@ class ClusterChannelTest {
   private final List<String> served = new CopyOnWriteArrayList<>();
   private final AtomicInteger questions = new AtomicInteger();
   private final NodeRoutes routes =
-      new NodeRoutes(List.of(), Duration.ofMinutes(1), Credentials.PLAINTEXT, new ClusterPin());
+      new NodeRoutes(
+          List.of(), Duration.ofMinutes(1), Credentials.PLAINTEXT, new ClusterPin(), false);
 
   // Set by the test's thread.
   private volatile ShardMap behindAddress = OWN;

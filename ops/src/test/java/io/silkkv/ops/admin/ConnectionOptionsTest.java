@@ -20,10 +20,13 @@ class ConnectionOptionsTest {
   }
 
   private static ConnectionOptions withVariable(String endpoint, String... arguments) {
+    return with(Map.of("SILKKV_ENDPOINT", endpoint), arguments);
+  }
+
+  private static ConnectionOptions with(Map<String, String> environment, String... arguments) {
     AnyCommand command = new AnyCommand();
     ConnectionOptions.supply(
-        new CommandLine(command).parseArgs(arguments).commandSpec(),
-        Map.of("SILKKV_ENDPOINT", endpoint));
+        new CommandLine(command).parseArgs(arguments).commandSpec(), environment);
     return command.cluster;
   }
 
@@ -45,5 +48,16 @@ class ConnectionOptionsTest {
     assertThat(withVariable("nonsense", "--endpoint", "c:3").endpoints()).containsExactly("c:3");
     assertThatThrownBy(withVariable("nonsense")::endpoints)
         .hasMessageContainingAll("SILKKV_ENDPOINT", "nonsense");
+  }
+
+  @Test
+  void endpointsOnlyComesFromTheOptionOrElseTheVariable() {
+    Map<String, String> on = Map.of("SILKKV_ENDPOINTS_ONLY", "true");
+    assertThat(of().endpointsOnly()).isFalse();
+    assertThat(of("--endpoints-only").endpointsOnly()).isTrue();
+    assertThat(with(on).endpointsOnly()).isTrue();
+    assertThat(with(on, "--endpoints-only=false").endpointsOnly()).isFalse();
+    assertThatThrownBy(with(Map.of("SILKKV_ENDPOINTS_ONLY", "yes"))::endpointsOnly)
+        .hasMessageContainingAll("SILKKV_ENDPOINTS_ONLY", "yes", "true or false");
   }
 }

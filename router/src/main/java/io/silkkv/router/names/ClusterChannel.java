@@ -81,6 +81,13 @@ public final class ClusterChannel extends ManagedChannel {
     return new ClusterChannel(NodeResolver.in(builder).addTransportFilter(marker).build(), pin);
   }
 
+  /** The trailers of a call that has not left this process. */
+  public static Metadata unsent() {
+    Metadata trailers = new Metadata();
+    trailers.put(UNSENT, "1");
+    return trailers;
+  }
+
   /** Whether a failed call has certainly not left this process. */
   public static boolean wasUnsent(@Nullable Metadata trailers) {
     return trailers != null && trailers.containsKey(UNSENT);
@@ -219,7 +226,7 @@ public final class ClusterChannel extends ManagedChannel {
             trailers.merge(details);
           }
           if (!passed) {
-            trailers.put(UNSENT, "1");
+            trailers.merge(unsent());
           }
           super.onClose(failure == null ? status : Status.fromThrowable(failure), trailers);
         }

@@ -11,17 +11,27 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Resolves the target of a gRPC channel by {@link HostAddresses}. Thread-safe. */
+/**
+ * Resolves the target of one gRPC channel by {@link HostAddresses}. A channel connects to the first
+ * address that accepts, so one that has dropped its connection begins with the next: a name may
+ * stand for several nodes. Thread-safe.
+ */
 public final class NodeResolver extends NameResolverProvider {
   private static final String SCHEME = "dns";
 
   private final HostAddresses hosts;
+
+  /** The address that the channel was last told to try first. */
+  private final AtomicReference<@Nullable InetAddress> preferred = new AtomicReference<>();
 
   NodeResolver(HostAddresses hosts) {
     this.hosts = hosts;
@@ -58,12 +68,27 @@ public final class NodeResolver extends NameResolverProvider {
 
   @Override
   public NameResolver newNameResolver(URI target, NameResolver.Args args) {
-    return new Resolver(hosts, target.getPath().substring(1), args);
+    return new Resolver(hosts, preferred, target.getPath().substring(1), args);
+  }
+
+  /** Begins behind an address. The first family stays first: the other may have no route. */
+  static List<InetAddress> after(@Nullable InetAddress left, List<InetAddress> addresses) {
+    Class<?> family = addresses.get(0).getClass();
+    List<InetAddress> order = new ArrayList<>(addresses);
+    order.removeIf(address -> !family.isInstance(address));
+    Collections.rotate(order, -1 - order.indexOf(left));
+    addresses.stream().filter(address -> !family.isInstance(address)).forEach(order::add);
+    return order;
   }
 
   /** Confined to its channel's synchronization context, which its listener's methods enter. */
   private static final class Resolver extends NameResolver implements HostAddresses.Listener {
     private final HostAddresses hosts;
+    private final AtomicReference<@Nullable InetAddress> preferred;
+
+    /** What was preferred by the resolver before it. gRPC makes one whenever it has been idle. */
+    private final @Nullable InetAddress left;
+
     private final String address;
     private final String host;
     private final int port;
@@ -72,7 +97,13 @@ public final class NodeResolver extends NameResolverProvider {
     /** Null before the start and after the shutdown. */
     private @Nullable Listener2 channel;
 
-    Resolver(HostAddresses hosts, String address, Args args) {
+    Resolver(
+        HostAddresses hosts,
+        AtomicReference<@Nullable InetAddress> preferred,
+        String address,
+        Args args) {
+      this.preferred = preferred;
+      this.left = preferred.get();
       HostPort parsed = HostPort.parse(address);
       this.hosts = hosts;
       this.address = address;
@@ -111,13 +142,18 @@ public final class NodeResolver extends NameResolverProvider {
 
     @Override
     public void resolved(List<InetAddress> addresses) {
+      List<InetAddress> order = after(left, addresses);
       List<EquivalentAddressGroup> groups =
-          addresses.stream()
+          order.stream()
               .map(each -> new EquivalentAddressGroup(new InetSocketAddress(each, port)))
               .toList();
       ResolutionResult result =
           ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(groups)).build();
-      tell(listener -> listener.onResult(result));
+      tell(
+          listener -> {
+            preferred.set(order.get(0));
+            listener.onResult(result);
+          });
     }
 
     @Override

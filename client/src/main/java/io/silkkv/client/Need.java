@@ -1,0 +1,36 @@
+package io.silkkv.client;
+
+import io.silkkv.router.Shard;
+
+/**
+ * What a call needs of the node that gets it. A node may meet one need and not another: one that is
+ * cut off still has a map and stale values, and one group may be down while the others serve.
+ *
+ * @param group its number; 0 if the call has none, or the client no map
+ */
+record Need(Kind kind, long group) {
+  static final Need MAP = new Need(Kind.MAP, 0);
+
+  enum Kind {
+    MAP,
+    WATCH,
+    WRITE,
+    READ,
+    STALE_READ,
+    PINNED_VIEW
+  }
+
+  static Need of(Operation<?> operation, Shard shard) {
+    return new Need(kindOf(operation), shard.groupNumber());
+  }
+
+  private static Kind kindOf(Operation<?> operation) {
+    if (operation.isWrite() || operation instanceof FenceOperation) {
+      return Kind.WRITE;
+    }
+    if (operation.wantedNode() != null) {
+      return Kind.PINNED_VIEW;
+    }
+    return operation.readMode().kind() == ReadMode.Kind.STALE ? Kind.STALE_READ : Kind.READ;
+  }
+}

@@ -17,7 +17,8 @@ final class Outages {
   /** Most elections end sooner, and a call with the default deadline has time for another node. */
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(8));
+  /** Short at first: until its checks fail, a balancer may choose the same node again. */
+  private static final Backoff PAUSES = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(8));
 
   /** How long a failure keeps calls away. Only a call can show that the node serves again. */
   private static final long SHUNNED_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -438,6 +438,7 @@ public final class AdminClient implements AutoCloseable {
                 || reason == Reason.SHARD_NOT_FOUND
                 || FailedCalls.asksForRetry(detail)
                 || Addressee.isWrongNode(e.getTrailers())
+                || FailedCalls.relayMissed(e)
                 || e.getCause() instanceof ConnectException;
         if (!passing || last) {
           throw FailedCalls.explain(e);

@@ -39,6 +39,12 @@ public final class FailedCalls {
     return trailers != null && trailers.containsKey(NO_RELAY);
   }
 
+  /** Whether a node was out of a relay's reach too, so that it got nothing. */
+  static boolean relayMissed(StatusRuntimeException e) {
+    Metadata trailers = e.getTrailers();
+    return trailers != null && trailers.containsKey(AT_RELAY);
+  }
+
   /** Whether a node did nothing, and expects that to be different soon. */
   public static boolean asksForRetry(ErrorDetail detail) {
     return detail.getApplied() == Applied.NEVER && detail.getRetryAfterMillis() > 0;

@@ -26,7 +26,7 @@ final class ForbiddenChannel extends Channel {
       @Override
       public void start(Listener<A> listener, Metadata headers) {
         listener.onClose(
-            Status.UNAVAILABLE.withDescription("--endpoints-only forbids a connection"),
+            Status.UNAVAILABLE.withDescription("not called directly (--endpoints-only)"),
             ClusterChannel.unsent());
       }
 

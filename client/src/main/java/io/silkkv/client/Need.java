@@ -1,6 +1,7 @@
 package io.silkkv.client;
 
 import io.silkkv.router.Shard;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What a call needs of the node that gets it. A node may meet one need and not another: one that is
@@ -22,6 +23,15 @@ record Need(Kind kind, long group) {
 
   static Need of(Operation<?> operation, Shard shard) {
     return new Need(kindOf(operation), shard.groupNumber());
+  }
+
+  /**
+   * How long it may go unmet before another node is worth a try. Most elections end sooner, and a
+   * call with the default deadline has time left. The map waits longer, because it is the first
+   * call of a connection, which a busy machine is slow to open.
+   */
+  long patienceNanos() {
+    return TimeUnit.SECONDS.toNanos(kind == Kind.MAP ? 8 : 2);
   }
 
   private static Kind kindOf(Operation<?> operation) {

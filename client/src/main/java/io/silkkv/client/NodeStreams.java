@@ -144,7 +144,7 @@ final class NodeStreams {
 
   /** The node has said that waiting for it is no use. */
   void refused(NodeStream stream, Need need) {
-    unserved(stream, need, Outages.PATIENCE_NANOS);
+    unserved(stream, need, need.patienceNanos());
   }
 
   /** A call has waited so long in vain. Its stream is left if that is worth a try. */

@@ -14,9 +14,6 @@ import java.util.concurrent.TimeUnit;
  * <p>Time comes with each call, in nanoseconds. Confined to the I/O thread.
  */
 final class Outages {
-  /** Most elections end sooner, and a call with the default deadline has time for another node. */
-  static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
-
   /** Short at first: until its checks fail, a balancer may choose the same node again. */
   private static final Backoff PAUSES = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(8));
 
@@ -33,16 +30,18 @@ final class Outages {
   private long leftNanos;
 
   private static final class Outage {
+    final long patienceNanos;
     long sinceNanos;
     long failedNanos;
     int connectionsLeft;
 
-    Outage(long sinceNanos) {
+    Outage(long patienceNanos, long sinceNanos) {
+      this.patienceNanos = patienceNanos;
       this.sinceNanos = sinceNanos;
     }
 
     boolean isLong() {
-      return failedNanos - sinceNanos >= PATIENCE_NANOS;
+      return failedNanos - sinceNanos >= patienceNanos;
     }
 
     boolean isForgotten(long now) {
@@ -66,7 +65,7 @@ final class Outages {
     Outage outage = outages.get(need);
     if (outage == null || outage.isForgotten(now)) {
       outages.values().removeIf(old -> old.isForgotten(now));
-      outage = new Outage(since);
+      outage = new Outage(need.patienceNanos(), since);
       outages.put(need, outage);
     } else if (since - outage.sinceNanos < 0) {
       outage.sinceNanos = since;

@@ -253,7 +253,7 @@ class KvClientBalancerTest {
 
   @Test
   void aWatchThatDidNotOpenInTimeSendsTheNextElsewhere() {
-    first.watches().insteadOfOpening(() -> nanos.addAndGet(Outages.PATIENCE_NANOS));
+    first.watches().insteadOfOpening(() -> nanos.addAndGet(Duration.ofSeconds(2).toNanos()));
     KvClient hasty = client.withDeadline(Duration.ofMillis(200));
 
     await(

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034  # the launcher sets what this reads, and reads what it sets
-# The launcher's part for class archives: names them, gives them to the JVM, and has them made.
+# The launcher's part for class archives: names them, and gives them to the JVM.
+# ClassArchiveCommand.java makes them.
 
 # Prints where the archives of a read-only installation are; nothing if the user has no cache.
 cache_of() { # PATH
@@ -27,8 +28,6 @@ name_archives() { # DIRECTORY
   archive="$1/classes-$archive_key.archive"
   large_archive="$1/classes-$archive_key-large.archive"
   client_archive="$1/client-$archive_key.archive"
-  making=ArchiveClassesAtExit
-  ((java_major < 25)) || making=AOTCacheOutput
 }
 
 # Fails if nodes have no archive yet.
@@ -38,73 +37,94 @@ find_node_archives() {
   [[ -r "$archive" ]]
 }
 
+# The JVM refuses an archive beside most of these, as when it is to write one.
+readonly SHARING='-Xshare|-XX:[-+]?([A-Za-z]*(SharedSpaces|SharedArchive|ClassList|ArchiveClasses|DynamicDump)|AOT)'
+
 # The JVM checks the sums, because a damaged archive would crash it.
 use_node_archive() { # HEAP-MIB
+  ! user_gives "$SHARING" || return 0
   find_node_archives || true
-  local file="$archive" options="${flags[*]} ${SILKKV_JAVA_OPTS:-}"
-  [[ "$options" != *-XX:+UseZGC* && "$1" -lt 32768 ]] || file="$large_archive"
-  # The node that makes one cannot use another.
-  [[ -r "$file" && "$options" != *"-XX:$making="* ]] || return 0
-  flags+=(-XX:+VerifySharedSpaces)
+  local file="$archive"
+  if [[ "${flags[*]}" == *-XX:+UseZGC* || "$1" -ge 32768 ]] || user_gives '-XX:([+]UseZGC|-UseCompressedOops)'; then
+    file="$large_archive"
+  fi
+  [[ -r "$file" ]] || return 0
   if ((java_major >= 25)); then
-    flags+=("-XX:AOTCache=$file" "-Xlog:cds*=off,aot*=off:stderr")
+    sharing=(-XX:+VerifySharedSpaces "-XX:AOTCache=$file" "-Xlog:cds*=off,aot*=off:stderr")
   else
-    flags+=("-XX:SharedArchiveFile=$file" "-Xlog:cds*=off:stderr")
+    sharing=(-XX:+VerifySharedSpaces "-XX:SharedArchiveFile=$file" "-Xlog:cds*=off:stderr")
   fi
 }
 
-# Sets arguments to those of ArchiveCommand, or ends the launcher if there is nothing to do.
-#   --if-missing  not if there is an archive
-#   --once        nor after an attempt that failed, so that it cannot keep a service from starting
+# Short commands spend most of their time on loading classes. A release cannot bring their archive,
+# because it fits one JDK only, so kv has it made.
+use_client_archive() { # COMMAND
+  name_archives "$dist"
+  # Java 17 archives no class whose URL has an escape, as for a space. It gets a copy of the jars.
+  local plain="${client_archive//[^A-Za-z0-9._\/-]/_}" copy=false
+  [[ "$plain" == "$client_archive" ]] || ((java_major >= 25)) || copy=true
+  if [[ "$copy" == true || (! -r "$client_archive" && ! -w "$dist") ]]; then
+    client_archive="$(cache_of "$client_archive")"
+    [[ -n "$client_archive" ]] || return 0
+  fi
+  [[ ! -d "$client_archive.lib" ]] || use_jars_in "$client_archive.lib"
+  ! user_gives "$SHARING" || return 0
+  local list="${client_archive%/*}/client.$$.classes"
+  if [[ -s "$client_archive" ]]; then
+    sharing=("-XX:SharedArchiveFile=$client_archive" "-Xlog:cds*=off:stderr")
+    ((java_major < 25)) || sharing+=("-Xlog:aot*=off:stderr")
+  elif [[ "$1" == kv && -z "$child" && ! -e "$client_archive" ]] && { mkdir -p "${list%/*}" && touch "$list"; } 2>/dev/null; then
+    sharing=("-XX:DumpLoadedClassList=$list")
+    afterwards make_client_archive "$list" "$copy"
+  fi
+}
+
+# Ends the launcher if there is nothing to do.
 prepare_archive_command() { # OPTION
-  local home pointers
-  [[ -z "$1" ]] || ! find_node_archives || exit 0
-  home="$(archive_home)"
-  { [[ -n "$home" ]] && mkdir -p "$home"; } 2>/dev/null || fail "cannot write to $dist or to a cache directory; run this as its owner, or set XDG_CACHE_HOME."
-  name_archives "$home"
-  if [[ "$1" == --once ]]; then
-    [[ ! -e "$archive.tried" ]] || exit 0
-    rm -f "$home"/classes-*.tried
-    touch "$archive.tried"
-  fi
-  # The trial nodes must get neither the directories nor the memory of a real one.
+  [[ "$1" != --if-missing && "$1" != --once ]] || ! find_node_archives || exit 0
+  # The trial nodes must get neither the directories nor the memory of a real one, and archives are for
+  # the launcher's own flags.
   # shellcheck disable=SC2086  # names have no spaces
-  unset ${!SILKKV_*}
-  arguments=(archive "$making" "$archive" "$client_archive")
-  # An image may run anywhere, but a checkout's own build is for this machine.
-  if [[ -z "$child" ]] || suits_zgc "$(machine_cpus)"; then
-    ((java_major >= 21)) && pointers=-XX:+UseZGC || pointers=-XX:-UseCompressedOops
-    arguments+=("--large-file=$large_archive" "--large-options=$pointers -Xmx512m")
-  fi
+  unset ${!SILKKV_*} JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
 }
 
-# The trial cluster would take memory and processors from a serving node, so it runs once this command
-# has ended. Only for a person at a terminal: a script expects nothing to outlive it.
-archive_afterwards() {
+name_archives_to_make() {
   local home
   home="$(archive_home)"
-  if [[ -t 2 && -n "$home" ]] && (($$ != 1)) && ! find_node_archives; then
-    echo "silkkv: when this has ended, a class archive is made in the background, for quicker starts." >&2
-    (trap '' HUP; make_archive_in_background "$home" &) </dev/null >/dev/null 2>&1
-  fi
+  name_archives "${home:-$dist}"
+  flags+=("-Dsilkkv.archive.nodes=$archive" "-Dsilkkv.archive.commands=$client_archive")
+  # An image may run anywhere, but a checkout's own build is for this machine.
+  [[ -n "$child" ]] && ! suits_zgc "$(machine_cpus)" || flags+=("-Dsilkkv.archive.large=$large_archive")
 }
 
-# It goes on for as long as it has its lock.
-make_archive_in_background() { # DIRECTORY
-  local lock="$1/making.lock" pid maker
-  set +e
-  while kill -0 $$; do sleep 1; done
-  pid="$(exec sh -c 'echo $PPID')"
-  mkdir -p "$1" && try_lock "$lock" "$pid" || return 0
-  if [[ "$(command_lines)" != *"-Dsilkkv.lib=$lib "* ]]; then
-    SILKKV_JAVA_HOME="$java_home" _SILKKV_CHILD=1 nice -n 19 "$self" archive --if-missing &
-    maker=$!
-    while kill -0 "$maker"; do
-      [[ "$(readlink "$lock")" == "$pid" ]] || kill "$maker"
-      sleep 0.2
-    done
+# In the background, once this command has ended: it neither waits for that nor can fail by it.
+afterwards() { # COMMAND...
+  (
+    set +e
+    trap '' HUP
+    { while kill -0 $$; do sleep 1; done; "$@"; } &
+  ) </dev/null >/dev/null 2>&1
+}
+
+make_archive() { # OPTION...
+  SILKKV_JAVA_HOME="$java_home" _SILKKV_CHILD=1 nice -n 19 "$BASH" "$self" archive "$@"
+}
+
+# Only a command that got a reply has loaded what the next ones need.
+make_client_archive() { # CLASS-LIST COPY-JARS
+  if grep -q 'MessageDeframer.SingleMessageProducer' "$1" && [[ ! -e "$client_archive" ]] && ! is_locked "${1%/*}/client.lock"; then
+    make_archive "--classes=$1" "--into=$client_archive" "--copy-jars=$2"
   fi
-  [[ "$(readlink "$lock")" != "$pid" ]] || rm -f "$lock"
+  rm -f "$1"
+}
+
+# The trial cluster would take memory and processors from a serving node. Only for a person at a
+# terminal: a script expects nothing to outlive it.
+archive_nodes_afterwards() {
+  if [[ -t 2 && -n "$(archive_home)" ]] && (($$ != 1)) && ! find_node_archives; then
+    echo "silkkv: when this has ended, a class archive is made in the background, for quicker starts." >&2
+    afterwards make_archive --if-missing --give-way
+  fi
 }
 
 # Nodes and builds go first. Waits for five seconds at most.
@@ -114,52 +134,4 @@ stop_archive_in_background() {
   pid="$(readlink "$lock")" || return 0
   rm -f "$lock"
   while ((tries--)) && kill -0 "$pid" 2>/dev/null; do sleep 0.1; done
-}
-
-# Short commands spend most of their time on loading classes. A release cannot bring their archive,
-# because it fits one JDK only, so kv makes it.
-use_client_archive() { # COMMAND
-  case "${SILKKV_JAVA_OPTS:-}" in *-Xshare* | *ClassList* | *Archive* | *AOT*) return 0 ;; esac
-  name_archives "$dist"
-  # Java 17 archives no class whose URL has an escape, as for a space. It gets a copy of the jars.
-  local plain="${client_archive//[^A-Za-z0-9._\/-]/_}" copy=""
-  [[ "$plain" == "$client_archive" ]] || ((java_major >= 25)) || copy=yes
-  if [[ -n "$copy" || (! -r "$client_archive" && ! -w "$dist") ]]; then
-    client_archive="$(cache_of "$client_archive")"
-    [[ -n "$client_archive" ]] || return 0
-  fi
-  local list="${client_archive%/*}/client.$$.classes"
-  if [[ -s "$client_archive" ]]; then
-    [[ ! -d "$client_archive.lib" ]] || use_jars_in "$client_archive.lib"
-    flags+=("-XX:SharedArchiveFile=$client_archive" "-Xlog:cds*=off:stderr")
-    ((java_major < 25)) || flags+=("-Xlog:aot*=off:stderr")
-  elif [[ "$1" == kv && -z "$child" && ! -e "$client_archive" ]] && { mkdir -p "${list%/*}" && touch "$list"; } 2>/dev/null; then
-    (dump_client_archive "$list" "$copy" &) </dev/null >/dev/null 2>&1
-    flags+=("-XX:DumpLoadedClassList=$list")
-  fi
-}
-
-# In the background, once the command has ended: it neither waits for this nor can fail by it.
-dump_client_archive() { # CLASS-LIST COPY-JARS
-  local lock="${1%/*}/client.lock" draft="$1.new" pid
-  set +e
-  trap '' HUP
-  while kill -0 $$; do sleep 1; done
-  pid="$(exec sh -c 'echo $PPID')"
-  # Only a command that got a reply has loaded what the next ones need.
-  if grep -q 'MessageDeframer.SingleMessageProducer' "$1" && [[ ! -e "$client_archive" ]] && try_lock "$lock" "$pid"; then
-    rm -rf "${client_archive%-*}"-*.archive{,.lib} "${1%/*}"/client.*.new
-    if [[ -n "$2" ]] && mkdir "$draft" && cp "$lib"/*.jar "$draft" && mv "$draft" "$client_archive.lib"; then
-      use_jars_in "$client_archive.lib"
-    fi
-    rm -rf "$draft"
-    # An empty archive marks a JVM that cannot make one. A torn one would crash it.
-    nice "$java_home/bin/java" "${flags[@]}" -Xshare:dump "-XX:SharedClassListFile=$1" \
-      "-XX:SharedArchiveFile=$draft" -cp "$classpath" || rm -f "$draft"
-    touch "$draft"
-    sync "$draft"
-    mv "$draft" "$client_archive"
-    rm -f "$lock"
-  fi
-  rm -f "$1"
 }

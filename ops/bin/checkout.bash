@@ -3,6 +3,20 @@
 
 stamp="$dist/sources.cksum"
 
+try_lock() { # LINK PID
+  [[ ! -L "$1" ]] || is_locked "$1" || rm -f "$1"
+  ln -s "$2" "$1" 2>/dev/null
+}
+
+# Of all processes.
+command_lines() {
+  if [[ -r /proc/self/cmdline ]]; then
+    cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\0' ' ' || true
+  else
+    ps -Awwo args=
+  fi
+}
+
 is_built() {
   local ops=("$lib"/silkkv-ops-*.jar) labs=("$dist"/lab/silkkv-*.jar)
   [[ -f "${ops[0]}" && ("$lab" != needed || -f "${labs[0]}") ]]

@@ -18,9 +18,9 @@ worker_settings() { # ROLE
     # The benchmark sets the sizes by SILKKV_JAVA_OPTS: they follow from what it gives an engine.
     engine) ;;
     # Twice the heap of our nodes: it keeps its log in memory until a snapshot is taken.
-    rheakv-node) flags+=(-Xms512m -Xmx512m -XX:MaxDirectMemorySize=640m) ;;
+    rheakv-node) use_heap 512 && flags+=(-Xms512m -XX:MaxDirectMemorySize=640m) ;;
     # A client's pauses would count as those of its servers; large values need the room.
-    *) flags+=(-Xms1g -Xmx1g "$regions") ;;
+    *) use_heap 1024 && flags+=(-Xms1024m "$regions") ;;
   esac
   case "$1" in
     engine) classpath="$classpath:$peers/rocksdb/*" ;;

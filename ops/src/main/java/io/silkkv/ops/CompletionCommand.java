@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
     name = "completion",
     description = {
       "Prints a completion script for bash and zsh.",
-      "Use it with: source <(silkkv completion)"
+      "Use it with: eval \"$(silkkv completion)\""
     },
     mixinStandardHelpOptions = true)
 final class CompletionCommand implements Runnable {

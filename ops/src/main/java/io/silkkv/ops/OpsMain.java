@@ -82,6 +82,7 @@ public final class OpsMain {
   private OpsMain() {}
 
   public static void main(String[] args) {
+    WaitingLauncher.shareItsFate();
     // It logs a stack trace for each attempt to connect; commands repeat those and report the end.
     GRPC_LOG.setLevel(Level.SEVERE);
     if (args.length > 0 && args[0].equals("resp")) {
@@ -91,11 +92,11 @@ public final class OpsMain {
     int exitCode;
     try {
       exitCode = run(console, ProcessArguments.recover(args, Path.of("/proc/self/cmdline")));
-    } catch (OpsException e) {
+    } catch (OpsException | Error e) {
       exitCode = report(console, e);
     }
     StandardStreams.finish();
-    System.exit(exitCode);
+    System.exit(WaitingLauncher.encode(exitCode));
   }
 
   /** As in a node, no thread waits for the log, and none fails unnoticed. */
@@ -232,7 +233,7 @@ public final class OpsMain {
         });
   }
 
-  private static int report(Console console, Exception failure) {
+  private static int report(Console console, Throwable failure) {
     if (failure instanceof OpsException expected) {
       console.report(String.valueOf(expected.getMessage()));
       return expected.exitCode();

@@ -29,6 +29,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs the launcher in a fake installation, with fake JDKs that print their arguments. */
 class LauncherTest {
   private static final Path LAUNCHER = Path.of("bin", "silkkv").toAbsolutePath();
+  private static final String BASH = System.getProperty("silkkv.bash", "bash");
+
+  /** The first line of a fake Java that passes the launcher's trial and does nothing else in it. */
+  private static final String STARTS = "#!/bin/sh\ncase \"$*\" in *TrialStart) exit; esac\n";
 
   @TempDir private Path dir;
   private Path script;
@@ -45,12 +49,12 @@ class LauncherTest {
     Files.createDirectories(dir.resolve("dist/lab"));
     script = bin.resolve("silkkv");
     Files.copy(LAUNCHER, script);
-    copyParts(script, "archives.bash", "lab.bash");
+    copyParts(script, "lab.bash");
     assertThat(script.toFile().setExecutable(true)).isTrue();
   }
 
-  private static void copyParts(Path launcher, String... names) throws IOException {
-    for (String name : names) {
+  private static void copyParts(Path launcher, String optional) throws IOException {
+    for (String name : List.of("options.bash", "flags.bash", "archives.bash", optional)) {
       Files.copy(LAUNCHER.resolveSibling(name), launcher.resolveSibling(name));
     }
   }
@@ -90,13 +94,13 @@ class LauncherTest {
   private Result run(Path launcher, Map<String, String> environment, String... arguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(prefix);
-    command.addAll(List.of("bash", launcher.toString()));
+    command.addAll(List.of(BASH, launcher.toString()));
     command.addAll(List.of(arguments));
     Path out = dir.resolve("out");
     Path err = dir.resolve("err");
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
-    builder.environment().keySet().removeIf(name -> name.contains("SILKKV_"));
+    builder.environment().keySet().removeIf(name -> name.matches(".*(SILKKV_|JAVA_.*OPTIONS).*"));
     builder.environment().keySet().removeAll(List.of("JAVA_HOME", "XDG_CACHE_HOME"));
     builder.environment().put("HOME", dir.toString());
     builder.environment().put("PATH", dir.resolve("tools") + ":" + System.getenv("PATH"));
@@ -116,8 +120,8 @@ class LauncherTest {
     return run(script, Map.of("SILKKV_JAVA_HOME", jdk), "archive")
         .out()
         .lines()
-        .filter(line -> line.endsWith(".archive") && !line.startsWith("-XX"))
-        .map(line -> Path.of(line.replace("--large-file=", "")))
+        .filter(line -> line.startsWith("-Dsilkkv.archive."))
+        .map(line -> Path.of(line.substring(line.indexOf('=') + 1)))
         .toList();
   }
 
@@ -255,7 +259,7 @@ class LauncherTest {
     }
 
     private Result runJava(String body) throws Exception {
-      Files.writeString(fakeJdk("jdk25", "25").resolve("bin/java"), "#!/bin/sh\n" + body + "\n");
+      Files.writeString(fakeJdk("jdk25", "25").resolve("bin/java"), STARTS + body + "\n");
       return runWith(script, "node");
     }
 
@@ -289,12 +293,6 @@ class LauncherTest {
                   + " 1; sleep 600 & wait");
       assertThat(result).isEqualTo(new Result(7, "stopped\n", ""));
     }
-  }
-
-  @Test
-  void theScriptIsValidBash() throws Exception {
-    Process process = new ProcessBuilder("bash", "-n", LAUNCHER.toString()).inheritIO().start();
-    assertThat(process.waitFor()).isZero();
   }
 
   @Test
@@ -370,15 +368,7 @@ class LauncherTest {
     Files.setLastModifiedTime(home.resolve("bin/java"), FileTime.fromMillis(1_000));
 
     assertThat(run(script, jdk, "node").out()).doesNotContain(".archive");
-    assertThat(run(script, jdk, "archive", "--if-missing").out()).contains("AOTCacheOutput");
-  }
-
-  @Test
-  void aServiceTriesOnceToMakeAnArchive() throws Exception {
-    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString());
-    assertThat(run(script, jdk, "archive", "--once").out()).contains("AOTCacheOutput");
-    assertThat(run(script, jdk, "archive", "--once")).isEqualTo(new Result(0, "", ""));
-    assertThat(run(script, jdk, "archive").out()).contains("AOTCacheOutput");
+    assertThat(run(script, jdk, "archive", "--if-missing").out()).endsWith("--if-missing\n");
   }
 
   @Test
@@ -386,7 +376,7 @@ class LauncherTest {
     Path home = fakeJdk("jdk25", "25");
     Files.writeString(home.resolve("bin/java"), "#!/bin/sh\nenv\n");
     assertThat(runWith(script, "node", "SILKKV_NODE_DATA_DIR", "/real").out()).contains("/real");
-    assertThat(runWith(script, "archive", "SILKKV_NODE_DATA_DIR", "/real").out())
+    assertThat(runWith(script, "archive", "SILKKV_NODE_DATA_DIR", "/real", "_JAVA_OPTIONS", "-Da=/real").out())
         .contains("PATH=")
         .doesNotContain("/real");
   }
@@ -399,12 +389,18 @@ class LauncherTest {
     Path making = dir.resolve("making");
     Files.writeString(
         home.resolve("bin/java"),
-        "#!/bin/sh\ncase \"$*\" in *AOTCacheOutput*) echo $$ >~/pid; mv ~/pid ~/making; exec sleep 600; esac\n");
+        """
+        #!/bin/sh
+        case "$*" in *--give-way)
+          ln -s $$ ~/dist/making.lock; echo $$ >~/pid; mv ~/pid ~/making
+          while [ -L ~/dist/making.lock ]; do sleep 0.1; done
+        esac
+        """);
     assertThat(runWith(script, "up").err()).isEmpty();
 
     Result typed =
         run(
-            write("typed", "script -qc \"bash '" + script + "' up\" /dev/null </dev/null"),
+            write("typed", "script -qc \"" + BASH + " '" + script + "' up\" /dev/null </dev/null"),
             Map.of("SILKKV_JAVA_HOME", home.toString()));
     assertThat(typed.out()).contains("class archive");
     await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(making));
@@ -420,10 +416,7 @@ class LauncherTest {
   @Test
   void theNodeThatMakesAnArchiveUsesNone() throws Exception {
     String jdk = fakeJdk("jdk17", "17").toString();
-    Path archive = Files.createFile(archives("17").get(0));
-    List<String> lines =
-        run(script, Map.of("SILKKV_JAVA_HOME", jdk), "archive").out().lines().toList();
-    assertThat(lines).containsSequence("archive", "ArchiveClassesAtExit", archive.toString());
+    Files.createFile(archives("17").get(0));
     String making = "-XX:ArchiveClassesAtExit=/tmp/new";
     assertThat(
             run(script, Map.of("SILKKV_JAVA_HOME", jdk, "SILKKV_JAVA_OPTS", making), "node").out())
@@ -437,6 +430,136 @@ class LauncherTest {
     assertThat(runWith(script, "kv", "SILKKV_JAVA_OPTS", "-Xshare:dump").out())
         .contains("-Xshare:dump")
         .doesNotContain(".archive");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JAVA_TOOL_OPTIONS, -Xshare:off",
+    "_JAVA_OPTIONS, -Xshare:auto",
+    "JDK_JAVA_OPTIONS, -XX:SharedArchiveFile=mine",
+    "SILKKV_JAVA_OPTS, -XX:AOTMode=off"
+  })
+  void theUsersChoiceOfSharingReplacesEachArchive(String variable, String option) throws Exception {
+    for (Path archive : archives("25")) {
+      Files.writeString(archive, "classes");
+    }
+    assertThat(runWith(script, "node", variable, option).out()).doesNotContain(".archive");
+    assertThat(runWith(script, "kv", variable, option).out()).doesNotContain(".archive");
+    assertThat(runWith(script, "kv", variable, "-Dtitle=AOT").out()).contains(".archive");
+  }
+
+  @Test
+  void kvHasItsArchiveMadeOnceItGotAReply() throws Exception {
+    Files.writeString(
+        fakeJdk("jdk25", "25").resolve("bin/java"),
+        STARTS
+            + """
+            for word; do
+              case $word in
+                -XX:DumpLoadedClassList=*) echo 'MessageDeframer$SingleMessageProducer' >"${word#*=}" ;;
+                --into=*) echo classes >"${word#*=}" ;;
+              esac
+            done
+            printf '%s\\n' "$@"
+            """);
+    Path archive = archives("25").get(1);
+    assertThat(runWith(script, "kv").exitCode()).isZero();
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(() -> assertThat(dir.resolve("dist")).isDirectoryNotContaining("glob:**.classes"));
+    assertThat(runWith(script, "kv").out()).contains("-XX:SharedArchiveFile=" + archive);
+  }
+
+  @Test
+  void withoutArgumentsJavaGetsNone() throws Exception {
+    Result result = run(script, Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk17", "17").toString()));
+    assertThat(result.out()).endsWith("io.silkkv.ops.OpsMain\n");
+  }
+
+  @Test
+  void quotesKeepSpacesInAnOptionAndStarsAreNoPatterns() throws Exception {
+    assertThat(runWith(script, "status", "SILKKV_JAVA_OPTS", " -Da='b c'\t\"-Dd=it's\" * ").out().lines())
+        .containsSequence("-Da=b c", "-Dd=it's", "*");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "101, 1", "1, 2", "3, 3", "134, 134"})
+  void aShortCommandEndsWithOneOnlyIfJavaMeantIt(int ofJava, int expected) throws Exception {
+    Files.writeString(fakeJdk("jdk25", "25").resolve("bin/java"), "#!/bin/sh\nexit " + ofJava);
+    assertThat(runWith(script, "status").exitCode()).isEqualTo(expected);
+  }
+
+  @Test
+  void aShortCommandStartsOneJvmThatHasTheInput() throws Exception {
+    Files.writeString(fakeJdk("jdk25", "25").resolve("bin/java"), "#!/bin/sh\ncat >>~/read\n");
+    prefix.addAll(List.of("sh", "-c", "echo value | \"$@\"", "sh"));
+    assertThat(runWith(script, "status", "JAVA_TOOL_OPTIONS", "-Xmx1g").exitCode()).isZero();
+    assertThat(dir.resolve("read")).hasContent("value");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node", "resp", "up", "lock", "backup"})
+  void aLongCommandTakesThePlaceOfTheLauncherOnceItsJvmHasStarted(String command) throws Exception {
+    Path java = fakeJdk("jdk25", "25").resolve("bin/java");
+    Files.writeString(java, STARTS + "echo $PPID; exit 1");
+    assertThat(runWith(script, command, "JAVA_TOOL_OPTIONS", "-Xmx1g"))
+        .isEqualTo(new Result(1, ProcessHandle.current().pid() + "\n", ""));
+
+    Files.writeString(java, "#!/bin/sh\necho no room; exit 1");
+    Result refused = runWith(script, command, "JAVA_TOOL_OPTIONS", "-Xmx1g");
+    assertThat(refused.exitCode()).isEqualTo(2);
+    assertThat(refused.out()).isEmpty();
+    assertThat(refused.err()).contains("no room", "cannot start", "JAVA_TOOL_OPTIONS");
+  }
+
+  /** The JDK of this test, with a lib of this module's classes. */
+  @Nested
+  class WithARealJvm {
+    private Result start(String command, String variable, String options) throws Exception {
+      return run(
+          script,
+          Map.of("SILKKV_JAVA_HOME", System.getProperty("java.home"), "SILKKV_MEMORY_MIB", "1152", variable, options),
+          command);
+    }
+
+    /** Stands for both main classes. */
+    @BeforeEach
+    void installAProgram() throws Exception {
+      Path classes = Path.of(TrialStart.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      Files.delete(dir.resolve("dist/lib/silkkv-ops-1.jar"));
+      Files.createSymbolicLink(dir.resolve("dist/lib/classes.jar"), classes);
+      Files.writeString(script, Files.readString(script).replaceAll("io\\.silkkv\\.\\w+\\.\\w+Main", TrialStart.class.getName()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+      "status, JAVA_TOOL_OPTIONS, -XX:+UseG1GC -XX:SoftMaxHeapSize=400m",
+      "status, JDK_JAVA_OPTIONS, -Xms300m -Xlog:gc:stderr",
+      "node, JAVA_TOOL_OPTIONS, -XX:+UseParallelGC -XX:InitialTenuringThreshold=7",
+      "node, _JAVA_OPTIONS, -XX:+UnlockExperimentalVMOptions -XX:G1NewSizePercent=50 -Xmx100m",
+      "resp, SILKKV_JAVA_OPTS, -XX:MaxHeapSize=64m"
+    })
+    void itStartsWithOptionsThatOursWouldCollideWith(String command, String variable, String options) throws Exception {
+      Result result = start(command, variable, options);
+      assertThat(result.exitCode()).as(result.err()).isZero();
+      assertThat(result.out()).isEmpty();
+      assertThat(result.err().contains("[gc")).isEqualTo(options.contains("-Xlog"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+      "status, JAVA_TOOL_OPTIONS, -Xmx1k, heap",
+      "status, JAVA_TOOL_OPTIONS, -Xlog:gc:/missing/gc.log, /missing/gc.log",
+      "status, JDK_JAVA_OPTIONS, --add-modules=missing, missing",
+      "node, SILKKV_JAVA_OPTS, -javaagent:/missing.jar, /missing.jar",
+      "lock, _JAVA_OPTIONS, -XX:+Missing, Unrecognized"
+    })
+    void whatKeepsItFromStartingIsBadInput(String command, String variable, String options, String said) throws Exception {
+      Result result = start(command, variable, options);
+      assertThat(result.exitCode()).isEqualTo(2);
+      assertThat(result.out()).isEmpty();
+      assertThat(result.err()).contains(said, "cannot start");
+    }
   }
 
   @Test
@@ -641,6 +764,59 @@ class LauncherTest {
       assertThat(node()).contains("-XX:+UseG1GC");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+      "JAVA_TOOL_OPTIONS, -XX:+UseParallelGC",
+      "JDK_JAVA_OPTIONS, '-Da=b \"-XX:+UseParallelGC\"'",
+      "_JAVA_OPTIONS, -XX:+UseParallelGC",
+      "SILKKV_JAVA_OPTS, -XX:+AggressiveHeap",
+      "JDK_JAVA_OPTIONS, '\"@HOME/my arguments\"'",
+      "SILKKV_JAVA_OPTS, '\"@HOME/my arguments\"'",
+      "JAVA_TOOL_OPTIONS, -XX:VMOptionsFile=HOME/options",
+      "_JAVA_OPTIONS, -XX:Flags=HOME/flags"
+    })
+    void aCollectorCountsWhereverTheJvmReadsIt(String variable, String options) throws Exception {
+      write("my arguments", "# it's ours\n-XX:VMOptionsFile=" + dir.resolve("options"));
+      write("options", "-Da=b\r\n-XX:Flags=" + dir.resolve("flags"));
+      write("flags", "+UseParallelGC # for batches");
+      assertThat(node(variable, options.replace("HOME", dir.toString())))
+          .noneMatch(flag -> flag.matches("-XX:.*(UseZGC|G1GC|Tenuring).*"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+        delimiter = '|',
+        textBlock =
+            """
+            node | -Xmx512m | -Xms512m -XX:MaxDirectMemorySize=853m | -Xmx
+            node | -Xmx1200m | -XX:MaxDirectMemorySize=656m | -Xmx
+            node | -XX:MaxHeapSize=134217728 | -Xms128m -XX:G1HeapRegionSize=1m | -Xmx
+            node | -XX:MaxRAMPercentage=75.0 | -XX:MaxDirectMemorySize=192m | -Xm
+            node | -XX:MaxRAM=2g | -XX:+UseG1GC | -Xm
+            node | -Xms1g | -Xmx1024m | -Xms
+            node | -XX:InitialRAMPercentage=10 | -Xmx704m | -Xms
+            node | -Xmn100m | -Xms704m | -XX:G1NewSize
+            node | -XX:-AlwaysPreTouch | -Xms704m | -XX:+AlwaysPreTouch
+            node | -XX:MaxDirectMemorySize=1g | -Xmx704m | -XX:MaxDirect
+            node | -XX:ActiveProcessorCount=2 | -XX:MaxInlineLevel=6 | -XX:ActiveProcessorCount
+            node | -XX:+UseZGC -XX:-UseZGC | -XX:+UseG1GC | -XX:+UseZGC
+            node | -XX:+UnlockExperimentalVMOptions | -XX:+UnlockExperimentalVMOptions | -Xshare
+            node | -Dsun.net.inetaddr.ttl=60 | -Dnetworkaddress.cache.ttl=5 | -Dsun.net.inetaddr.ttl
+            node | -Dnote=-XX:+UseZGC,-Xmx1g | -XX:+UseG1GC -Xmx704m | -Xshare
+            resp | -Xmx64m | -XX:+UseZGC | -Xm
+            status | -Xms512m | -Xmx512m | -Xms
+            status | -Xmn256m | -Xmx512m | -Xms
+            status | -XX:-UseSerialGC | -Xmx256m | -XX:+UseSerialGC
+            status | -XX:-TieredCompilation | -XX:+UseSerialGC | -XX:Tiered
+            status | -XX:TieredStopAtLevel=4 | -XX:+UseSerialGC | -XX:Tiered
+            """)
+    void ourFlagsMakeRoom(String command, String options, String kept, String gone) throws Exception {
+      Result result = runWith(script, command, "SILKKV_MEMORY_MIB", "2048", "JAVA_TOOL_OPTIONS", options);
+      assertThat(result.out().lines())
+          .contains(kept.split(" ", -1))
+          .noneMatch(flag -> flag.startsWith(gone));
+    }
+
     @Test
     void theLowestLimitOnThePathOfCgroupV2Counts() throws Exception {
       write("machine/proc/self/cgroup", "0::/pods/one");
@@ -694,7 +870,7 @@ class LauncherTest {
     void checkOut() throws IOException {
       launcher = Files.createDirectories(dir.resolve("my tree/ops/bin")).resolve("silkkv");
       Files.copy(script, launcher);
-      copyParts(launcher, "archives.bash", "checkout.bash");
+      copyParts(launcher, "checkout.bash");
       write("my tree/pom.xml", "<project/>");
       source = write("my tree/node/src/main/A.java", "one");
       jar = write("my tree/ops/target/dist/lib/silkkv-ops-1.jar", "one");

@@ -1,19 +1,18 @@
 package io.silkkv.ops.local;
 
-import io.silkkv.ops.admin.ConnectionOptions;
-import io.silkkv.ops.admin.CredentialOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.raftsm.runtime.PeriodicTask;
+import io.silkkv.raftsm.runtime.Threads;
+import java.nio.file.AccessDeniedException;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,6 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /**
  * Makes the archive of classes from which nodes start sooner: a node of three does a little of
@@ -33,6 +31,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "archive",
     description = "Records class data sharing (CDS) archives, which shorten JVM starts.",
+    mixinStandardHelpOptions = true,
     hidden = true)
 public final class ClassArchiveCommand implements Callable<Integer> {
   private static final int FIRST_PORT = 20_000;
@@ -44,22 +43,42 @@ public final class ClassArchiveCommand implements Callable<Integer> {
   /** Generous, because machines that build are busy. */
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
+  private static final long CHECK_MILLIS = 200;
+  private static final String NAMES = "silkkv.archive.";
+  private static final String LIB = System.getProperty("silkkv.lib", "");
+  private static final int JAVA = Runtime.version().feature();
+  private static final String WRITING = JAVA >= 25 ? "AOTCacheOutput" : "ArchiveClassesAtExit";
+
+  /** Pointers as in a large heap: not compressed. */
+  private static final String LARGE_HEAP = (JAVA >= 21 ? "-XX:+UseZGC" : "-XX:-UseCompressedOops") + " -Xmx512m";
+
   private final Console console;
 
-  @Parameters(index = "0", paramLabel = "JVM-OPTION")
-  private String making = "";
+  @Option(names = "--if-missing", description = "Does nothing if nodes have an archive.")
+  private boolean ifMissing;
 
-  @Parameters(index = "1", paramLabel = "FILE")
-  private Path file = Path.of("");
+  @Option(
+      names = "--once",
+      description = "Nor after an attempt that failed, so that a service starts all the same.")
+  private boolean once;
 
-  @Parameters(index = "2", paramLabel = "CLIENT-FILE")
-  private Path clientFile = Path.of("");
+  @Option(names = "--give-way", description = "Stops for any node or build.", hidden = true)
+  private boolean giveWay;
 
-  @Option(names = "--large-file", description = "The archive for nodes with large heaps.")
-  private @Nullable Path largeFile;
+  @ArgGroup(exclusive = false)
+  private @Nullable AfterKv afterKv;
 
-  @Option(names = "--large-options", description = "JVM options of the node that writes it.")
-  private String largeOptions = "";
+  /** The launcher's request to make only the archive of commands. */
+  static final class AfterKv {
+    @Option(names = "--classes", required = true, hidden = true)
+    private Path classes = Path.of("");
+
+    @Option(names = "--into", required = true, hidden = true)
+    private Path into = Path.of("");
+
+    @Option(names = "--copy-jars", arity = "1", hidden = true)
+    private boolean copyJars;
+  }
 
   /** An archive for nodes, and the JVM options of the node that writes its draft. */
   private record NodeArchive(Path draft, Path target, String options) {}
@@ -70,36 +89,108 @@ public final class ClassArchiveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Path home = file.toAbsolutePath().getParent();
-    if (home == null || !Files.isWritable(home)) {
-      throw new OpsException(ExitCode.BAD_INPUT, "cannot write to " + home + "; run as its owner");
+    Launcher launcher = Launcher.ofThisProcess();
+    if (afterKv != null) {
+      new CommandArchive(launcher, afterKv.into)
+          .learnFrom(afterKv.classes, afterKv.copyJars ? Optional.of(Path.of(LIB)) : Optional.empty());
+      return ExitCode.OK;
     }
+    Path file = named("nodes").orElseThrow();
+    Path home = writableHomeOf(file);
+    if ((ifMissing && Files.exists(file)) || (once && !isFirstAttempt(file))) {
+      return ExitCode.OK;
+    }
+    if (giveWay) {
+      makeWhileIdle(home, launcher);
+    } else {
+      make(home, launcher);
+    }
+    return ExitCode.OK;
+  }
+
+  /** The launcher's name for the archive of {@code nodes}, {@code large} ones or {@code commands}. */
+  private static Optional<Path> named(String users) {
+    return Optional.ofNullable(System.getProperty(NAMES + users)).map(Path::of);
+  }
+
+  private static Path writableHomeOf(Path file) {
+    Path home = file.resolveSibling("");
+    try {
+      if (Files.isWritable(Files.createDirectories(home))) {
+        return home;
+      }
+      throw new AccessDeniedException(home.toString());
+    } catch (IOException e) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "cannot write to " + home + "; run this as its owner, or set XDG_CACHE_HOME",
+          e);
+    }
+  }
+
+  /** Notes the attempt, in place of those for other builds. */
+  static boolean isFirstAttempt(Path file) throws IOException {
+    Path note = file.resolveSibling(file.getFileName() + ".tried");
+    if (Files.exists(note)) {
+      return false;
+    }
+    try (DirectoryStream<Path> notes = Files.newDirectoryStream(file.resolveSibling(""), "classes-*.tried")) {
+      for (Path other : notes) {
+        Files.deleteIfExists(other);
+      }
+    }
+    Files.write(note, new byte[0]);
+    return true;
+  }
+
+  /** Goes on for as long as it has the lock, which the launcher takes away for a node or a build. */
+  private void makeWhileIdle(Path home, Launcher launcher) throws IOException, InterruptedException {
+    Optional<ArchiveLock> taken = ArchiveLock.tryTake(home.resolve("making.lock"));
+    if (taken.isEmpty()) {
+      return;
+    }
+    try (ArchiveLock lock = taken.get()) {
+      Runnable check =
+          () -> {
+            if (!lock.isHeld()) {
+              System.exit(ExitCode.OK);
+            }
+          };
+      new PeriodicTask("looking at the archive's lock", check)
+          .repeat(Threads.timer("archive-lock", 1), CHECK_MILLIS, CHECK_MILLIS);
+      if (ProcessHandle.allProcesses().noneMatch(ClassArchiveCommand::usesThisInstallation)) {
+        make(home, launcher);
+      }
+    }
+  }
+
+  private static boolean usesThisInstallation(ProcessHandle process) {
+    String line = process.info().commandLine().orElse("");
+    return line.contains("-Dsilkkv.lib=" + LIB + " ") && !line.contains("-D" + NAMES);
+  }
+
+  private void make(Path home, Launcher launcher) throws IOException, InterruptedException {
+    var commands = new CommandArchive(launcher, named("commands").orElseThrow());
     Path root = Files.createTempDirectory("silkkv-archive-");
     Runtime.getRuntime().addShutdownHook(new Thread(() -> abandon(root), "abandon-trial"));
     try {
       List<NodeArchive> archives = new ArrayList<>();
-      archives.add(new NodeArchive(root.resolve("classes.archive"), file, ""));
-      if (largeFile != null) {
-        archives.add(new NodeArchive(root.resolve("large.archive"), largeFile, largeOptions));
-      }
+      archives.add(new NodeArchive(root.resolve("classes.archive"), named("nodes").orElseThrow(), ""));
+      named("large")
+          .ifPresent(file -> archives.add(new NodeArchive(root.resolve("large.archive"), file, LARGE_HEAP)));
       Path clientClasses = root.resolve("client.classes");
-      run(root.resolve("cluster"), archives, clientClasses);
+      run(root.resolve("cluster"), archives, commands, clientClasses);
       for (NodeArchive archive : archives) {
-        publish(archive.draft(), archive.target(), root);
+        ArchiveFile.publish(archive.draft(), archive.target());
       }
       step(4, "writing the archive for commands");
-      Path clientDraft = root.resolve("client.archive");
-      kv(
-          "-Xshare:dump -XX:SharedClassListFile="
-              + clientClasses
-              + " -XX:SharedArchiveFile="
-              + clientDraft);
-      publish(clientDraft, clientFile, root);
-      removeOtherArchives(home);
+      commands.dump(clientClasses);
+      List<Path> made = new ArrayList<>(List.of(commands.file()));
+      archives.forEach(archive -> made.add(archive.target()));
+      removeOtherArchives(home, made);
     } finally {
       LocalCluster.deleteTree(root);
     }
-    return ExitCode.OK;
   }
 
   /** For a signal, as from the launcher when a real node starts. */
@@ -116,54 +207,25 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     }
   }
 
-  /** JVMs that start meanwhile find the old file or the new one, also when two of these run. */
-  private static void publish(Path draft, Path target, Path root) throws IOException {
-    Path whole = target.resolveSibling(root.getFileName() + ".new");
-    try {
-      Files.copy(draft, whole);
-      try (FileChannel copy = FileChannel.open(whole, StandardOpenOption.READ)) {
-        copy.force(true);
-      }
-      Files.move(whole, target, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(whole);
-    }
-  }
-
   /** Those of earlier builds have other names. */
-  private void removeOtherArchives(Path home) throws IOException {
-    String names = "{classes,client}-" + Runtime.version().feature() + "*.archive";
+  private static void removeOtherArchives(Path home, List<Path> made) throws IOException {
+    String names = "{classes,client}-" + JAVA + "*.archive";
     try (DirectoryStream<Path> archives = Files.newDirectoryStream(home, names)) {
       for (Path archive : archives) {
-        if (!archive.equals(file) && !archive.equals(largeFile) && !archive.equals(clientFile)) {
+        if (!made.contains(archive)) {
           Files.deleteIfExists(archive);
         }
       }
     }
   }
 
-  private static void kv(String javaOptions, String... arguments)
-      throws IOException, InterruptedException {
-    ProcessBuilder command = Launcher.ofThisProcess().command(List.of("kv"));
-    command.command().addAll(List.of(arguments));
-    command.environment().put("SILKKV_JAVA_OPTS", javaOptions);
-    // The user's credentials are for another cluster.
-    command.environment().remove(ConnectionOptions.CLUSTER_VARIABLE);
-    command.environment().keySet().removeAll(CredentialOptions.VARIABLES);
-    Process process = command.redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.waitFor() != 0) {
-      throw new OpsException(ExitCode.FAULT, "kv wrote no archive of its classes:\n" + output);
-    }
-  }
-
-  private void run(Path dir, List<NodeArchive> archives, Path clientClasses)
+  private void run(Path dir, List<NodeArchive> archives, CommandArchive commands, Path clientClasses)
       throws IOException, InterruptedException {
     try (LocalCluster cluster =
         LocalCluster.open(
             dir,
             ClusterWish.exactly(NODES, FreePorts.from(firstPort(), PORTS), 1),
-            Launcher.ofThisProcess(),
+            commands.launcher(),
             console.nanoClock())) {
       // The first two nodes take turns at leading.
       for (int i = 0; i < archives.size(); i++) {
@@ -174,8 +236,8 @@ public final class ClassArchiveCommand implements Callable<Integer> {
       cluster.start(List.of("node.warm-up-millis=0"), LIMIT);
       step(2, "writing, reading and moving shards");
       Rehearsal.play(cluster, LIMIT);
-      kv(
-          "-XX:DumpLoadedClassList=" + clientClasses,
+      commands.listClasses(
+          clientClasses,
           "get",
           "0/1",
           "--deadline=" + LIMIT.toSeconds(),
@@ -194,8 +256,8 @@ public final class ClassArchiveCommand implements Callable<Integer> {
   }
 
   /** The JVM writes the archive when it ends, which is part of the stop and of its limit. */
-  private Map<String, String> environment(NodeArchive archive) {
-    String writing = " -XX:" + making + "=" + archive.draft();
+  private static Map<String, String> environment(NodeArchive archive) {
+    String writing = " -XX:" + WRITING + "=\"" + archive.draft() + "\"";
     return Map.of(
         "SILKKV_JAVA_OPTS",
         archive.options() + writing,

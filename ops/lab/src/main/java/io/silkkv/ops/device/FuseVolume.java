@@ -5,6 +5,7 @@ import io.silkkv.ops.base.OpsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Shows an image file with the speed of a cloud volume, as the backing file of a loop device.
@@ -44,7 +45,7 @@ record FuseVolume(Path image) {
   void mount() throws IOException {
     Files.createFile(file());
     Path log = image.resolveSibling("server.log");
-    Process server =
+    ProcessBuilder command =
         new ProcessBuilder(
                 "sh",
                 "-c",
@@ -60,8 +61,10 @@ record FuseVolume(Path image) {
                 FuseServer.class.getName(),
                 image.toString(),
                 linkFile().toString())
-            .redirectError(log.toFile())
-            .start();
+            .redirectError(log.toFile());
+    // The user's options may collide with these.
+    command.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
+    Process server = command.start();
     if (server.getInputStream().read() < 0) {
       throw new OpsException(
           ExitCode.BAD_INPUT,

@@ -127,8 +127,7 @@ final class DocsCheck {
         boolean onlyShort =
             refused instanceof MissingParameterException
                 && refused.getCommandLine().getUnmatchedArguments().isEmpty();
-        boolean completedByLauncher = arguments.equals(List.of("archive"));
-        if ((complete && !completedByLauncher) || !onlyShort) {
+        if (complete || !onlyShort) {
           report(file, "silkkv " + String.join(" ", arguments) + ": " + refused.getMessage());
         }
       }

@@ -376,7 +376,15 @@ class LauncherTest {
     Path home = fakeJdk("jdk25", "25");
     Files.writeString(home.resolve("bin/java"), "#!/bin/sh\nenv\n");
     assertThat(runWith(script, "node", "SILKKV_NODE_DATA_DIR", "/real").out()).contains("/real");
-    assertThat(runWith(script, "archive", "SILKKV_NODE_DATA_DIR", "/real", "_JAVA_OPTIONS", "-Da=/real").out())
+    assertThat(
+            runWith(
+                    script,
+                    "archive",
+                    "SILKKV_NODE_DATA_DIR",
+                    "/real",
+                    "_JAVA_OPTIONS",
+                    "-Da=/real")
+                .out())
         .contains("PATH=")
         .doesNotContain("/real");
   }
@@ -466,7 +474,8 @@ class LauncherTest {
     assertThat(runWith(script, "kv").exitCode()).isZero();
     await()
         .atMost(Duration.ofMinutes(2))
-        .untilAsserted(() -> assertThat(dir.resolve("dist")).isDirectoryNotContaining("glob:**.classes"));
+        .untilAsserted(
+            () -> assertThat(dir.resolve("dist")).isDirectoryNotContaining("glob:**.classes"));
     assertThat(runWith(script, "kv").out()).contains("-XX:SharedArchiveFile=" + archive);
   }
 
@@ -478,7 +487,10 @@ class LauncherTest {
 
   @Test
   void quotesKeepSpacesInAnOptionAndStarsAreNoPatterns() throws Exception {
-    assertThat(runWith(script, "status", "SILKKV_JAVA_OPTS", " -Da='b c'\t\"-Dd=it's\" * ").out().lines())
+    assertThat(
+            runWith(script, "status", "SILKKV_JAVA_OPTS", " -Da='b c'\t\"-Dd=it's\" * ")
+                .out()
+                .lines())
         .containsSequence("-Da=b c", "-Dd=it's", "*");
   }
 
@@ -518,17 +530,27 @@ class LauncherTest {
     private Result start(String command, String variable, String options) throws Exception {
       return run(
           script,
-          Map.of("SILKKV_JAVA_HOME", System.getProperty("java.home"), "SILKKV_MEMORY_MIB", "1152", variable, options),
+          Map.of(
+              "SILKKV_JAVA_HOME",
+              System.getProperty("java.home"),
+              "SILKKV_MEMORY_MIB",
+              "1152",
+              variable,
+              options),
           command);
     }
 
     /** Stands for both main classes. */
     @BeforeEach
     void installAProgram() throws Exception {
-      Path classes = Path.of(TrialStart.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      Path classes =
+          Path.of(TrialStart.class.getProtectionDomain().getCodeSource().getLocation().toURI());
       Files.delete(dir.resolve("dist/lib/silkkv-ops-1.jar"));
       Files.createSymbolicLink(dir.resolve("dist/lib/classes.jar"), classes);
-      Files.writeString(script, Files.readString(script).replaceAll("io\\.silkkv\\.\\w+\\.\\w+Main", TrialStart.class.getName()));
+      Files.writeString(
+          script,
+          Files.readString(script)
+              .replaceAll("io\\.silkkv\\.\\w+\\.\\w+Main", TrialStart.class.getName()));
     }
 
     @ParameterizedTest
@@ -539,7 +561,8 @@ class LauncherTest {
       "node, _JAVA_OPTIONS, -XX:+UnlockExperimentalVMOptions -XX:G1NewSizePercent=50 -Xmx100m",
       "resp, SILKKV_JAVA_OPTS, -XX:MaxHeapSize=64m"
     })
-    void itStartsWithOptionsThatOursWouldCollideWith(String command, String variable, String options) throws Exception {
+    void itStartsWithOptionsThatOursWouldCollideWith(
+        String command, String variable, String options) throws Exception {
       Result result = start(command, variable, options);
       assertThat(result.exitCode()).as(result.err()).isZero();
       assertThat(result.out()).isEmpty();
@@ -554,7 +577,8 @@ class LauncherTest {
       "node, SILKKV_JAVA_OPTS, -javaagent:/missing.jar, /missing.jar",
       "lock, _JAVA_OPTIONS, -XX:+Missing, Unrecognized"
     })
-    void whatKeepsItFromStartingIsBadInput(String command, String variable, String options, String said) throws Exception {
+    void whatKeepsItFromStartingIsBadInput(
+        String command, String variable, String options, String said) throws Exception {
       Result result = start(command, variable, options);
       assertThat(result.exitCode()).isEqualTo(2);
       assertThat(result.out()).isEmpty();
@@ -810,8 +834,10 @@ class LauncherTest {
             status | -XX:-TieredCompilation | -XX:+UseSerialGC | -XX:Tiered
             status | -XX:TieredStopAtLevel=4 | -XX:+UseSerialGC | -XX:Tiered
             """)
-    void ourFlagsMakeRoom(String command, String options, String kept, String gone) throws Exception {
-      Result result = runWith(script, command, "SILKKV_MEMORY_MIB", "2048", "JAVA_TOOL_OPTIONS", options);
+    void ourFlagsMakeRoom(String command, String options, String kept, String gone)
+        throws Exception {
+      Result result =
+          runWith(script, command, "SILKKV_MEMORY_MIB", "2048", "JAVA_TOOL_OPTIONS", options);
       assertThat(result.out().lines())
           .contains(kept.split(" ", -1))
           .noneMatch(flag -> flag.startsWith(gone));

@@ -27,7 +27,9 @@ class OldBashTest {
   private static final List<Trap> TRAPS =
       List.of(
           // Braces are expanded too early: into several assignments, or several substitutions.
-          new Trap("\\b(readonly|local|declare|export) [^;\\n]*=\\([^)]*" + BRACES, "readonly a=(x\n -D{b,c})"),
+          new Trap(
+              "\\b(readonly|local|declare|export) [^;\\n]*=\\([^)]*" + BRACES,
+              "readonly a=(x\n -D{b,c})"),
           new Trap("[<$]\\([^)\\n]*" + BRACES, "done < <(cat a.{b,c})"),
           new Trap("\\$\\(\\s*case\\b", "a=$(case $b in c) d ;; esac)"),
           new Trap("(source|\\.) <\\(", "source <(a)"),
@@ -45,7 +47,8 @@ class OldBashTest {
           new Trap("\\bwait -[nfp]|\\bread [^;|\\n]*-(\\w*[iN]\\b|t ?\\d*\\.)", "read -t 0.5 a"),
           new Trap("%\\([^)]*\\)T", "printf '%(%F)T'"),
           new Trap("printf -v \"?\\w+\\[", "printf -v a[1] b"),
-          new Trap("\\b(sed -i|date -d|grep -\\w*P|head -n -|xargs -\\w*d)|-printf\\b", "sed -i a b"),
+          new Trap(
+              "\\b(sed -i|date -d|grep -\\w*P|head -n -|xargs -\\w*d)|-printf\\b", "sed -i a b"),
           new Trap("(?m)(^|[;|&(]) *(timeout|flock|setsid|tac) ", "a; timeout 1 b"));
 
   private static List<Trap> traps() {
@@ -80,10 +83,13 @@ class OldBashTest {
 
   @Test
   void eachScriptIsValidBash() throws Exception {
-    assertThat(scripts()).contains(Path.of("bin/silkkv"), Path.of("bin/flags.bash"), Path.of("kubernetes/roll"));
+    assertThat(scripts())
+        .contains(Path.of("bin/silkkv"), Path.of("bin/flags.bash"), Path.of("kubernetes/roll"));
     for (Path script : scripts()) {
       String bash = System.getProperty("silkkv.bash", "bash");
-      assertThat(new ProcessBuilder(bash, "-n", script.toString()).start().waitFor()).as(script.toString()).isZero();
+      assertThat(new ProcessBuilder(bash, "-n", script.toString()).start().waitFor())
+          .as(script.toString())
+          .isZero();
     }
   }
 }

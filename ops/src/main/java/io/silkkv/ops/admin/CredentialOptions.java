@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -19,14 +18,6 @@ public final class CredentialOptions {
   private static final String TOKEN = "SILKKV_TOKEN";
   private static final String TOKEN_FILE = "SILKKV_TOKEN_FILE";
   private static final int TOKEN_FILE_BYTES = 8 << 10;
-
-  public static final Set<String> VARIABLES =
-      Set.of(
-          Credentials.CA_VARIABLE,
-          Credentials.CERT_VARIABLE,
-          Credentials.KEY_VARIABLE,
-          TOKEN,
-          TOKEN_FILE);
 
   @Option(
       names = "--cacert",

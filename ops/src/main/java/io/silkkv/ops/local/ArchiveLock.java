@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The right to make a class archive in the background. It is a link to the process id of its holder,
- * so a killed holder blocks nobody, and the launcher can take it away.
+ * The right to make a class archive in the background. It is a link to the process id of its
+ * holder, so a killed holder blocks nobody, and the launcher can take it away.
  */
 final class ArchiveLock implements AutoCloseable {
   private static final long OWN_PID = ProcessHandle.current().pid();

@@ -5,11 +5,9 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Threads;
-import java.nio.file.AccessDeniedException;
-import java.util.Optional;
-import picocli.CommandLine.ArgGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -50,7 +50,8 @@ public final class ClassArchiveCommand implements Callable<Integer> {
   private static final String WRITING = JAVA >= 25 ? "AOTCacheOutput" : "ArchiveClassesAtExit";
 
   /** Pointers as in a large heap: not compressed. */
-  private static final String LARGE_HEAP = (JAVA >= 21 ? "-XX:+UseZGC" : "-XX:-UseCompressedOops") + " -Xmx512m";
+  private static final String LARGE_HEAP =
+      (JAVA >= 21 ? "-XX:+UseZGC" : "-XX:-UseCompressedOops") + " -Xmx512m";
 
   private final Console console;
 
@@ -92,7 +93,8 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     Launcher launcher = Launcher.ofThisProcess();
     if (afterKv != null) {
       new CommandArchive(launcher, afterKv.into)
-          .learnFrom(afterKv.classes, afterKv.copyJars ? Optional.of(Path.of(LIB)) : Optional.empty());
+          .learnFrom(
+              afterKv.classes, afterKv.copyJars ? Optional.of(Path.of(LIB)) : Optional.empty());
       return ExitCode.OK;
     }
     Path file = named("nodes").orElseThrow();
@@ -108,7 +110,9 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /** The launcher's name for the archive of {@code nodes}, {@code large} ones or {@code commands}. */
+  /**
+   * The launcher's name for the archive of {@code nodes}, {@code large} ones or {@code commands}.
+   */
   private static Optional<Path> named(String users) {
     return Optional.ofNullable(System.getProperty(NAMES + users)).map(Path::of);
   }
@@ -134,7 +138,8 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     if (Files.exists(note)) {
       return false;
     }
-    try (DirectoryStream<Path> notes = Files.newDirectoryStream(file.resolveSibling(""), "classes-*.tried")) {
+    try (DirectoryStream<Path> notes =
+        Files.newDirectoryStream(file.resolveSibling(""), "classes-*.tried")) {
       for (Path other : notes) {
         Files.deleteIfExists(other);
       }
@@ -143,8 +148,11 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     return true;
   }
 
-  /** Goes on for as long as it has the lock, which the launcher takes away for a node or a build. */
-  private void makeWhileIdle(Path home, Launcher launcher) throws IOException, InterruptedException {
+  /**
+   * Goes on for as long as it has the lock, which the launcher takes away for a node or a build.
+   */
+  private void makeWhileIdle(Path home, Launcher launcher)
+      throws IOException, InterruptedException {
     Optional<ArchiveLock> taken = ArchiveLock.tryTake(home.resolve("making.lock"));
     if (taken.isEmpty()) {
       return;
@@ -175,9 +183,12 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> abandon(root), "abandon-trial"));
     try {
       List<NodeArchive> archives = new ArrayList<>();
-      archives.add(new NodeArchive(root.resolve("classes.archive"), named("nodes").orElseThrow(), ""));
+      archives.add(
+          new NodeArchive(root.resolve("classes.archive"), named("nodes").orElseThrow(), ""));
       named("large")
-          .ifPresent(file -> archives.add(new NodeArchive(root.resolve("large.archive"), file, LARGE_HEAP)));
+          .ifPresent(
+              file ->
+                  archives.add(new NodeArchive(root.resolve("large.archive"), file, LARGE_HEAP)));
       Path clientClasses = root.resolve("client.classes");
       run(root.resolve("cluster"), archives, commands, clientClasses);
       for (NodeArchive archive : archives) {
@@ -219,7 +230,8 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     }
   }
 
-  private void run(Path dir, List<NodeArchive> archives, CommandArchive commands, Path clientClasses)
+  private void run(
+      Path dir, List<NodeArchive> archives, CommandArchive commands, Path clientClasses)
       throws IOException, InterruptedException {
     try (LocalCluster cluster =
         LocalCluster.open(

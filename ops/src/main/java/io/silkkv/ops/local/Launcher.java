@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * Starts SilkKV commands as child processes through {@code bin/silkkv}, because that script is the
- * one place that decides JVM flags. For a command that runs for long it replaces itself by the
- * JVM, so that the child's process id is the JVM's.
+ * one place that decides JVM flags. For a command that runs for long it replaces itself by the JVM,
+ * so that the child's process id is the JVM's.
  *
  * @param script path of {@code bin/silkkv}
  * @param javaHome the JDK that the children use

@@ -39,7 +39,8 @@ class ClassArchiveTest {
     assertThat(archive.file()).hasContent("classes");
     assertThat(dir.resolve("client-17-new.archive.lib/a.jar")).hasContent("jar");
     assertThat(dir.toFile().list((parent, name) -> name.startsWith("client")))
-        .containsExactlyInAnyOrder("client-17-new.archive", "client-17-new.archive.lib", "client-25-old.archive");
+        .containsExactlyInAnyOrder(
+            "client-17-new.archive", "client-17-new.archive.lib", "client-25-old.archive");
   }
 
   @Test

@@ -63,7 +63,10 @@ record FuseVolume(Path image) {
                 linkFile().toString())
             .redirectError(log.toFile());
     // The user's options may collide with these.
-    command.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
+    command
+        .environment()
+        .keySet()
+        .removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
     Process server = command.start();
     if (server.getInputStream().read() < 0) {
       throw new OpsException(

@@ -129,7 +129,7 @@ yield_to_user() {
     [[ ! "$flag" =~ $rivals ]] || continue
     if [[ "$flag" == -Xms* ]] && user_gives "$HEAP_LIMIT"; then
       # It has to be below the limit, which only the JVM knows of a percentage.
-      user_size "$HEAP_SIZE" && ((mib >= ${flag//[^0-9]/})) || continue
+      if ! user_size "$HEAP_SIZE" || ((mib < ${flag//[^0-9]/})); then continue; fi
     elif [[ "$flag" != -XX:+Unlock* && "$flag" =~ $named ]]; then
       name="${BASH_REMATCH[1]//./[.]}"
       [[ "$flag" != -XX:* ]] || name="-XX:[-+]?${BASH_REMATCH[2]}(=|\$)"

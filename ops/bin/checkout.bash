@@ -123,11 +123,12 @@ show_build_steps() {
 
 # Maven's own choice of a JDK stands when it is new enough.
 build_with() {
-  local own="${JAVA_HOME:-}"
+  local major own="${JAVA_HOME:-}"
   if [[ -z "$own" ]] && type -P javac >/dev/null; then
     own="$(dirname "$(dirname "$(readlink -f "$(type -P javac)")")")"
   fi
-  if (($(java_version "${own:-/nonexistent}") < OLDEST_JAVA)); then
+  find_version "${own:-/nonexistent}"
+  if ((major < OLDEST_JAVA)); then
     export JAVA_HOME="$java_home"
   fi
   "$@"

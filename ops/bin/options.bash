@@ -112,7 +112,7 @@ readonly RIVALS=(
   "$YOUNG_SIZE|-XX:(NewRatio|G1(Max)?NewSizePercent)=" '-XX:(G1)?(Max)?NewSize'
   '-XX:(InitialTenuringThreshold|[+](Always|Never)Tenure)' -XX:MaxTenuringThreshold
   '-XX:(InitiatingHeapOccupancyPercent|G1IHOP)=' '-XX:(InitiatingHeapOccupancyPercent|G1IHOP)='
-  '-XX:[-+]Use(LargePages|HugeTLBFS|SHM)' '-XX:[+]UseTransparentHugePages'
+  '-XX:([-+]Use(LargePages|HugeTLBFS|SHM)|[+]UseZGC)' '-XX:[+]UseTransparentHugePages'
   '-XX:(-UseCompressedClassPointers|LockingMode=|[+]UseHeavyMonitors|-UseObjectMonitorTable)' '-XX:[+]UseCompactObjectHeaders'
   '-XX:(-TieredCompilation|CompilationMode=|[+]Use(JVMCICompiler|GraalJIT)|CompileThreshold)' -XX:Tier
 )
@@ -120,21 +120,24 @@ readonly RIVALS=(
 # Takes out of flags what the user has decided otherwise. The command line would win over most variables.
 yield_to_user() {
   [[ -n "$option_variables" ]] || return 0
-  local given mib flag name i kept=() rivals="" named='^(-XX:[-+]?([A-Za-z0-9]+)|(-D|--sun-)[^=]+=)'
+  local given mib flag name i kept=() rivals="" names=" "
   for ((i = 0; i < ${#RIVALS[@]}; i += 2)); do
-    ! user_gives "${RIVALS[i]}" || rivals+="|${RIVALS[i + 1]}"
+    ! user_gives "${RIVALS[i]}" || rivals+="${rivals:+|}^(${RIVALS[i + 1]})"
   done
-  rivals="^(\$$rivals)"
+  for flag in ${user_options[@]+"${user_options[@]}"}; do
+    name="${flag/#-XX:[-+]/-XX:}"
+    names+="${name%%=*} "
+  done
   for flag in "${flags[@]}"; do
-    [[ ! "$flag" =~ $rivals ]] || continue
-    if [[ "$flag" == -Xms* ]] && user_gives "$HEAP_LIMIT"; then
+    [[ -z "$rivals" || ! "$flag" =~ $rivals ]] || continue
+    name="${flag/#-XX:[-+]/-XX:}"
+    case "$flag" in
+      # These add up, or have to come before ours.
+      -XX:+Unlock* | -Xlog* | --enable-* | --add-*) ;;
       # It has to be below the limit, which only the JVM knows of a percentage.
-      if ! user_size "$HEAP_SIZE" || ((mib < ${flag//[^0-9]/})); then continue; fi
-    elif [[ "$flag" != -XX:+Unlock* && "$flag" =~ $named ]]; then
-      name="${BASH_REMATCH[1]//./[.]}"
-      [[ "$flag" != -XX:* ]] || name="-XX:[-+]?${BASH_REMATCH[2]}(=|\$)"
-      ! user_gives "$name" || continue
-    fi
+      -Xms*) if user_gives "$HEAP_LIMIT" && { ! user_size "$HEAP_SIZE" || ((mib < ${flag//[^0-9]/})); }; then continue; fi ;;
+      *) [[ "$names" != *" ${name%%=*} "* ]] || continue ;;
+    esac
     kept+=("$flag")
   done
   flags=("${kept[@]}")

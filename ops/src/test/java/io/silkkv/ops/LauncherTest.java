@@ -281,7 +281,8 @@ class LauncherTest {
     @ParameterizedTest
     @CsvSource({"TERM", "INT", "QUIT"})
     void aJavaWithHandlersEndsInItsOwnWay(String signal) throws Exception {
-      assumeTrue(signal.equals("TERM") || BASH.equals("bash"), "an old bash leaves the others ignored");
+      assumeTrue(
+          signal.equals("TERM") || BASH.equals("bash"), "an old bash leaves the others ignored");
       // The launcher's last step is to catch SIGQUIT.
       Result result =
           runJava(

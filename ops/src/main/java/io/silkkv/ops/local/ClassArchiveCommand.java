@@ -3,8 +3,6 @@ package io.silkkv.ops.local;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.raftsm.runtime.PeriodicTask;
-import io.silkkv.raftsm.runtime.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -16,9 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Timer;
+import java.util.TimerTask;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -60,26 +59,21 @@ public final class ClassArchiveCommand implements Callable<Integer> {
 
   @Option(
       names = "--once",
-      description = "Nor after an attempt that failed, so that a service starts all the same.")
+      description = "Does nothing if nodes have an archive, or an attempt has failed.")
   private boolean once;
 
   @Option(names = "--give-way", description = "Stops for any node or build.", hidden = true)
   private boolean giveWay;
 
-  @ArgGroup(exclusive = false)
-  private @Nullable AfterKv afterKv;
+  /** What a user's {@code kv} has loaded: with it, only the archive of commands is made. */
+  @Option(names = "--classes", hidden = true)
+  private @Nullable Path classes;
 
-  /** The launcher's request to make only the archive of commands. */
-  static final class AfterKv {
-    @Option(names = "--classes", required = true, hidden = true)
-    private Path classes = Path.of("");
+  @Option(names = "--into", hidden = true)
+  private Path into = Path.of("");
 
-    @Option(names = "--into", required = true, hidden = true)
-    private Path into = Path.of("");
-
-    @Option(names = "--copy-jars", arity = "1", hidden = true)
-    private boolean copyJars;
-  }
+  @Option(names = "--copy-jars", arity = "1", hidden = true)
+  private boolean copyJars;
 
   /** An archive for nodes, and the JVM options of the node that writes its draft. */
   private record NodeArchive(Path draft, Path target, String options) {}
@@ -91,10 +85,9 @@ public final class ClassArchiveCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Launcher launcher = Launcher.ofThisProcess();
-    if (afterKv != null) {
-      new CommandArchive(launcher, afterKv.into)
-          .learnFrom(
-              afterKv.classes, afterKv.copyJars ? Optional.of(Path.of(LIB)) : Optional.empty());
+    if (classes != null) {
+      new CommandArchive(launcher, into)
+          .learnFrom(classes, copyJars ? Optional.of(Path.of(LIB)) : Optional.empty());
       return ExitCode.OK;
     }
     Path file = named("nodes").orElseThrow();
@@ -158,14 +151,16 @@ public final class ClassArchiveCommand implements Callable<Integer> {
       return;
     }
     try (ArchiveLock lock = taken.get()) {
-      Runnable check =
-          () -> {
-            if (!lock.isHeld()) {
-              System.exit(ExitCode.OK);
+      TimerTask check =
+          new TimerTask() {
+            @Override
+            public void run() {
+              if (!lock.isHeld()) {
+                System.exit(ExitCode.OK);
+              }
             }
           };
-      new PeriodicTask("looking at the archive's lock", check)
-          .repeat(Threads.timer("archive-lock", 1), CHECK_MILLIS, CHECK_MILLIS);
+      new Timer("archive-lock", true).schedule(check, CHECK_MILLIS, CHECK_MILLIS);
       if (ProcessHandle.allProcesses().noneMatch(ClassArchiveCommand::usesThisInstallation)) {
         make(home, launcher);
       }
@@ -200,7 +195,7 @@ public final class ClassArchiveCommand implements Callable<Integer> {
       archives.forEach(archive -> made.add(archive.target()));
       removeOtherArchives(home, made);
     } finally {
-      LocalCluster.deleteTree(root);
+      remove(root);
     }
   }
 
@@ -210,12 +205,15 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     trial.forEach(ProcessHandle::destroyForcibly);
     trial.forEach(process -> process.onExit().join());
     try {
-      if (Files.exists(root)) {
-        LocalCluster.deleteTree(root);
-      }
+      remove(root);
     } catch (IOException | UncheckedIOException e) {
       console.report("cannot remove " + root + ": " + e.getMessage());
     }
+  }
+
+  /** After a signal, the trial and the shutdown hook both get here. */
+  private static synchronized void remove(Path root) throws IOException {
+    LocalCluster.deleteTree(root);
   }
 
   /** Those of earlier builds have other names. */

@@ -51,7 +51,7 @@ class OldBashTest {
               "\\b(sed -i|date -d|grep -\\w*P|head -n -|xargs -\\w*d)|-printf\\b", "sed -i a b"),
           new Trap("(?m)(^|[;|&(]) *(timeout|flock|setsid|tac) ", "a; timeout 1 b"));
 
-  private static List<Trap> traps() {
+  static List<Trap> traps() {
     return TRAPS;
   }
 

@@ -3,6 +3,20 @@
 
 stamp="$dist/sources.cksum"
 
+try_lock() { # LINK PID
+  [[ ! -L "$1" ]] || is_locked "$1" || rm -f "$1"
+  ln -s "$2" "$1" 2>/dev/null
+}
+
+# Of all processes.
+command_lines() {
+  if [[ -r /proc/self/cmdline ]]; then
+    cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\0' ' ' || true
+  else
+    ps -Awwo args=
+  fi
+}
+
 is_built() {
   local ops=("$lib"/silkkv-ops-*.jar) labs=("$dist"/lab/silkkv-*.jar)
   [[ -f "${ops[0]}" && ("$lab" != needed || -f "${labs[0]}") ]]
@@ -109,11 +123,12 @@ show_build_steps() {
 
 # Maven's own choice of a JDK stands when it is new enough.
 build_with() {
-  local own="${JAVA_HOME:-}"
+  local major own="${JAVA_HOME:-}"
   if [[ -z "$own" ]] && type -P javac >/dev/null; then
     own="$(dirname "$(dirname "$(readlink -f "$(type -P javac)")")")"
   fi
-  if (($(java_version "${own:-/nonexistent}") < OLDEST_JAVA)); then
+  find_version "${own:-/nonexistent}"
+  if ((major < OLDEST_JAVA)); then
     export JAVA_HOME="$java_home"
   fi
   "$@"

@@ -7,6 +7,7 @@ const COLUMNS = 11;
 const VOLUME_TONES = { OK: "good", FULL: "bad", FAILING: "bad", DEAD: "bad", DRAINING: "accent", DRAINED: "muted" };
 
 const stalled = (status) => status?.groups?.filter((group) => number(group.stalledMillis)) ?? [];
+const leaderless = (status) => status?.groups?.filter((group) => number(group.leaderlessMillis)) ?? [];
 
 /** The worst that can be said of a node. */
 export function stateOf({ failure, answers, draining, status }) {
@@ -17,11 +18,12 @@ export function stateOf({ failure, answers, draining, status }) {
     [status?.fault, "bad", "Fault"],
     [status?.disk?.full, "bad", "Disk full"],
     [stalled(status).length, "bad", "Writes stalled"],
+    [!status?.ready, "warn", "Not ready"],
+    [leaderless(status).length, "warn", "Leader missing"],
     [status?.disk?.slow, "warn", "Disk slow"],
     [status?.health?.slow === "cpu", "warn", "CPU slow"],
     [status?.health?.slow === "network", "warn", "Network slow"],
     [status?.health?.cutOffFrom?.length, "warn", "Link cut"],
-    [!status?.ready, "warn", "Not ready"],
     [status?.overloaded, "warn", "Overloaded"],
     [volume, "warn", `Volume ${words(volume?.state ?? "")}`],
     [draining, "accent", "Draining"],
@@ -63,7 +65,8 @@ function rows(node, placed, chosen, mixedVersions) {
   const silence = number(placed?.silentMillis) || node.ageMillis;
   const health = node.status?.health;
   const stalls = stalled(node.status).map((group) => `group ${group.number} has committed nothing for ${span(group.stalledMillis)}`);
-  const symptoms = [...stalls, health?.detail, health?.cutOffFrom?.length && `cannot reach ${health.cutOffFrom.join(", ")}`];
+  const unheard = leaderless(node.status).map((group) => group.number).join(", ");
+  const symptoms = [...stalls, unheard && `hears no leader of group ${unheard}`, health?.detail, health?.cutOffFrom?.length && `cannot reach ${health.cutOffFrom.join(", ")}`];
   const problems = node.failure
     ? [`${silence ? `Silent for ${span(silence)}` : "Silent"}: ${node.failure}`]
     : [node.status?.fault, ...symptoms, ...node.problems].filter(Boolean);

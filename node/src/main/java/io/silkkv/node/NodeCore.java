@@ -42,6 +42,7 @@ import io.silkkv.node.control.CatchUp;
 import io.silkkv.node.control.DiskRoom;
 import io.silkkv.node.control.GracefulShutdown;
 import io.silkkv.node.control.KeptStorage;
+import io.silkkv.node.control.LeaderContact;
 import io.silkkv.node.control.MemberTasks;
 import io.silkkv.node.control.NodeListener;
 import io.silkkv.node.control.NodeState;
@@ -207,12 +208,14 @@ public final class NodeCore implements AutoCloseable {
     peers = new ClusterView(client, nanoTime);
     keeper = openGroups();
 
-    var catchUp = new CatchUp(peerId, maps, replicas, CatchUp.asking(peers, maps), nanoTime);
+    LeaderContact contact = leaderContact();
+    var catchUp =
+        new CatchUp(peerId, maps, replicas, CatchUp.asking(peers, maps), contact::isOut, nanoTime);
     room =
         new DiskRoom(nodeId, disks::figures, peers::recent, maps, replicas, loop.lane(), nanoTime);
     health = closers.add("health monitor", healthMonitor());
     state = new NodeState(faults, maps, catchUp, replicas, room, disks.volumes(), health::verdict);
-    readiness = new Readiness(peerId, maps, catchUp, state);
+    readiness = new Readiness(peerId, maps, catchUp, contact, state);
     Journal journal = new Journal(events::add, platform.wallClock());
     int groups = config.get(Setting.CLUSTER_GROUPS);
     placer = new Placer(client::figures, journal, LEADERS_CALM, groups, nanoTime);
@@ -222,7 +225,7 @@ public final class NodeCore implements AutoCloseable {
     watches = closers.add("watches", watchService());
     access = closers.add("access control", accessControl(faults));
     backups = new LastBackups(data.meta(), loop);
-    status = new StatusReport(facts(), replicas, maps, state, data, nanoTime);
+    status = new StatusReport(facts(), replicas, maps, state, contact::leaderless, data, nanoTime);
     successors = new Successors(maps, peers::recent, data::warm, loop);
     LongSupplier calls = data.background().foreground()::calls;
     lostLeads =
@@ -231,7 +234,7 @@ public final class NodeCore implements AutoCloseable {
     listener.tell(lostLeads);
     listener.choose(successors);
     Recorder recorder = recorder();
-    vitals = new VitalsService(data.counters(), status, state::health, events::recent, recorder);
+    vitals = new VitalsService(data.counters(), status, events::recent, recorder);
     diagnostics = diagnosticsService(recorder);
     services = allServices();
   }
@@ -302,6 +305,16 @@ public final class NodeCore implements AutoCloseable {
     if (started != null) {
       started.refreshMap();
     }
+  }
+
+  private LeaderContact leaderContact() {
+    return new LeaderContact(
+        peerId,
+        maps,
+        replicas,
+        (node, request) -> client.shardMap(node, request, LeaderContact.ANSWER_SECONDS),
+        Duration.ofMillis(config.get(Setting.RAFT_ELECTION_TIMEOUT_MAX_MILLIS)),
+        loop);
   }
 
   private HealthMonitor healthMonitor() {
@@ -420,6 +433,7 @@ public final class NodeCore implements AutoCloseable {
     all.add(relay.around(new AdminService(facts(), replicas, maps, status, data, client, loop)));
     all.add(relay.around(placementService()));
     all.addAll(List.of(health, watches, watches.historyService(), vitals, founding.service()));
+    all.add(readiness.service());
     all.add(relay.around(access.service()));
     all.add(relay.around(diagnostics));
     all.add(relay.around(server.transferService()));
@@ -601,7 +615,7 @@ public final class NodeCore implements AutoCloseable {
   @Override
   public void close() {
     // Nobody may move a leadership here any more.
-    state.stopping();
+    readiness.stopping();
     health.close();
     Optional.ofNullable(members).ifPresent(MemberTasks::close);
     resources.freeFlushes();

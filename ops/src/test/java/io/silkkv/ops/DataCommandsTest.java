@@ -111,6 +111,17 @@ class DataCommandsTest {
     return new Result(exitCode, ByteText.decode(out.toByteArray()), err.toString(UTF_8));
   }
 
+  @Test
+  void statusTellsWhetherANodeMayStop() {
+    Result own = run("status", "--spare");
+    assertThat(own.exitCode()).isZero();
+    assertThat(own.out()).contains("n1 may stop now", "does not serve while n1 is down");
+
+    Result unknown = run("status", "--spare", "n9");
+    assertThat(unknown.exitCode()).isEqualTo(2);
+    assertThat(unknown.err()).contains("no node n9; its nodes are n1");
+  }
+
   private String stored() {
     return run("kv scan").out();
   }

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param checks what readiness depends on
  */
 public record Health(@Nullable String fault, List<Check> checks) {
+  private static final int MOST_PROBLEMS = 5;
+
   /**
    * One condition of readiness.
    *
@@ -22,5 +24,14 @@ public record Health(@Nullable String fault, List<Check> checks) {
   /** Ready means: no fault and every check passed. */
   public boolean ready() {
     return fault == null && checks.stream().allMatch(Check::passed);
+  }
+
+  /** The first few checks that fail, for people. */
+  public List<String> problems() {
+    return checks.stream()
+        .filter(check -> !check.passed())
+        .limit(MOST_PROBLEMS)
+        .map(check -> check.name() + ": " + check.detail())
+        .toList();
   }
 }

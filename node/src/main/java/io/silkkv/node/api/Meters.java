@@ -305,7 +305,7 @@ public final class Meters {
   public static void add(NodeMetrics metrics, NodeState state, List<Path> directories) {
     metrics.gauge(
         "silkkv.node.ready",
-        "1 when the node has caught up since its start and nothing is wrong with it",
+        "1 when the node can serve, as /readyz says",
         () -> state.ready() ? 1 : 0);
     for (String reason : Verdicts.REASONS) {
       Gauge.builder("silkkv.node.slow", () -> state.verdict().getSlow().equals(reason) ? 1 : 0)

@@ -40,11 +40,13 @@ import io.silkkv.v1.RequestClassStatus;
 import io.silkkv.v1.StallStatus;
 import io.silkkv.v1.TurnStatus;
 import io.silkkv.v1.VolumeStatus;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,23 +63,29 @@ public final class StatusReport {
   private final ReplicaDirectory replicas;
   private final ShardMapHolder maps;
   private final NodeHealth health;
+  private final LongFunction<Duration> leaderless;
   private final Supplier<List<RequestFigures>> requests;
   private final Foreground foreground;
   private final Overload overload;
   private final LongSupplier nanoTime;
   private final long startNanos;
 
+  /**
+   * @param leaderless for how long this voter has missed the leader of a group
+   */
   public StatusReport(
       NodeFacts facts,
       ReplicaDirectory replicas,
       ShardMapHolder maps,
       NodeHealth health,
+      LongFunction<Duration> leaderless,
       DataPlane data,
       LongSupplier nanoTime) {
     this.facts = facts;
     this.replicas = replicas;
     this.maps = maps;
     this.health = health;
+    this.leaderless = leaderless;
     this.requests = data::requests;
     this.foreground = data.background().foreground();
     this.overload = data.overload();
@@ -88,6 +96,8 @@ public final class StatusReport {
   /** The node and its groups: what other nodes poll. Asks no engine. */
   NodeStatus brief() {
     ShardMap map = maps.map();
+    List<String> problems = health.problems();
+    String fault = health.fault();
     NodeStatus.Builder status =
         NodeStatus.newBuilder()
             .setNodeId(facts.nodeId())
@@ -95,10 +105,11 @@ public final class StatusReport {
             .setVersion(Version.RUNNING.toString())
             .setSupportedFeatureLevel(FeatureLevel.CURRENT)
             .setProcessors(facts.processors())
-            .setReady(health.ready())
+            .setReady(problems.isEmpty() && fault.isEmpty())
+            .addAllProblems(problems)
             .setUptimeMillis((nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI)
             .setShardMapVersion(maps.confirmed() ? map.version() : 0)
-            .setFault(health.fault())
+            .setFault(fault)
             .setHealth(health.verdict())
             .setOverloaded(overload.isOverloaded())
             .setTurn(TurnStatus.newBuilder().setDueBytes(facts.dueBytes().getAsLong()))
@@ -253,6 +264,7 @@ public final class StatusReport {
         .addAllHeld(group.held())
         .setStalledMillis(group.stalled().toMillis())
         .setApplyLagMillis(group.applyLag().toMillis())
+        .setLeaderlessMillis(leaderless.apply(group.number()).toMillis())
         .addAllReleased(released.stream().map(StatusReport::releasedStatus).toList())
         .build();
   }

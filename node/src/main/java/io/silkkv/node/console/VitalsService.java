@@ -1,7 +1,6 @@
 package io.silkkv.node.console;
 
 import io.grpc.stub.StreamObserver;
-import io.silkkv.node.admin.Health;
 import io.silkkv.node.api.StatusReport;
 import io.silkkv.node.recorder.Recorder;
 import io.silkkv.node.rpc.count.CallCounters;
@@ -15,23 +14,19 @@ import java.util.function.Supplier;
 
 /** {@code silkkv.v1.Console}: tells the consoles of all nodes how this one is. Thread-safe. */
 public final class VitalsService extends ConsoleGrpc.ConsoleImplBase {
-  private static final int PROBLEMS = 5;
 
   private final CallCounters counters;
   private final StatusReport report;
-  private final Supplier<Health> health;
   private final Supplier<GetEventsResponse> events;
   private final Recorder recorder;
 
   public VitalsService(
       CallCounters counters,
       StatusReport report,
-      Supplier<Health> health,
       Supplier<GetEventsResponse> events,
       Recorder recorder) {
     this.counters = counters;
     this.report = report;
-    this.health = health;
     this.events = events;
     this.recorder = recorder;
   }
@@ -52,12 +47,7 @@ public final class VitalsService extends ConsoleGrpc.ConsoleImplBase {
             .toList();
     return Vitals.newBuilder()
         .setStatus(status)
-        .addAllProblems(
-            health.get().checks().stream()
-                .filter(check -> !check.passed())
-                .limit(PROBLEMS)
-                .map(check -> check.name() + ": " + check.detail())
-                .toList())
+        .addAllProblems(status.getProblemsList())
         .putAllCurves(recorder.curves())
         .addAllEvents(last(events.get().getEventsList(), Overview.EVENTS))
         .addAllSlowCalls(last(slowCalls, Overview.SLOW_CALLS))

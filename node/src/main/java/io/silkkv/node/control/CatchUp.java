@@ -21,13 +21,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
  * Whether the node's groups have caught up since its start: each must have applied what its leader
  * had committed a moment ago, and have all its shards. Once caught up, a group stays so unless it
  * has to fetch shards: lag is shown by metrics, and no reason to take the node out of service.
- * Learners and groups without shards do not count. One look at a time; any may check.
+ *
+ * <p>Groups without shards do not count, nor one that has long had no leader. A replica that a
+ * running node gains counts only once it has caught up, or while it fetches shards. But a node that
+ * starts also waits for its learners in groups that are short of voters, as after a lost disk:
+ * whoever takes "all are ready" for "one may stop" would else end their majority. One look at a
+ * time; any may check.
  */
 public final class CatchUp {
   /** Asks a leader how far its group is committed. */
@@ -44,6 +50,7 @@ public final class CatchUp {
   private final ShardMapHolder maps;
   private final ReplicaDirectory replicas;
   private final LeaderCommits leaders;
+  private final LongPredicate isOut;
   private final LongSupplier nanoTime;
 
   /** By group. */
@@ -57,16 +64,26 @@ public final class CatchUp {
 
   private final Set<Long> caughtUp = ConcurrentHashMap.newKeySet();
 
+  /** The groups that count after the start. */
+  private final Set<Long> expected = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean started;
+
+  /**
+   * @param isOut whether a group has long had no leader
+   */
   public CatchUp(
       String peerId,
       ShardMapHolder maps,
       ReplicaDirectory replicas,
       LeaderCommits leaders,
+      LongPredicate isOut,
       LongSupplier nanoTime) {
     this.peerId = peerId;
     this.maps = maps;
     this.replicas = replicas;
     this.leaders = leaders;
+    this.isOut = isOut;
     this.nanoTime = nanoTime;
   }
 
@@ -98,6 +115,7 @@ public final class CatchUp {
   void look() {
     targets.keySet().removeIf(number -> replicas.group(number) == null);
     caughtUp.retainAll(targets.keySet());
+    expected.removeIf(number -> !votes(maps.map(), number));
     for (Group group : replicas.groups()) {
       if (isFetching(group)) {
         caughtUp.remove(group.number());
@@ -137,6 +155,7 @@ public final class CatchUp {
       ask(group);
     } else {
       caughtUp.add(number);
+      expected.add(number);
     }
   }
 
@@ -162,18 +181,48 @@ public final class CatchUp {
     targets.put(number, new Target(index, nanoTime.getAsLong(), false));
   }
 
+  /** The node is ready for the first time. */
+  void started() {
+    ShardMap map = maps.map();
+    map.groups().stream()
+        .map(planned -> planned.number())
+        .filter(number -> votes(map, number) && !map.shardsOf(number).isEmpty())
+        .forEach(expected::add);
+    started = true;
+  }
+
   List<Health.Check> checks() {
     ShardMap map = maps.map();
     List<Health.Check> checks = new ArrayList<>();
     for (var planned : map.groups()) {
       long number = planned.number();
       List<Shard> shards = map.shardsOf(number);
-      if (votes(map, number) && !shards.isEmpty()) {
-        String name = shards.size() == 1 ? "shard " + shards.get(0).shardId() : "group " + number;
+      if (shards.isEmpty()) {
+        continue;
+      }
+      String name = shards.size() == 1 ? "shard " + shards.get(0).shardId() : "group " + number;
+      if (votes(map, number) && isOut.test(number)) {
+        checks.add(new Health.Check(name, true, "has no leader; the node serves the other groups"));
+      } else if (votes(map, number) && !isNewcomer(number)) {
         checks.add(check(name, number));
+      } else if (!started && isMissedIn(planned.replicas())) {
+        checks.add(
+            new Health.Check(name, false, "is short of voters, and this one has no vote yet"));
       }
     }
     return checks;
+  }
+
+  private boolean isNewcomer(long number) {
+    Group group = replicas.group(number);
+    return started && !expected.contains(number) && (group == null || !isFetching(group));
+  }
+
+  private boolean isMissedIn(List<ReplicaRef> members) {
+    List<ReplicaRef> learners =
+        members.stream().filter(each -> each.role() == ReplicaRef.Role.LEARNER).toList();
+    return members.size() - learners.size() < ShardMap.REPLICAS
+        && learners.stream().anyMatch(each -> each.peerId().equals(peerId) && !each.withdrawn());
   }
 
   private Health.Check check(String name, long number) {

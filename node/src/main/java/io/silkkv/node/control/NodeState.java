@@ -20,8 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * Whether the node is alive, ready and whole: one answer for gRPC, HTTP and the process.
- * Thread-safe.
+ * Whether the node can serve: the one answer behind /readyz, gRPC's health, the node's status and
+ * the console. Thread-safe.
  */
 public final class NodeState implements NodeHealth {
   private final FaultHandler faults;
@@ -61,8 +61,12 @@ public final class NodeState implements NodeHealth {
   }
 
   /** The node stops: nothing new may come here. */
-  public void stopping() {
+  void stopping() {
     stopping = true;
+  }
+
+  boolean isStopping() {
+    return stopping;
   }
 
   public Health health() {
@@ -97,9 +101,13 @@ public final class NodeState implements NodeHealth {
     return checks;
   }
 
-  @Override
   public boolean ready() {
     return health().ready();
+  }
+
+  @Override
+  public List<String> problems() {
+    return health().problems();
   }
 
   @Override

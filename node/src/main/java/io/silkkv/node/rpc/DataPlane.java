@@ -2,8 +2,6 @@ package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.admission.Overload;
@@ -118,7 +116,6 @@ public final class DataPlane implements AutoCloseable {
   private final PinnedViews views;
   private final MetaStore meta;
   private final MapWriter mapWriter;
-  private final HealthStatusManager healthService = new HealthStatusManager();
   private final ControlLoop loop;
 
   /** Its own thread: no step of the control loop may delay a deadline. */
@@ -197,9 +194,7 @@ public final class DataPlane implements AutoCloseable {
     this.services =
         List.of(
             new KvService(path, clock, views, options, channels.threads(), counters),
-            healthService.getHealthService(),
             ProtoReflectionServiceV1.newInstance());
-    tellHealth();
   }
 
   private RequestPath.Branches branches(
@@ -221,11 +216,6 @@ public final class DataPlane implements AutoCloseable {
         new ScanPath(
             limits, locator, reads, work, new ScanPages(options, nanoTime), views, forwarder),
         new TransactionPath(limits, locator, writes, steps, work, transactions, inner));
-  }
-
-  private void tellHealth() {
-    maps.onUpdate(map -> healthService.setStatus("", ServingStatus.SERVING));
-    healthService.setStatus("", maps.usable() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
   }
 
   private MapBootstrap bootstrap(
@@ -255,7 +245,7 @@ public final class DataPlane implements AutoCloseable {
     path.start(call);
   }
 
-  /** Kv, the gRPC health service that tells whether Kv serves, and reflection. */
+  /** Kv and reflection. */
   public List<BindableService> services() {
     return services;
   }
@@ -416,7 +406,6 @@ public final class DataPlane implements AutoCloseable {
   public void beginShutdown() {
     if (shuttingDown.compareAndSet(false, true)) {
       path.beginShutdown();
-      healthService.enterTerminalState();
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The fake replica has applied 29 entries. */
@@ -24,13 +25,7 @@ class CatchUpTest {
   private final FakeShard shard = new FakeShard(2);
   private OptionalLong committedAtLeader = OptionalLong.empty();
   private final FakeReplicas replicas = new FakeReplicas().add(shard.on("n1"));
-  private final CatchUp catchUp =
-      new CatchUp(
-          "n1",
-          maps,
-          replicas,
-          (group, leader) -> CompletableFuture.completedFuture(committedAtLeader),
-          () -> 0);
+  private final CatchUp catchUp = at("n1", maps);
 
   private Health.Check checkAfterALook() {
     if (catchUp.isDue()) {
@@ -88,19 +83,32 @@ class CatchUpTest {
     assertThat(checkAfterALook().detail()).isEqualTo("applied 29 of 30 log entries");
   }
 
+  private CatchUp at(String peerId, ShardMapHolder holder) {
+    return new CatchUp(
+        peerId,
+        holder,
+        replicas,
+        (group, leader) -> CompletableFuture.completedFuture(committedAtLeader),
+        group -> false,
+        () -> 0);
+  }
+
   @Test
-  void aReplicaThatIsBeingAddedDoesNotCount() {
-    maps.update(
-        Membership.add(Membership.join(map, new NodeInfo("n2", "h:4", "h:5", "h:6")), 2, "n2"));
-    assertThat(
-            new CatchUp(
-                    "n2",
-                    maps,
-                    replicas,
-                    (group, leader) -> CompletableFuture.completedFuture(committedAtLeader),
-                    () -> 0)
-                .checks())
-        .isEmpty();
+  void aLearnerCountsOnlyAtTheStartAndInAGroupThatIsShortOfVoters() {
+    NodeInfo n4 = new NodeInfo("n4", "k:1", "k:2", "k:3");
+    CatchUp learner = at("n4", maps);
+    maps.update(Membership.add(Membership.join(map, n4), 2, "n4"));
+    assertThat(learner.checks()).singleElement().matches(check -> !check.passed());
+    learner.started();
+    assertThat(learner.checks()).isEmpty();
+
+    List<NodeInfo> three =
+        Stream.of("n1", "n2", "n3")
+            .map(id -> new NodeInfo(id, id + ":1", id + ":2", id + ":3"))
+            .toList();
+    ShardMap whole = ShardMap.initial(new UUID(1, 0), three, List.of());
+    var others = new ShardMapHolder(Membership.add(Membership.join(whole, n4), 2, "n4"), true);
+    assertThat(at("n4", others).checks()).isEmpty();
   }
 
   @Test

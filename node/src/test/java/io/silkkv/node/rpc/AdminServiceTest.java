@@ -345,7 +345,7 @@ class AdminServiceTest {
 
     assertThat(services)
         .extracting(ServiceResponse::getName)
-        .contains("silkkv.v1.Kv", "silkkv.v1.Admin", "grpc.health.v1.Health");
+        .contains("silkkv.v1.Kv", "silkkv.v1.Admin");
   }
 
   private static TransferLeadershipRequest transfer(long shardId, String node) {

@@ -8,9 +8,6 @@ import static io.silkkv.node.rpc.Requests.writeCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.health.v1.HealthGrpc;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
@@ -76,31 +73,5 @@ class ShutdownTest {
     assertThat(reply.getError().getReason()).isEqualTo(Reason.SHUTTING_DOWN);
     assertThat(reply.getError().getApplied()).isEqualTo(Applied.MAYBE);
     assertThat(node.services.callsInFlight()).isZero();
-  }
-
-  @Test
-  void theHealthServiceFollows() {
-    assertThat(health()).isEqualTo(ServingStatus.SERVING);
-
-    node.services.beginShutdown();
-
-    assertThat(health()).isEqualTo(ServingStatus.NOT_SERVING);
-  }
-
-  @Test
-  void theHealthServiceSaysNotServingWithoutAMap() throws Exception {
-    try (TestCluster.Node waiting = cluster.new Node("n1", cluster.map, TestCluster.options())) {
-      assertThat(
-              HealthGrpc.newBlockingStub(waiting.client)
-                  .check(HealthCheckRequest.getDefaultInstance())
-                  .getStatus())
-          .isEqualTo(ServingStatus.NOT_SERVING);
-    }
-  }
-
-  private ServingStatus health() {
-    return HealthGrpc.newBlockingStub(node.client)
-        .check(HealthCheckRequest.getDefaultInstance())
-        .getStatus();
   }
 }

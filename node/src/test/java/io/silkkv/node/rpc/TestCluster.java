@@ -226,7 +226,14 @@ public final class TestCluster implements AutoCloseable {
               2,
               new LastBackups(services.meta(), loop));
       var status =
-          new StatusReport(facts, replicas, maps, new Health(), services, System::nanoTime);
+          new StatusReport(
+              facts,
+              replicas,
+              maps,
+              new Health(),
+              group -> Duration.ZERO,
+              services,
+              System::nanoTime);
       List<BindableService> all = new ArrayList<>(services.services());
       all.add(
           new AdminService(
@@ -270,8 +277,8 @@ public final class TestCluster implements AutoCloseable {
 
     private final class Health implements NodeHealth {
       @Override
-      public boolean ready() {
-        return true;
+      public List<String> problems() {
+        return List.of();
       }
 
       @Override

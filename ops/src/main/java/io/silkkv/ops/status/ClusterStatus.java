@@ -1,7 +1,9 @@
 package io.silkkv.ops.status;
 
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
+import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GroupStatus;
@@ -47,16 +49,35 @@ public final class ClusterStatus {
   }
 
   /**
-   * Whether all nodes are ready, all shards have a leader that commits, and no full disk refuses
-   * their writes. An empty group needs no leader.
+   * Whether all nodes are ready, all shards have a leader that commits and that their voters hear,
+   * and no full disk refuses their writes. An empty group needs no leader.
    */
   public boolean healthy() {
     return nodes.values().stream()
             .map(StatusOrFailure::status)
             .allMatch(node -> node != null && node.getReady() && node.getFault().isEmpty())
         && full().isEmpty()
+        && nodes.keySet().stream().allMatch(node -> unheardAt(node).isEmpty())
         && map.groups().stream().allMatch(group -> stalledMillis(group.number()) == 0)
         && map.all().stream().noneMatch(shard -> leader(shard.groupNumber()).isEmpty());
+  }
+
+  /** The groups that have a leader, which their voter on this node does not hear. */
+  List<Long> unheardAt(NodeInfo node) {
+    return map.groups().stream()
+        .filter(group -> group.replicas().contains(new ReplicaRef(node.nodeId(), node.peerId())))
+        .map(Group::number)
+        .filter(group -> !map.shardsOf(group).isEmpty() && !leader(group).isEmpty())
+        .filter(group -> missesLeader(members(group).get(node.nodeId())))
+        .toList();
+  }
+
+  /** A node that does not say for how long may also be in an election. */
+  private static boolean missesLeader(@Nullable GroupStatus member) {
+    return member != null
+        && (member.hasLeaderlessMillis()
+            ? member.getLeaderlessMillis() > 0
+            : member.getLeaderNodeId().isEmpty());
   }
 
   /** The nodes whose disks keep data shards from taking writes. */
@@ -90,7 +111,7 @@ public final class ClusterStatus {
     if (!status.getFault().isEmpty()) {
       return "fault: " + status.getFault();
     }
-    return status.getReady() ? "ready" : "catching up";
+    return status.getReady() ? "ready" : "not ready";
   }
 
   /** By node id. */
@@ -114,8 +135,13 @@ public final class ClusterStatus {
 
   /** For how long a group's leader has had entries and committed none; 0 if that is not long. */
   long stalledMillis(long group) {
-    GroupStatus leader = members(group).get(leader(group));
+    GroupStatus leader = atLeader(group);
     return leader == null ? 0 : leader.getStalledMillis();
+  }
+
+  /** What a group's leader says of it; null when nothing. */
+  @Nullable GroupStatus atLeader(long group) {
+    return members(group).get(leader(group));
   }
 
   /** What a shard's leader says of it; null when nothing. */
@@ -134,7 +160,7 @@ public final class ClusterStatus {
   }
 
   private long lag(long group, long committed, long applied) {
-    GroupStatus leader = members(group).get(leader(group));
+    GroupStatus leader = atLeader(group);
     return Math.max(0, (leader == null ? committed : leader.getCommittedIndex()) - applied);
   }
 

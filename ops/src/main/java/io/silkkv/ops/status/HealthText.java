@@ -2,12 +2,17 @@ package io.silkkv.ops.status;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.silkkv.router.NodeInfo;
 import io.silkkv.v1.HealthStatus;
 import io.silkkv.v1.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
-/** What {@code status} says of nodes that are slow, overloaded or cut off from others. */
+/**
+ * What {@code status} says of nodes that are not ready, slow, overloaded or cut off from others.
+ */
 final class HealthText {
   private HealthText() {}
 
@@ -27,6 +32,7 @@ final class HealthText {
               NodeStatus said = answer.status();
               HealthStatus health =
                   said == null ? HealthStatus.getDefaultInstance() : said.getHealth();
+              problems(status, node).forEach(problem -> notes.add(node.nodeId() + " " + problem));
               if (!health.getSlow().isEmpty()) {
                 notes.add(
                     node.nodeId() + " is slow and gives up its leaderships: " + health.getDetail());
@@ -42,7 +48,32 @@ final class HealthText {
     return notes;
   }
 
+  private static List<String> problems(ClusterStatus status, NodeInfo node) {
+    NodeStatus said = Objects.requireNonNull(status.nodes().get(node)).status();
+    if (said == null) {
+      return List.of();
+    }
+    List<String> lines = new ArrayList<>();
+    said.getProblemsList().forEach(problem -> lines.add("is not ready: " + problem));
+    List<Long> unheard = status.unheardAt(node);
+    if (!unheard.isEmpty()) {
+      lines.add(
+          "does not hear the leader of "
+              + (unheard.size() == 1
+                  ? "group " + unheard.get(0)
+                  : "groups " + ShardText.ids(unheard))
+              + "; check the Raft ports between it and "
+              + unheard.stream().map(status::leader).distinct().collect(Collectors.joining(", ")));
+    }
+    return lines;
+  }
+
   static void addTo(JsonObject item, NodeStatus node) {
+    if (node.getProblemsCount() > 0) {
+      JsonArray problems = new JsonArray();
+      node.getProblemsList().forEach(problems::add);
+      item.add("problems", problems);
+    }
     if (!reason(node).isEmpty()) {
       item.addProperty("slow", reason(node));
       item.addProperty("slow_detail", node.getHealth().getDetail());

@@ -7,12 +7,15 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Units;
+import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,13 +24,18 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description =
-        "Shows nodes, groups, shards, leaders, lag and levels; exit code 3 when a node or a leader"
-            + " is missing, a group commits nothing, or a full disk refuses writes.",
+        "Shows nodes, groups, shards, leaders, lag and levels; exit code 3 when a node is down, not"
+            + " ready or cut off, a leader is missing, a group commits nothing, or a full disk refuses writes.",
     mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
   private static final int DEADLINE_SECONDS = 3;
   private static final double LEAST_INTERVAL_SECONDS = 0.1;
   private static final double MOST_INTERVAL_SECONDS = 3600;
+
+  /**
+   * Between the two looks of --spare: a follower that keeps up has then applied all of the first.
+   */
+  private static final long CATCH_UP_MILLIS = 1_000;
 
   private final Console console;
 
@@ -66,6 +74,15 @@ public final class StatusCommand implements Callable<Integer> {
       description = "Number of updates of --watch (default: until it is stopped).")
   private long count;
 
+  @Option(
+      names = "--spare",
+      paramLabel = "NODE",
+      arity = "0..1",
+      description =
+          "Only ask whether this node may stop now (default: the node at the endpoint). Exit code 0"
+              + " when each of its groups keeps a majority that has caught up, else 3.")
+  private @Nullable String spare;
+
   public StatusCommand(Console console) {
     this.console = console;
   }
@@ -74,6 +91,9 @@ public final class StatusCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     Duration deadline = cluster.deadline(DEADLINE_SECONDS);
     try (AdminClient admin = cluster.admin(deadline)) {
+      if (spare != null) {
+        return spare(admin, spare);
+      }
       if (watch) {
         return watch(admin);
       }
@@ -93,6 +113,36 @@ public final class StatusCommand implements Callable<Integer> {
                   : StatusText.of(status, all, placement));
       return status.healthy() ? ExitCode.OK : ExitCode.UNAVAILABLE;
     }
+  }
+
+  private int spare(AdminClient admin, String named) throws InterruptedException {
+    if (json || watch || all) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "--spare goes with none of --json, --watch and --all");
+    }
+    if (named.isEmpty() && cluster.endpoints().size() > 1) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "--spare needs the id of a node, or only that node's --endpoint");
+    }
+    ShardMap map = admin.map().shards();
+    String id = named.isEmpty() ? admin.status(cluster.endpoints().get(0)).getNodeId() : named;
+    NodeInfo node = map.findNode(id);
+    if (node == null) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "--spare: the cluster has no node "
+              + id
+              + "; its nodes are "
+              + map.nodes().stream().map(NodeInfo::nodeId).collect(Collectors.joining(", ")));
+    }
+    ClusterStatus earlier = new ClusterStatus(map, admin.statuses(map));
+    pause(CATCH_UP_MILLIS);
+    map = admin.map().shards();
+    Sparing sparing = new Sparing(earlier, new ClusterStatus(map, admin.statuses(map)), node);
+    List<String> obstacles = sparing.obstacles();
+    console.out().println(id + (obstacles.isEmpty() ? " may stop now" : " cannot be spared now"));
+    (obstacles.isEmpty() ? sparing.outages() : obstacles).forEach(console.out()::println);
+    return obstacles.isEmpty() ? ExitCode.OK : ExitCode.UNAVAILABLE;
   }
 
   /** The first look has nothing to compare with, so rates begin with the second. */
@@ -117,10 +167,13 @@ public final class StatusCommand implements Callable<Integer> {
         console.out().print(text);
         console.out().flush();
       }
-      // Nobody counts it down: this is a pause that an interrupt ends.
-      boolean unused =
-          new CountDownLatch(1).await(Math.round(interval * 1_000), TimeUnit.MILLISECONDS);
+      pause(Math.round(interval * 1_000));
     }
     return ExitCode.OK;
+  }
+
+  private static void pause(long millis) throws InterruptedException {
+    // Nobody counts it down: this is a pause that an interrupt ends.
+    boolean unused = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
   }
 }

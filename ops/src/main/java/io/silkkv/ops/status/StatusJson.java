@@ -106,6 +106,7 @@ public final class StatusJson {
     if (member.hasApplyLagMillis()) {
       item.addProperty("lag_seconds", (double) member.getApplyLagMillis() / 1e3);
     }
+    item.addProperty("leaderless_millis", member.getLeaderlessMillis());
     item.addProperty("log_start_index", member.getLogStartIndex());
     item.add("lacking_shards", ids(ClusterStatus.lacking(member)));
     return item;

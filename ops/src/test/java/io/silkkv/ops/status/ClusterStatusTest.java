@@ -48,6 +48,7 @@ class ClusterStatusTest {
           GroupStatus.newBuilder()
               .setNumber(group.number())
               .setRole(role)
+              .setLeaderNodeId("n1")
               .setCommittedIndex(index)
               .setAppliedIndex(index)
               .setWhole(true)
@@ -101,6 +102,31 @@ class ClusterStatusTest {
             "n1 cannot reach n2");
     assertThat(StatusJson.of(status(map))).contains("timers are late", "cut_off_from");
     assertThat(status(map).healthy()).isTrue();
+  }
+
+  @Test
+  void aNodeThatIsNotReadyIsNamedWithItsCause() {
+    ShardMap map = cluster(2, 1);
+    n2.setReady(false).addProblems("contact: reaches no leader");
+
+    assertThat(status(map).healthy()).isFalse();
+    assertThat(lines(map, false)).contains("n2 is not ready: contact: reaches no leader");
+    assertThat(StatusJson.of(status(map))).contains("\"not ready\"", "reaches no leader");
+  }
+
+  @Test
+  void aVoterThatDoesNotHearALeaderIsNamedUnlessAnElectionExplainsIt() {
+    ShardMap map = cluster(2, 1);
+    n2.getGroupsBuilder(1).clearLeaderNodeId();
+    assertThat(status(map).healthy()).as("a node of 0.5.0 does not say for how long").isFalse();
+
+    n2.getGroupsBuilder(1).setLeaderlessMillis(0);
+    assertThat(status(map).healthy()).isTrue();
+
+    n2.getGroupsBuilder(1).setLeaderlessMillis(6_000);
+    assertThat(status(map).healthy()).isFalse();
+    assertThat(lines(map, false))
+        .contains("n2 does not hear the leader of group 2; check the Raft ports between it and n1");
   }
 
   @Test

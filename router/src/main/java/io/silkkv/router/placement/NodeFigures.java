@@ -5,7 +5,7 @@ package io.silkkv.router.placement;
  *
  * @param zone as it is configured; empty for none
  * @param processors 0 when unknown
- * @param ready whether its replicas have caught up since its start
+ * @param ready whether it has caught up since its start, and can serve
  * @param full whether its disk refuses writes
  * @param slow whether its disk or CPU is too slow for more work
  * @param rank as a successor of any leader

@@ -9,8 +9,8 @@ import java.util.List;
 
 /** What the request path asks and tells the node as a whole. Thread-safe; must not block. */
 public interface NodeHealth {
-  /** Whether the node's replicas have caught up since its start. */
-  boolean ready();
+  /** Why the node cannot serve, apart from a {@link #fault}; empty when it can. */
+  List<String> problems();
 
   /** The first fault of the node, for operators; empty when there is none. */
   String fault();

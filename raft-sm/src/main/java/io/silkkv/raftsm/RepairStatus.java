@@ -12,6 +12,14 @@ public record RepairStatus(Phase phase, String damage, String detail, int repair
   /** Nothing was ever damaged. */
   public static final RepairStatus HEALTHY = new RepairStatus(Phase.HEALTHY, "", "", 0);
 
+  /** What {@link #damage} says once every replica has failed to read the same keys. */
+  public static final String LOST_KEYS = "no replica can read some of its keys";
+
+  /** Whether the damage is the group's: no other replica would serve the shard better. */
+  public boolean hasLostKeys() {
+    return damage.contains(LOST_KEYS);
+  }
+
   /** Steps of a repair. */
   public enum Phase {
     HEALTHY,

@@ -78,7 +78,7 @@ final class Overview {
       return;
     }
     row.setAgeMillis(reading.age().toMillis())
-        .setStatus(withStalledGroupsOnly(vitals.getStatus()))
+        .setStatus(withAilingGroupsOnly(vitals.getStatus()))
         .addAllProblems(vitals.getProblemsList());
     vitals
         .getCurvesMap()
@@ -90,10 +90,15 @@ final class Overview {
             });
   }
 
-  private static NodeStatus withStalledGroupsOnly(NodeStatus node) {
-    List<GroupStatus> stalled =
-        node.getGroupsList().stream().filter(group -> group.getStalledMillis() > 0).toList();
-    return node.toBuilder().clearGroups().addAllGroups(stalled).build();
+  private static NodeStatus withAilingGroupsOnly(NodeStatus node) {
+    List<GroupStatus> ailing = node.getGroupsList().stream().filter(Overview::ails).toList();
+    return node.toBuilder().clearGroups().addAllGroups(ailing).build();
+  }
+
+  private static boolean ails(GroupStatus group) {
+    return group.getStalledMillis() > 0
+        || group.getLeaderlessMillis() > 0
+        || (group.getRole().equals("LEADER") && !group.getWhole());
   }
 
   /** By group. A deposed leader may not know it yet, so the highest term counts. */

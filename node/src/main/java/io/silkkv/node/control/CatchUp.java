@@ -254,7 +254,7 @@ public final class CatchUp {
     if (!group.founded() && group.number() != ShardMap.META_SHARD_ID) {
       return "waits for its leader to create the shards";
     }
-    if (group.whole()) {
+    if (group.whole() || state.repair().hasLostKeys()) {
       return "";
     }
     return "shards are still catching up"

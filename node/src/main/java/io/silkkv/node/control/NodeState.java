@@ -86,6 +86,7 @@ public final class NodeState implements NodeHealth {
     return new Health(faults.fault(), checks);
   }
 
+  /** Keys that are lost on all replicas would else take all their nodes out of service. */
   private List<Health.Check> damage() {
     List<Health.Check> checks = new ArrayList<>();
     for (Replica replica : replicas.replicas()) {
@@ -94,7 +95,7 @@ public final class NodeState implements NodeHealth {
         checks.add(
             new Health.Check(
                 "data of shard " + replica.shardId(),
-                false,
+                repair.hasLostKeys(),
                 repair.damage() + "; " + repair.phase() + " " + repair.detail()));
       }
     }

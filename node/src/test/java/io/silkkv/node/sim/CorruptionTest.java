@@ -159,6 +159,10 @@ class CorruptionTest {
         () ->
             cluster.running().stream()
                 .allMatch(up -> up.core().state().health().toString().contains("silkkv kv del")));
+    for (int second = 0; second < 30; second++) {
+      assertThat(cluster.running()).allMatch(up -> up.core().state().ready());
+      world.run(Duration.ofSeconds(1));
+    }
     assertThat(get(key(4)).getValue()).isEqualTo(values.get(key(4)));
     followAdvice();
 

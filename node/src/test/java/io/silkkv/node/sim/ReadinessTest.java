@@ -9,10 +9,13 @@ import io.grpc.MethodDescriptor;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.silkkv.router.Handovers;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.ChangeReplicasRequest;
 import io.silkkv.v1.GetNodeStatusRequest;
+import io.silkkv.v1.HandOverShardRequest;
+import io.silkkv.v1.MergeShardsRequest;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.TransferLeadershipRequest;
@@ -118,7 +121,7 @@ class ReadinessTest extends SettingsFixture {
   }
 
   @Test
-  void noNodeFlapsInATransferAMoveASplitOrAnElection() {
+  void noNodeFlapsInATransferAMoveASplitAHandoverAMergeOrAnElection() {
     startWatched(4);
     String follower = leader.name.equals("n2") ? "n3" : "n2";
     var transfer = TransferLeadershipRequest.newBuilder().setShardId(DATA);
@@ -132,6 +135,23 @@ class ReadinessTest extends SettingsFixture {
     var unusedSplit =
         ask(leaderOf(ShardMap.META_SHARD_ID), AdminGrpc.getSplitShardMethod(), split.build());
     timeUntil(() -> cluster.map().shards().size() == 2);
+
+    long right = cluster.map().shards().get(1).shardId();
+    for (long group : new long[] {Handovers.NEW_GROUP, DATA}) {
+      world.run(Duration.ofSeconds(5));
+      var handover = HandOverShardRequest.newBuilder().setShardId(right).setTargetGroup(group);
+      var unused =
+          ask(
+              leaderOf(ShardMap.META_SHARD_ID),
+              AdminGrpc.getHandOverShardMethod(),
+              handover.build());
+      world.run(Duration.ofSeconds(1));
+      timeUntil(() -> cluster.map().atRest(right));
+    }
+    var merge = MergeShardsRequest.newBuilder().setLeftShardId(DATA).setRightShardId(right);
+    var unusedMerge =
+        ask(leaderOf(ShardMap.META_SHARD_ID), AdminGrpc.getMergeShardsMethod(), merge.build());
+    timeUntil(() -> cluster.map().shards().size() == 1);
 
     SimulatedNode stopped = leaderOf(DATA);
     stopped.stop(true, LONG);

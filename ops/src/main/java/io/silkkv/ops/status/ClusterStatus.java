@@ -49,14 +49,17 @@ public final class ClusterStatus {
   }
 
   /**
-   * Whether all nodes are ready, all shards have a leader that commits and that their voters hear,
-   * and no full disk refuses their writes. An empty group needs no leader.
+   * Whether all nodes are ready, no replica is damaged, all shards have a leader that commits and
+   * that their voters hear, and no full disk refuses their writes. An empty group needs no leader.
    */
   public boolean healthy() {
     return nodes.values().stream()
             .map(StatusOrFailure::status)
             .allMatch(node -> node != null && node.getReady() && node.getFault().isEmpty())
         && full().isEmpty()
+        && replicas.values().stream()
+            .flatMap(byNode -> byNode.values().stream())
+            .allMatch(replica -> replica.getRepair().getDamage().isEmpty())
         && nodes.keySet().stream().allMatch(node -> unheardAt(node).isEmpty())
         && map.groups().stream().allMatch(group -> stalledMillis(group.number()) == 0)
         && map.all().stream().noneMatch(shard -> leader(shard.groupNumber()).isEmpty());

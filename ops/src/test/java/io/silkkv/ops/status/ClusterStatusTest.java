@@ -130,6 +130,14 @@ class ClusterStatusTest {
   }
 
   @Test
+  void damageIsNotHealthyAlsoWhereTheNodeIsReady() {
+    ShardMap map = cluster(2, 1);
+    n2.getReplicasBuilder(1).getRepairBuilder().setDamage("bad block");
+
+    assertThat(status(map).healthy()).isFalse();
+  }
+
+  @Test
   void anOverloadedNodeIsNamedWithoutChangingTheExitCode() {
     ShardMap map = cluster(2, 1);
     n1.setOverloaded(true);

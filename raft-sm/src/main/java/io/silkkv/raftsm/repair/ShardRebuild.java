@@ -3,6 +3,7 @@ package io.silkkv.raftsm.repair;
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.rebuild.KeyRange;
+import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.RosterEntry;
@@ -42,7 +43,8 @@ final class ShardRebuild {
 
   private static final String UNREADABLE = "some keys are unreadable";
   private static final String DELETE_ADVICE =
-      "no replica can read some of its keys: to give them up, run the `silkkv kv del` commands in"
+      RepairStatus.LOST_KEYS
+          + ": to give them up, run the `silkkv kv del` commands in"
           + " the shard's file lost-keys on this node, then write them again or restore them from"
           + " a backup";
   static final String RECOVER_ADVICE =

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * thread; any thread may ask for the results.
  */
 public final class LeaderContact {
-  /** How long a peer may take to answer. */
-  public static final long ANSWER_SECONDS = 2;
+  /** How long a peer may take to answer. An overloaded one is slow, but not cut off. */
+  public static final long ANSWER_SECONDS = 4;
 
   static final Duration TICK = Duration.ofMillis(200);
 
@@ -213,6 +213,12 @@ public final class LeaderContact {
     silent.removeIf(nodeId -> map.findNode(nodeId) == null);
     if (now - unheardAt < patience) {
       return "; " + unheard + " leads and answers, but is not heard on the Raft port";
+    }
+    for (NodeInfo node : map.nodes()) {
+      if (silent.contains(node.nodeId())
+          && map.groups().stream().anyMatch(group -> follows(node, group.number()))) {
+        return "; " + node.nodeId() + " leads, but gives no answer on the client port";
+      }
     }
     if (silent.isEmpty()) {
       return "; no node is known to lead";

@@ -112,7 +112,7 @@ class ReadinessTest extends SettingsFixture {
     assertThat(status.getProblemsList())
         .singleElement()
         .asString()
-        .contains("reaches no leader", how.equals("Raft port") ? "Raft port" : "no answer from n");
+        .contains("reaches no leader", how.equals("Raft port") ? "Raft port" : "no answer");
 
     world.mendLinks();
     world.run(Duration.ofSeconds(10));

@@ -14,6 +14,7 @@ import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.api.AdminService;
+import io.silkkv.node.api.HealthService;
 import io.silkkv.node.api.Meters;
 import io.silkkv.node.api.NodeFacts;
 import io.silkkv.node.api.PlacementService;
@@ -158,6 +159,7 @@ public final class NodeCore implements AutoCloseable {
   private final StatusReport status;
   private final Successors successors;
   private final LostLeads lostLeads;
+  private final HealthService grpcHealth;
   private final VitalsService vitals;
   private final DiagnosticsService diagnostics;
   private final List<BindableService> services;
@@ -234,6 +236,7 @@ public final class NodeCore implements AutoCloseable {
     listener.tell(lostLeads);
     listener.choose(successors);
     Recorder recorder = recorder();
+    grpcHealth = new HealthService(state::health);
     vitals = new VitalsService(data.counters(), status, events::recent, recorder);
     diagnostics = diagnosticsService(recorder);
     services = allServices();
@@ -433,7 +436,7 @@ public final class NodeCore implements AutoCloseable {
     all.add(relay.around(new AdminService(facts(), replicas, maps, status, data, client, loop)));
     all.add(relay.around(placementService()));
     all.addAll(List.of(health, watches, watches.historyService(), vitals, founding.service()));
-    all.add(readiness.service());
+    all.add(grpcHealth);
     all.add(relay.around(access.service()));
     all.add(relay.around(diagnostics));
     all.add(relay.around(server.transferService()));
@@ -481,7 +484,7 @@ public final class NodeCore implements AutoCloseable {
     disks.whenChanged(tasks::wakeRoom);
     // For what has changed since their first steps.
     tasks.wake();
-    readiness.start(loop);
+    readiness.start(loop, grpcHealth::look);
     var polls = new ForegroundPolls(nodeId, maps, peers::recent, data.background().foreground());
     loop.every("foreground", ForegroundPolls.PERIOD, polls::tick);
     watchHealth();
@@ -615,7 +618,8 @@ public final class NodeCore implements AutoCloseable {
   @Override
   public void close() {
     // Nobody may move a leadership here any more.
-    readiness.stopping();
+    state.stopping();
+    grpcHealth.look();
     health.close();
     Optional.ofNullable(members).ifPresent(MemberTasks::close);
     resources.freeFlushes();

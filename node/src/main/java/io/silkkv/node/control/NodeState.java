@@ -61,7 +61,7 @@ public final class NodeState implements NodeHealth {
   }
 
   /** The node stops: nothing new may come here. */
-  void stopping() {
+  public void stopping() {
     stopping = true;
   }
 

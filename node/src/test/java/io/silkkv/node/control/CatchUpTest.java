@@ -12,6 +12,7 @@ import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -109,6 +110,21 @@ class CatchUpTest {
     ShardMap whole = ShardMap.initial(new UUID(1, 0), three, List.of());
     var others = new ShardMapHolder(Membership.add(Membership.join(whole, n4), 2, "n4"), true);
     assertThat(at("n4", others).checks()).isEmpty();
+  }
+
+  @Test
+  void aRunningNodeStaysReadyWhenItsLearnerGetsAVote() {
+    CatchUp running = at("n2", maps);
+    running.started();
+    ShardMap adding =
+        Membership.add(Membership.join(map, new NodeInfo("n2", "h:4", "h:5", "h:6")), 2, "n2");
+    maps.update(Membership.settled(adding, 2, Set.of("n1", "n2")));
+
+    assertThat(running.checks()).isEmpty();
+    assertThat(at("n2", maps).checks())
+        .as("at a start")
+        .singleElement()
+        .matches(check -> !check.passed());
   }
 
   @Test

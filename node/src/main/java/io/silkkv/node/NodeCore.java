@@ -14,6 +14,7 @@ import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.admission.Foreground;
 import io.silkkv.node.api.AdminService;
+import io.silkkv.node.api.HealthService;
 import io.silkkv.node.api.Meters;
 import io.silkkv.node.api.NodeFacts;
 import io.silkkv.node.api.PlacementService;
@@ -42,6 +43,7 @@ import io.silkkv.node.control.CatchUp;
 import io.silkkv.node.control.DiskRoom;
 import io.silkkv.node.control.GracefulShutdown;
 import io.silkkv.node.control.KeptStorage;
+import io.silkkv.node.control.LeaderContact;
 import io.silkkv.node.control.MemberTasks;
 import io.silkkv.node.control.NodeListener;
 import io.silkkv.node.control.NodeState;
@@ -157,6 +159,7 @@ public final class NodeCore implements AutoCloseable {
   private final StatusReport status;
   private final Successors successors;
   private final LostLeads lostLeads;
+  private final HealthService grpcHealth;
   private final VitalsService vitals;
   private final DiagnosticsService diagnostics;
   private final List<BindableService> services;
@@ -207,12 +210,14 @@ public final class NodeCore implements AutoCloseable {
     peers = new ClusterView(client, nanoTime);
     keeper = openGroups();
 
-    var catchUp = new CatchUp(peerId, maps, replicas, CatchUp.asking(peers, maps), nanoTime);
+    LeaderContact contact = leaderContact();
+    var catchUp =
+        new CatchUp(peerId, maps, replicas, CatchUp.asking(peers, maps), contact::isOut, nanoTime);
     room =
         new DiskRoom(nodeId, disks::figures, peers::recent, maps, replicas, loop.lane(), nanoTime);
     health = closers.add("health monitor", healthMonitor());
     state = new NodeState(faults, maps, catchUp, replicas, room, disks.volumes(), health::verdict);
-    readiness = new Readiness(peerId, maps, catchUp, state);
+    readiness = new Readiness(peerId, maps, catchUp, contact, state);
     Journal journal = new Journal(events::add, platform.wallClock());
     int groups = config.get(Setting.CLUSTER_GROUPS);
     placer = new Placer(client::figures, journal, LEADERS_CALM, groups, nanoTime);
@@ -222,7 +227,7 @@ public final class NodeCore implements AutoCloseable {
     watches = closers.add("watches", watchService());
     access = closers.add("access control", accessControl(faults));
     backups = new LastBackups(data.meta(), loop);
-    status = new StatusReport(facts(), replicas, maps, state, data, nanoTime);
+    status = new StatusReport(facts(), replicas, maps, state, contact::leaderless, data, nanoTime);
     successors = new Successors(maps, peers::recent, data::warm, loop);
     LongSupplier calls = data.background().foreground()::calls;
     lostLeads =
@@ -231,7 +236,8 @@ public final class NodeCore implements AutoCloseable {
     listener.tell(lostLeads);
     listener.choose(successors);
     Recorder recorder = recorder();
-    vitals = new VitalsService(data.counters(), status, state::health, events::recent, recorder);
+    grpcHealth = new HealthService(state::health);
+    vitals = new VitalsService(data.counters(), status, events::recent, recorder);
     diagnostics = diagnosticsService(recorder);
     services = allServices();
   }
@@ -302,6 +308,16 @@ public final class NodeCore implements AutoCloseable {
     if (started != null) {
       started.refreshMap();
     }
+  }
+
+  private LeaderContact leaderContact() {
+    return new LeaderContact(
+        peerId,
+        maps,
+        replicas,
+        (node, request) -> client.shardMap(node, request, LeaderContact.ANSWER_SECONDS),
+        Duration.ofMillis(config.get(Setting.RAFT_ELECTION_TIMEOUT_MAX_MILLIS)),
+        loop);
   }
 
   private HealthMonitor healthMonitor() {
@@ -420,6 +436,7 @@ public final class NodeCore implements AutoCloseable {
     all.add(relay.around(new AdminService(facts(), replicas, maps, status, data, client, loop)));
     all.add(relay.around(placementService()));
     all.addAll(List.of(health, watches, watches.historyService(), vitals, founding.service()));
+    all.add(grpcHealth);
     all.add(relay.around(access.service()));
     all.add(relay.around(diagnostics));
     all.add(relay.around(server.transferService()));
@@ -467,7 +484,7 @@ public final class NodeCore implements AutoCloseable {
     disks.whenChanged(tasks::wakeRoom);
     // For what has changed since their first steps.
     tasks.wake();
-    readiness.start(loop);
+    readiness.start(loop, grpcHealth::look);
     var polls = new ForegroundPolls(nodeId, maps, peers::recent, data.background().foreground());
     loop.every("foreground", ForegroundPolls.PERIOD, polls::tick);
     watchHealth();
@@ -602,6 +619,7 @@ public final class NodeCore implements AutoCloseable {
   public void close() {
     // Nobody may move a leadership here any more.
     state.stopping();
+    grpcHealth.look();
     health.close();
     Optional.ofNullable(members).ifPresent(MemberTasks::close);
     resources.freeFlushes();

@@ -20,8 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * Whether the node is alive, ready and whole: one answer for gRPC, HTTP and the process.
- * Thread-safe.
+ * Whether the node can serve: the one answer behind /readyz, gRPC's health, the node's status and
+ * the console. Thread-safe.
  */
 public final class NodeState implements NodeHealth {
   private final FaultHandler faults;
@@ -65,6 +65,10 @@ public final class NodeState implements NodeHealth {
     stopping = true;
   }
 
+  boolean isStopping() {
+    return stopping;
+  }
+
   public Health health() {
     List<Health.Check> checks = new ArrayList<>();
     checks.add(new Health.Check("process", !stopping, stopping ? "stops" : "runs"));
@@ -82,6 +86,7 @@ public final class NodeState implements NodeHealth {
     return new Health(faults.fault(), checks);
   }
 
+  /** Keys that are lost on all replicas would else take all their nodes out of service. */
   private List<Health.Check> damage() {
     List<Health.Check> checks = new ArrayList<>();
     for (Replica replica : replicas.replicas()) {
@@ -90,16 +95,20 @@ public final class NodeState implements NodeHealth {
         checks.add(
             new Health.Check(
                 "data of shard " + replica.shardId(),
-                false,
+                repair.hasLostKeys(),
                 repair.damage() + "; " + repair.phase() + " " + repair.detail()));
       }
     }
     return checks;
   }
 
-  @Override
   public boolean ready() {
     return health().ready();
+  }
+
+  @Override
+  public List<String> problems() {
+    return health().problems();
   }
 
   @Override

@@ -1,13 +1,18 @@
 package io.silkkv.node.control;
 
+import io.silkkv.node.admin.Health;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ShardMapHolder;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notices when a node has caught up, and when its cluster has forgotten it. Thread-safe. */
+/**
+ * Keeps the {@link NodeState} current, and logs its changes. It also notices when the cluster has
+ * forgotten the node. Thread-safe.
+ */
 public final class Readiness {
   /** The node's own, because this line of its log is the one that scripts wait for. */
   private static final Logger LOG = LoggerFactory.getLogger("io.silkkv.node.KvNode");
@@ -16,34 +21,52 @@ public final class Readiness {
 
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> forgotten = new CompletableFuture<>();
-
   private final String peerId;
   private final ShardMapHolder maps;
   private final CatchUp catchUp;
+  private final LeaderContact contact;
   private final NodeState state;
 
-  public Readiness(String peerId, ShardMapHolder maps, CatchUp catchUp, NodeState state) {
+  /** As of the last step; confined to the loop's thread. */
+  private boolean wasReady;
+
+  public Readiness(
+      String peerId, ShardMapHolder maps, CatchUp catchUp, LeaderContact contact, NodeState state) {
     this.peerId = peerId;
     this.maps = maps;
     this.catchUp = catchUp;
+    this.contact = contact;
     this.state = state;
+    state.require("contact", "reaches a leader", contact::problem);
   }
 
-  public void start(ControlLoop loop) {
+  /**
+   * @param look gets the state's health, and tells it to those who watch
+   */
+  public void start(ControlLoop loop, Supplier<Health> look) {
     // Goes on for replicas that come later.
     loop.blocking("catch-up", PERIOD, catchUp::isDue, catchUp::look);
-    Runnable look =
-        () -> {
-          if (!ready.isDone() && state.ready() && ready.complete(null)) {
-            LOG.info("ready");
-          }
-          if (maps.map().hasForgotten(peerId)) {
-            forgotten.complete(null);
-          }
-        };
-    loop.every("readiness", PERIOD, look);
+    loop.every("leader contact", LeaderContact.TICK, contact::tick);
+    loop.every("readiness", PERIOD, () -> step(look.get()));
   }
 
+  private void step(Health health) {
+    if (health.ready() && !ready.isDone()) {
+      catchUp.started();
+      ready.complete(null);
+      LOG.info("ready");
+    } else if (health.ready() && !wasReady) {
+      LOG.info("can serve again");
+    } else if (!health.ready() && wasReady && !state.isStopping()) {
+      LOG.warn("cannot serve: {}", String.join("; ", health.problems()));
+    }
+    wasReady = health.ready();
+    if (maps.map().hasForgotten(peerId)) {
+      forgotten.complete(null);
+    }
+  }
+
+  /** Completes when the node is ready for the first time. */
   public CompletableFuture<Void> ready() {
     return ready;
   }

@@ -24,6 +24,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
@@ -37,6 +39,7 @@ public final class SimulatedServer {
   private final Disk disk;
   private final Runnable makeRoom;
   private final BackgroundJobs jobs = BackgroundJobs.manual();
+  private final Map<Lane, Long> stalledUntil = new EnumMap<>(Lane.class);
 
   /**
    * @param makeRoom frees a full disk. A thread that waits for a flush cannot wait for that here
@@ -61,9 +64,20 @@ public final class SimulatedServer {
     ScheduledExecutorService threads = host.timer("engine");
     new PeriodicTask("the heartbeat", () -> SteppedEngines.beat(resources))
         .repeat(threads, HEARTBEAT::toMillis);
-    new PeriodicTask("background jobs", () -> Stream.of(Lane.values()).forEach(jobs::runOne))
+    new PeriodicTask(
+            "background jobs",
+            () -> Stream.of(Lane.values()).filter(this::runs).forEach(jobs::runOne))
         .repeat(threads, () -> host.world().between(1, 300).toMillis());
     return resources;
+  }
+
+  /** No job of a lane runs for this long, except a flush that a thread waits for. */
+  public void stall(Lane lane, Duration time) {
+    stalledUntil.merge(lane, host.world().now() + time.toNanos(), Math::max);
+  }
+
+  private boolean runs(Lane lane) {
+    return host.world().now() >= stalledUntil.getOrDefault(lane, 0L);
   }
 
   public ReplicaServer startReplicas(

@@ -67,4 +67,15 @@ public interface FileSystem {
 
   /** Makes the names in a directory durable. */
   void syncDirectory(Path directory) throws IOException;
+
+  /**
+   * Tells of a call that reaches a file in another way, as those of a library do. Whoever watches
+   * these files for calls that hang then sees that one too. Never waits.
+   *
+   * @param operation a noun, such as "fsync"
+   * @return to be run when the call has ended
+   */
+  default Runnable announce(String operation, Path file) {
+    return () -> {};
+  }
 }

@@ -87,6 +87,11 @@ public abstract class ForwardingFileSystem implements FileSystem {
     target.syncDirectory(directory);
   }
 
+  @Override
+  public Runnable announce(String operation, Path file) {
+    return target.announce(operation, file);
+  }
+
   /** The same for a file that is read. */
   public abstract static class ForwardingReadableFile implements ReadableFile {
     private final ReadableFile file;

@@ -178,7 +178,7 @@ public final class NodeVolumes {
         logs.root().equals(data.root())
             ? first
             : watchVital(machine.mount(new IoCounters()), logs.root(), faults);
-    NodeDisks disks = spread(resources, new NodeDisks(first, logged));
+    NodeDisks disks = spread(resources, new NodeDisks(first, logged), faults);
     first.expect(() -> disks.leftForData(resources.unflushedBytes()));
     resources.keepWithin(disks::tableSpace);
     return disks;
@@ -198,7 +198,8 @@ public final class NodeVolumes {
     return watch;
   }
 
-  private NodeDisks spread(EngineResources resources, NodeDisks disks) throws IOException {
+  private NodeDisks spread(EngineResources resources, NodeDisks disks, FaultHandler faults)
+      throws IOException {
     if (directories.others().isEmpty()) {
       return disks;
     }
@@ -206,7 +207,7 @@ public final class NodeVolumes {
     boolean withLogs = logs.sharesDataVolume();
     List<Further> others = new ArrayList<>();
     for (MeasuredDirectory directory : directories.others()) {
-      others.add(watch(directory, new IoCounters(io)));
+      others.add(watch(directory, new IoCounters(io), faults));
     }
     List<TableVolume> volumes =
         machine
@@ -231,7 +232,8 @@ public final class NodeVolumes {
     return new NodeDisks(disks.data(), disks.logs(), watched);
   }
 
-  private Further watch(MeasuredDirectory directory, IoCounters counters) throws IOException {
+  private Further watch(MeasuredDirectory directory, IoCounters counters, FaultHandler faults)
+      throws IOException {
     Path path = directory.root();
     Mount system = machine.mount(counters);
     CompletableFuture<Void> death = new CompletableFuture<>();
@@ -248,7 +250,8 @@ public final class NodeVolumes {
                   LOG.error(
                       "{}; volume {} is dead, and this node goes on without it", what, path, cause);
                   death.complete(null);
-                }),
+                },
+                faults),
             platform);
     closers.add("disk watch", watch).start();
     boolean draining = config.get(Setting.NODE_DRAIN_DIRS).contains(path);

@@ -68,6 +68,7 @@ final class EventRules {
                   switch (reported.detail("reason")) {
                     case "cpu" -> Cause.LACK_OF_CPU;
                     case "network" -> Cause.NETWORK;
+                    case "writes" -> Cause.COMPACTION;
                     default -> Cause.SLOW_DISK;
                   },
                   node,

@@ -3,6 +3,7 @@ package io.silkkv.node.health;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.latency.Pauses;
+import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Platform;
@@ -50,6 +51,9 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
   /** Written by the thread. */
   private volatile DelayReport report = DelayReport.getDefaultInstance();
 
+  /** Written by the thread. */
+  private volatile String problem = "";
+
   /** Until when a neighbour wants this node's round trips; written by event loops. */
   private volatile long wantedUntil;
 
@@ -89,6 +93,11 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     this.wantedUntil = nanoTime.getAsLong();
   }
 
+  /** From its {@link #start} on, it compares which writes these replicas refuse. */
+  public void watch(ReplicaDirectory replicas) {
+    sensors.watch(replicas::replicas);
+  }
+
   /**
    * Begins to judge.
    *
@@ -109,6 +118,11 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
   /** The latest verdict. */
   public HealthStatus verdict() {
     return report.getHealth();
+  }
+
+  /** A fault of its own disks or engines that keeps this node from serving; else empty. */
+  public String problem() {
+    return problem;
   }
 
   public RoundTrips roundTrips() {
@@ -149,6 +163,7 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     followMap();
     HealthStatus before = verdict();
     report = judge.judge(now, sample, asked);
+    problem = judge.problem();
     if (Evacuation.isDue(verdict())) {
       whenUnfit.run();
     }

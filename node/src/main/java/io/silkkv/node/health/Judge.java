@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The node is an <em>outlier</em> while a delay exceeds the floor, and is over {@value
  *       #TIMES} times that of enough neighbours to form a majority without it. What its {@link
  *       OwnLoad} explains does not count.
+ *   <li>So is a node that is to blame for its {@link Refusals} of writes.
  *   <li>An outlier is <em>marked</em> slow until its {@link Probation} ends, unless a majority
  *       would then be marked. A node that has recovered leaves its mark to a new outlier.
  *   <li>A delay that arrives just after a neighbour was marked for it, and has left that neighbour,
@@ -33,7 +34,7 @@ final class Judge {
   /** The time between two calls of {@link #judge}. */
   static final Duration PERIOD = Duration.ofMillis(500);
 
-  private static final int TIMES = 4;
+  static final int TIMES = 4;
 
   /** A node that may use this many times the CPUs of another is clearly larger. */
   private static final int LARGER = 2;
@@ -50,13 +51,14 @@ final class Judge {
   /** Then the lead moves once more, in case two faults have merely coincided. */
   private static final long TOLERANCE_NANOS = TimeUnit.HOURS.toNanos(1);
 
+  private record Mark(String reason, String detail) {}
+
   private record Finding(Signal signal, Pattern pattern, int millis, int othersMillis) {
-    String detail() {
+    Mark mark() {
       String fits = pattern.isFits() ? " in fits" : "";
       String own = signal.phrase + " " + millis + " ms" + fits;
-      return othersMillis == Sample.NONE
-          ? own
-          : own + ", against " + othersMillis + " ms on other nodes";
+      String others = ", against " + othersMillis + " ms on other nodes";
+      return new Mark(signal.reason, othersMillis == Sample.NONE ? own : own + others);
     }
   }
 
@@ -71,12 +73,14 @@ final class Judge {
   private final Map<String, Neighbour> neighbours = new TreeMap<>();
   private final Map<String, Tolerance> toleratedByReason = new HashMap<>();
   private final OwnLoad load = new OwnLoad();
+  private final Refusals refusals = new Refusals();
   private final Probation slowness = new Probation();
   private final Probation stalls = new Probation();
 
   private int findingsInARow;
   private boolean suspect;
-  private @Nullable Finding mark;
+  private String problem = "";
+  private @Nullable Mark mark;
   private long markedAt;
 
   /**
@@ -111,6 +115,14 @@ final class Judge {
   }
 
   /**
+   * What keeps the node from serving, as of the last verdict: a disk call that hangs, or engines
+   * that take no writes. Empty without any, and if the other nodes fare no better.
+   */
+  String problem() {
+    return problem;
+  }
+
+  /**
    * Takes the next sample, and returns the verdict with what the neighbours need for theirs.
    *
    * @param asked whether the neighbours were asked since the last call
@@ -118,23 +130,27 @@ final class Judge {
   DelayReport judge(long now, Sample sample, boolean asked) {
     add(sample, asked);
     addReads(now, sample);
-    suspect = sample.overLimit();
-    Finding finding = floorMillis == 0 ? null : confirmed(find(now));
-    if (finding == null && sample.overLimit()) {
-      finding = overLimit(sample.diskProbe());
-    }
+    refusals.add(sample.groups(), neighbours.values().stream().map(Neighbour::report).toList());
+    suspect = sample.overLimit() || refusals.any();
+    Mark finding = findFault(now, sample);
+    boolean hangs = !sample.hang().isEmpty() && (finding != null || neighbours.isEmpty());
+    problem = hangs ? sample.hang() : refusals.stall();
     updateMark(now, finding);
+    if (mark != null && hangs) {
+      // Its file tells more than the delay that it has caused.
+      mark = new Mark(Verdicts.DISK, problem);
+    }
 
     DelayReport.Builder report = DelayReport.newBuilder();
     HealthStatus.Builder health = HealthStatus.newBuilder().setOutlier(finding != null);
     if (mark != null) {
-      health.setSlow(mark.signal().reason).setDetail(mark.detail());
+      health.setSlow(mark.reason()).setDetail(mark.detail());
       report.setSlowMillis(TimeUnit.NANOSECONDS.toMillis(now - markedAt));
     }
     if (load.isSwamped()) {
       report.addOverloaded(nodeId);
     }
-    boolean probation = slowness.holds(now) || stalls.holds(now);
+    boolean probation = slowness.holds(now) || stalls.holds(now) || refusals.last();
     for (Neighbour neighbour : neighbours.values()) {
       if (neighbour.answers()) {
         report.putRoundTrips(neighbour.nodeId, neighbour.roundTrips.peak());
@@ -151,6 +167,7 @@ final class Judge {
       }
     }
     suspect |= probation;
+    refusals.addTo(report);
     return report
         .setHealth(health.setProbation(probation))
         .setAllowedCpus(sample.load().allowedCpus())
@@ -159,6 +176,17 @@ final class Judge {
         .setDiskProbe(diskProbe.peak())
         .setTableRead(tableRead.peak())
         .build();
+  }
+
+  private @Nullable Mark findFault(long now, Sample sample) {
+    Finding delay = floorMillis == 0 ? null : confirmed(find(now));
+    if (delay == null && sample.overLimit()) {
+      delay = overLimit(sample.diskProbe());
+    }
+    if (delay != null) {
+      return delay.mark();
+    }
+    return refusals.fault().isEmpty() ? null : new Mark(Verdicts.WRITES, refusals.fault());
   }
 
   private void add(Sample sample, boolean asked) {
@@ -174,7 +202,7 @@ final class Judge {
     } else {
       logSync.add(sample.logSync(), load.ofDisk());
     }
-    boolean distant = mark != null && mark.signal() == Signal.ROUND_TRIP;
+    boolean distant = mark != null && mark.reason().equals(Verdicts.NETWORK);
     for (Neighbour neighbour : neighbours.values()) {
       neighbour.sample(asked, load.ofRoundTrips(distant));
     }
@@ -286,7 +314,7 @@ final class Judge {
         .anyMatch(theirs -> theirs != Sample.NONE && theirs <= finding.othersMillis());
   }
 
-  private void updateMark(long now, @Nullable Finding finding) {
+  private void updateMark(long now, @Nullable Mark finding) {
     if (finding != null) {
       slowness.fault(now);
     }

@@ -1,6 +1,7 @@
 package io.silkkv.node.health;
 
 import io.silkkv.node.runtime.ReadTimes;
+import java.util.Map;
 
 /**
  * What a node has measured of itself in half a second. Delays are in milliseconds.
@@ -9,9 +10,11 @@ import io.silkkv.node.runtime.ReadTimes;
  * @param pause how late it fired at most
  * @param loopLag how late the timers of its event loops fired at most
  * @param logSync duration of the log syncs that ended; {@link #NONE} without any
- * @param diskProbe duration of the last probe, or of the one under way
+ * @param diskProbe duration of the last probe, or of the one under way, or of a call that hangs
  * @param overLimit whether a volume exceeds {@code node.disk-slow-millis}
  * @param reads those of SST and blob files
+ * @param hang a disk call that holds up work, in words; empty without any
+ * @param groups whether it refuses their writes, by number
  */
 record Sample(
     int timer,
@@ -21,7 +24,9 @@ record Sample(
     int diskProbe,
     boolean overLimit,
     ReadTimes.Figures reads,
-    Load load) {
+    Load load,
+    String hang,
+    Map<Long, Refusals.State> groups) {
   static final int NONE = -1;
 
   /**

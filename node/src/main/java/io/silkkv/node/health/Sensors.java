@@ -1,8 +1,15 @@
 package io.silkkv.node.health;
 
+import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.IopsFigures;
+import io.silkkv.node.health.Refusals.Refused;
 import io.silkkv.node.runtime.ReadTimes;
 import io.silkkv.node.storage.DiskFigures;
+import io.silkkv.raftsm.replica.Replica;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
@@ -59,6 +66,8 @@ public final class Sensors {
   private final BooleanSupplier overloaded;
   private final LongSupplier loopLag;
 
+  private Supplier<Collection<Replica>> replicas = List::of;
+
   // Of the sample under way.
   private long lateNanos;
   private long latestNanos;
@@ -88,6 +97,10 @@ public final class Sensors {
     return (int) Math.min(MOST_MILLIS, TimeUnit.NANOSECONDS.toMillis(nanos));
   }
 
+  void watch(Supplier<Collection<Replica>> served) {
+    replicas = served;
+  }
+
   /** A tick of the timer was served this late. */
   void ticked(long late) {
     lateNanos += late;
@@ -104,21 +117,52 @@ public final class Sensors {
    */
   Sample sample(long nanos, boolean withMachine) {
     DiskFigures figures = disk.figures().get();
+    DiskFigures.Hang hang = figures.hang();
+    // A full disk is not probed.
+    long probeNanos = figures.full() ? 0 : figures.probeNanos();
     Sample sample =
         new Sample(
             millis(lateNanos / Math.max(1, ticks)),
             millis(latestNanos),
             millis(loopLag.getAsLong()),
             disk.syncs().takeMillis(),
-            // A full disk is not probed.
-            figures.full() ? 0 : millis(figures.probeNanos()),
+            millis(hang == null ? probeNanos : Math.max(probeNanos, hang.time().toNanos())),
             figures.slow(),
             disk.reads().apply(nanos),
-            load(nanos, withMachine));
+            load(nanos, withMachine),
+            hang == null ? "" : hang.toString(),
+            groups(figures.full()));
     lateNanos = 0;
     latestNanos = 0;
     ticks = 0;
     return sample;
+  }
+
+  /** A group fares as the worst of its shards. */
+  private Map<Long, Refusals.State> groups(boolean full) {
+    Map<Long, Refusals.State> groups = new TreeMap<>();
+    for (Replica replica : replicas.get()) {
+      groups.merge(
+          replica.group().number(),
+          new Refusals.State(replica.leads(), refused(replica, full)),
+          (one, other) -> one.refused().compareTo(other.refused()) >= 0 ? one : other);
+    }
+    return groups;
+  }
+
+  private static Refused refused(Replica replica, boolean full) {
+    try {
+      if (!replica.engine().acceptsWrites()) {
+        return Refused.ALL;
+      }
+      if (full) {
+        return Refused.THOSE_THAT_NEED_ROOM;
+      }
+      return replica.engine().nearsStall() ? Refused.SOME : Refused.NONE;
+    } catch (EngineClosedException replaced) {
+      // A repair gives up the lead by itself.
+      return Refused.NONE;
+    }
   }
 
   private Sample.Load load(long nanos, boolean withMachine) {

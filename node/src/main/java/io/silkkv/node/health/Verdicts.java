@@ -13,8 +13,11 @@ public final class Verdicts {
 
   static final String NETWORK = "network";
 
+  /** The reason of a node that refuses writes which other replicas would take. */
+  public static final String WRITES = "writes";
+
   /** All values of {@code HealthStatus.slow}. */
-  public static final List<String> REASONS = List.of("cpu", DISK, NETWORK);
+  public static final List<String> REASONS = List.of("cpu", DISK, NETWORK, WRITES);
 
   private Verdicts() {}
 

@@ -15,6 +15,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class LocalMount extends ForwardingFileSystem implements Mount {
   /** One entry per directory of the node. Finding a store reads the whole mount table. */
   private final Map<Path, FileStore> stores = new ConcurrentHashMap<>();
+
+  private final DiskCalls calls;
 
   /** Set while the node starts; null in offline tools. */
   private volatile @Nullable TableReads reads;
@@ -38,7 +41,18 @@ public final class LocalMount extends ForwardingFileSystem implements Mount {
    * @param files a {@link LocalFileSystem}, or a wrapper of one
    */
   public LocalMount(FileSystem files) {
-    super(files);
+    this(new DiskCalls(files));
+  }
+
+  private LocalMount(DiskCalls calls) {
+    super(calls);
+    this.calls = calls;
+  }
+
+  /** A node has a mount for each volume. */
+  @Override
+  public List<DiskCalls.Call> callsUnderWay(Path directory) {
+    return calls.underWay();
   }
 
   @Override
@@ -116,9 +130,14 @@ public final class LocalMount extends ForwardingFileSystem implements Mount {
   @Override
   public void append(Path file, byte[] bytes) throws IOException {
     Path directory = Objects.requireNonNull(file.getParent());
-    if (!Files.isDirectory(directory)) {
-      PrivateDirectories.createNew(directory);
+    Runnable end = announce("write", file);
+    try {
+      if (!Files.isDirectory(directory)) {
+        PrivateDirectories.createNew(directory);
+      }
+      Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    } finally {
+      end.run();
     }
-    Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 }

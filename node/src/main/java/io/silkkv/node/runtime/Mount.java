@@ -5,6 +5,7 @@ import io.silkkv.engine.io.FileSystem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,9 @@ public interface Mount extends FileSystem {
   default TableReads timeReads(LongSupplier nanoTime) {
     return new TableReads(nanoTime);
   }
+
+  /** The calls that the volume of a directory has not answered yet. Never waits for it. */
+  List<DiskCalls.Call> callsUnderWay(Path directory);
 
   boolean isDirectory(Path path);
 

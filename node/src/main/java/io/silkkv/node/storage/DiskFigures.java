@@ -1,5 +1,8 @@
 package io.silkkv.node.storage;
 
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What is known of the volume that a node's data is on.
  *
@@ -9,6 +12,7 @@ package io.silkkv.node.storage;
  * @param full whether there is no room for new data
  * @param slow whether it has been too slow for a leader
  * @param probeNanos how long the last probe took, or the one under way takes already
+ * @param hang the longest that holds up work of the node, which a probe does not; null without any
  */
 public record DiskFigures(
     long totalBytes,
@@ -16,11 +20,24 @@ public record DiskFigures(
     long reserveBytes,
     boolean full,
     boolean slow,
-    long probeNanos) {
+    long probeNanos,
+    @Nullable Hang hang) {
+  /**
+   * A disk call that has not returned for seconds.
+   *
+   * @param call the operation and its file
+   */
+  public record Hang(String call, Duration time) {
+    @Override
+    public String toString() {
+      return "the " + call + " has not returned for " + time.toSeconds() + " s";
+    }
+  }
+
   /** Before the first look. */
-  public static final DiskFigures UNKNOWN = new DiskFigures(0, 0, 0, false, false, 0);
+  public static final DiskFigures UNKNOWN = new DiskFigures(0, 0, 0, false, false, 0, null);
 
   public DiskFigures asSlow() {
-    return new DiskFigures(totalBytes, freeBytes, reserveBytes, full, true, probeNanos);
+    return new DiskFigures(totalBytes, freeBytes, reserveBytes, full, true, probeNanos, hang);
   }
 }

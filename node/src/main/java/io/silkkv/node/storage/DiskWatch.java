@@ -2,17 +2,28 @@ package io.silkkv.node.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.runtime.DiskCalls;
 import io.silkkv.node.runtime.Mount;
+import io.silkkv.node.runtime.Probation;
 import io.silkkv.node.runtime.ReadTimes;
 import io.silkkv.node.runtime.TableReads;
+import io.silkkv.node.storage.DiskFigures.Hang;
+import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Platform;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +33,13 @@ import org.slf4j.LoggerFactory;
  * and a read of an SST file take. A disk that takes no write any more ends the node, also when
  * nobody else writes: it would stand for election, lead, and find out with the first write of a
  * client. A thread of its own does it, so that a disk that hangs holds up nobody who asks.
- * Thread-safe; the lock is a leaf and not held during I/O.
+ *
+ * <p>A second thread, which never touches the disk, looks each second at the calls under way. One
+ * that stays for five looks <em>hangs</em>: it is logged, and the volume is slow. After twelve
+ * times as long the volume is dead. Time is counted in looks, so a pause of the process or its
+ * machine is no hang.
+ *
+ * <p>Thread-safe; the lock is a leaf and not held during I/O.
  */
 public final class DiskWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -49,6 +66,15 @@ public final class DiskWatch implements AutoCloseable {
   /** So many failures in a row, and the disk is dead. */
   private static final int MOST_FAILURES = 3;
 
+  /** So many late probes in a row, and the disk is slow. A pause of the process delays one. */
+  private static final int MOST_LATE_PROBES = 2;
+
+  private static final long CALLS_MILLIS = 1_000;
+  private static final long LEAST_HANG_MILLIS = 5_000;
+
+  /** A call that hangs for so many times its limit has found the volume dead. */
+  private static final int DEAD_TIMES = 12;
+
   private static final long STOP_SECONDS = 2;
 
   private final Mount files;
@@ -56,6 +82,11 @@ public final class DiskWatch implements AutoCloseable {
   private final Consequences consequences;
   private final LongSupplier nanoTime;
   private final ScheduledExecutorService thread;
+  private final ScheduledExecutorService callsThread;
+  private final long slowMillis;
+  private final long hangMillis;
+  private final AtomicBoolean dead = new AtomicBoolean();
+  private final Path probeFile;
   private final DiskProbe probe;
   private final TableReads tables;
 
@@ -75,11 +106,20 @@ public final class DiskWatch implements AutoCloseable {
   /** Since the last probe that succeeded; used by the thread alone. */
   private int failures;
 
+  /** In a row; used by the thread alone. */
+  private int lateProbes;
+
+  /** For how many milliseconds each call has been seen; used by the second thread alone. */
+  private Map<DiskCalls.Call, Long> calls = Map.of();
+
   @GuardedBy("this")
   private final FreeSpace space;
 
   @GuardedBy("this")
-  private final ProbeLimit probeLimit;
+  private final Probation slowness = new Probation();
+
+  @GuardedBy("this")
+  private @Nullable Hang hang;
 
   @GuardedBy("this")
   private DiskFigures last = DiskFigures.UNKNOWN;
@@ -96,13 +136,15 @@ public final class DiskWatch implements AutoCloseable {
    *
    * @param whenFull for the log
    * @param whenDead told once, with what failed and why
+   * @param faults told when a dead volume keeps a thread of the node, which nothing can take back
    */
-  public record Consequences(String whenFull, BiConsumer<String, Throwable> whenDead) {}
+  public record Consequences(
+      String whenFull, BiConsumer<String, Throwable> whenDead, FaultHandler faults) {}
 
   /**
    * @param directory on the volume; the probe's file goes there
    * @param reserveBytes what writes of clients must leave free; negative: see {@link FreeSpace}
-   * @param slowMillis longest time of a probe that is not slow; 0: none is
+   * @param slowMillis longest time of a probe that is not slow; 0: none is. No quicker call hangs
    * @param faults told when the disk is dead
    */
   public DiskWatch(
@@ -117,7 +159,7 @@ public final class DiskWatch implements AutoCloseable {
         directory,
         reserveBytes,
         slowMillis,
-        new Consequences("writes that need room are refused", faults::fatal),
+        new Consequences("writes that need room are refused", faults::fatal, faults),
         platform);
   }
 
@@ -133,16 +175,21 @@ public final class DiskWatch implements AutoCloseable {
     this.directory = directory;
     this.consequences = consequences;
     this.nanoTime = platform.nanoTime();
-    this.probe = new DiskProbe(files, directory.resolve(PROBE_FILE));
+    this.probeFile = directory.resolve(PROBE_FILE);
+    this.probe = new DiskProbe(files, probeFile);
     this.tables = files.timeReads(nanoTime);
     this.jitter = new SplittableRandom(nanoTime.getAsLong());
     this.space = new FreeSpace(reserveBytes);
-    this.probeLimit = new ProbeLimit(TimeUnit.MILLISECONDS.toNanos(slowMillis));
+    this.slowMillis = slowMillis;
+    this.hangMillis = Math.max(LEAST_HANG_MILLIS, slowMillis);
     this.thread = platform.timer("silkkv-disk");
+    this.callsThread = platform.timer("silkkv-disk-calls");
   }
 
   /** Looks at the free space once, and begins to look always. */
   public void start() throws IOException {
+    new PeriodicTask("looking at disk calls", this::lookAtCalls)
+        .repeat(callsThread, CALLS_MILLIS, CALLS_MILLIS);
     look();
     schedule();
   }
@@ -168,7 +215,7 @@ public final class DiskWatch implements AutoCloseable {
   }
 
   private void round() {
-    if (failures >= MOST_FAILURES) {
+    if (dead.get()) {
       return;
     }
     try {
@@ -190,19 +237,82 @@ public final class DiskWatch implements AutoCloseable {
   private void failed(Exception cause) {
     failures++;
     if (failures == MOST_FAILURES) {
-      consequences
-          .whenDead()
-          .accept(
-              "the disk of " + directory + " failed " + MOST_FAILURES + " times in a row", cause);
+      die("failed " + MOST_FAILURES + " times in a row", cause);
     } else {
       // Whoever needs the disk meets the same failure, and knows what it means there.
       LOG.warn("the disk of {} failed", directory, cause);
     }
   }
 
+  private void die(String how, Exception cause) {
+    if (dead.compareAndSet(false, true)) {
+      consequences.whenDead().accept("the disk of " + directory + " " + how, cause);
+    }
+  }
+
+  private void lookAtCalls() {
+    Map<DiskCalls.Call, Long> before = calls;
+    calls = new HashMap<>();
+    for (DiskCalls.Call call : files.callsUnderWay(directory)) {
+      calls.put(call, before.getOrDefault(call, -CALLS_MILLIS) + CALLS_MILLIS);
+    }
+    before.forEach(
+        (call, millis) -> {
+          if (millis >= hangMillis && !calls.containsKey(call)) {
+            LOG.info("the {} has returned after {} s", call, millis / 1_000);
+          }
+        });
+    List<Map.Entry<DiskCalls.Call, Long>> hanging =
+        calls.entrySet().stream()
+            .filter(call -> call.getValue() >= hangMillis)
+            .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+            .toList();
+    synchronized (this) {
+      if (!hanging.isEmpty()) {
+        slowness.fault(nanoTime.getAsLong());
+      }
+      hang =
+          hanging.stream()
+              .filter(call -> !call.getKey().file().equals(probeFile))
+              .map(call -> hangOf(call.getKey(), call.getValue()))
+              .findFirst()
+              .orElse(null);
+    }
+    hanging.forEach(call -> hangs(call.getKey(), call.getValue()));
+  }
+
+  private static Hang hangOf(DiskCalls.Call call, long millis) {
+    return new Hang(call.toString(), Duration.ofMillis(millis));
+  }
+
+  private void hangs(DiskCalls.Call call, long millis) {
+    String what = hangOf(call, millis).toString();
+    long deadMillis = DEAD_TIMES * hangMillis;
+    if (millis - CALLS_MILLIS < hangMillis) {
+      LOG.warn(
+          "{}, in thread {}; its volume counts as dead after {} s",
+          what,
+          call.thread(),
+          deadMillis / 1_000);
+    } else if (millis >= 2 * deadMillis && !call.file().equals(probeFile)) {
+      consequences.faults().fatal("a dead volume holds up work", new IOException(what));
+    } else if (millis >= deadMillis) {
+      die("does not answer: " + what, new IOException("thread " + call.thread() + " hangs"));
+    }
+  }
+
+  private Mount.Usage usage() throws IOException {
+    Runnable end = files.announce("statfs", probeFile);
+    try {
+      return files.usage(directory);
+    } finally {
+      end.run();
+    }
+  }
+
   /** Whether there is no room; not even for the probe, perhaps. */
   private boolean look() throws IOException {
-    Mount.Usage usage = files.usage(directory);
+    Mount.Usage usage = usage();
     long total = usage.totalBytes();
     long free = usage.freeBytes();
     long coming = expected.getAsLong();
@@ -212,7 +322,8 @@ public final class DiskWatch implements AutoCloseable {
       expectedBytes = coming;
       full = space.isFull(free - coming, total);
       last =
-          new DiskFigures(total, free, space.reserve(total), full, last.slow(), last.probeNanos());
+          new DiskFigures(
+              total, free, space.reserve(total), full, last.slow(), last.probeNanos(), hang);
       seen = last;
       if (full != before) {
         tell(full);
@@ -243,15 +354,18 @@ public final class DiskWatch implements AutoCloseable {
     long start = nanoTime.getAsLong();
     synchronized (this) {
       begun = start;
-      probeLimit.begins(start);
     }
     try {
       probe.run();
     } finally {
       long end = nanoTime.getAsLong();
       tables.times().diskProbed(end - start);
+      boolean late = slowMillis > 0 && end - start > TimeUnit.MILLISECONDS.toNanos(slowMillis);
+      lateProbes = late ? lateProbes + 1 : 0;
       synchronized (this) {
-        probeLimit.ends(end);
+        if (lateProbes >= MOST_LATE_PROBES) {
+          slowness.fault(end);
+        }
         begun = 0;
         last =
             new DiskFigures(
@@ -260,7 +374,8 @@ public final class DiskWatch implements AutoCloseable {
                 last.reserveBytes(),
                 last.full(),
                 last.slow(),
-                end - start);
+                end - start,
+                hang);
       }
     }
   }
@@ -294,7 +409,7 @@ public final class DiskWatch implements AutoCloseable {
   /** What is known now; never waits for the disk. */
   public synchronized DiskFigures figures() {
     long now = nanoTime.getAsLong();
-    boolean slow = probeLimit.isSlow(now);
+    boolean slow = slowness.holds(now);
     if (slow != last.slow()) {
       LOG.warn("the disk of {} is {} for leaders", directory, slow ? "too slow" : "fast enough");
     }
@@ -305,12 +420,14 @@ public final class DiskWatch implements AutoCloseable {
             last.reserveBytes(),
             last.full(),
             slow,
-            begun == 0 ? last.probeNanos() : Math.max(last.probeNanos(), now - begun));
+            begun == 0 ? last.probeNanos() : Math.max(last.probeNanos(), now - begun),
+            hang);
     return last;
   }
 
   @Override
   public void close() {
+    callsThread.shutdownNow();
     thread.shutdownNow();
     try {
       if (thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {

@@ -75,6 +75,7 @@ public record NodeDisks(DiskWatch data, DiskWatch logs, List<WatchedVolume> volu
     long reserve = sizes.reserveBytes();
     boolean slow = ofData.slow() || ofLogs.slow();
     long probeNanos = Math.max(ofData.probeNanos(), ofLogs.probeNanos());
+    DiskFigures.Hang hang = ofData.hang() != null ? ofData.hang() : ofLogs.hang();
     for (int i = 1; i < volumes.size(); i++) {
       WatchedVolume volume = volumes.get(i);
       DiskFigures more = volume.watch().figures();
@@ -83,11 +84,12 @@ public record NodeDisks(DiskWatch data, DiskWatch logs, List<WatchedVolume> volu
         free += more.freeBytes();
         reserve += more.reserveBytes();
       }
-      if (volume.slowsReads()) {
+      hang = hang != null ? hang : more.hang();
+      if (volume.slowsReads() || more.hang() != null) {
         slow = true;
         probeNanos = Math.max(probeNanos, more.probeNanos());
       }
     }
-    return new DiskFigures(total, free, reserve, sizes.full(), slow, probeNanos);
+    return new DiskFigures(total, free, reserve, sizes.full(), slow, probeNanos, hang);
   }
 }

@@ -63,7 +63,13 @@ class DiskRoomTest {
           "n1",
           () ->
               new DiskFigures(
-                  1_000 * MIB, free.get("n1") * MIB, 100 * MIB, free.get("n1") < 100, false, 0),
+                  1_000 * MIB,
+                  free.get("n1") * MIB,
+                  100 * MIB,
+                  free.get("n1") < 100,
+                  false,
+                  0,
+                  null),
           peers,
           new ShardMapHolder(map, false),
           new FakeReplicas().add(shard.on("n1")),

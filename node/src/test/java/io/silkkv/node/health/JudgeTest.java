@@ -3,6 +3,7 @@ package io.silkkv.node.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.node.health.Refusals.Refused;
 import io.silkkv.node.runtime.ReadTimes;
 import io.silkkv.v1.DelayReport;
 import io.silkkv.v1.HealthStatus;
@@ -39,6 +40,9 @@ class JudgeTest {
     Sample.Load load = Sample.Load.LIGHT;
     DelayReport report = DelayReport.getDefaultInstance();
     int zone;
+    boolean leads;
+    Refused refused = Refused.NONE;
+    String hang = "";
 
     /** How long the node's own event loops hold up a round trip, in two turns. */
     int loopMillis;
@@ -77,7 +81,9 @@ class JudgeTest {
                   probe,
                   probe > 2_000,
                   ReadTimes.Figures.NONE,
-                  load),
+                  load,
+                  hang,
+                  Map.of(1L, new Refusals.State(leads, refused))),
               true);
     }
 
@@ -333,6 +339,87 @@ class JudgeTest {
     a.unreachable.addAll(List.of(b.id, c.id));
     suffer(a, "disk", 5_000, 3);
     assertThat(marked()).containsExactly(a.id);
+  }
+
+  private void refuse(Node leader, Refused refused, double seconds) {
+    for (Node node : nodes) {
+      node.leads = node.equals(leader);
+      node.refused = node.leads ? refused : Refused.NONE;
+    }
+    run(seconds);
+  }
+
+  @Test
+  void aLeaderThatAloneRefusesForSecondsIsMarkedUntilItWouldTakeWritesAgain() {
+    refuse(a, Refused.SOME, 2.5);
+    assertThat(everMarked).isEmpty();
+    run(0.5);
+    assertThat(a.health().getSlow()).isEqualTo("writes");
+    assertThat(a.judge.problem()).isEmpty();
+
+    a.leads = false;
+    run(100);
+    assertThat(marked()).containsExactly(a.id);
+    a.refused = Refused.NONE;
+    run(32);
+    assertThat(marked()).isEmpty();
+  }
+
+  @Test
+  void briefRefusalsMarkNobody() {
+    for (int i = 0; i < 50; i++) {
+      refuse(a, Refused.ALL, 2);
+      refuse(a, Refused.NONE, 2);
+    }
+    assertThat(everMarked).isEmpty();
+  }
+
+  @Test
+  void refusalsOfAllReplicasMarkNobody() {
+    a.leads = true;
+    for (Refused refused : Refused.values()) {
+      nodes.forEach(node -> node.refused = refused);
+      run(60);
+      assertThat(nodes).noneMatch(node -> node.health().getOutlier());
+      assertThat(nodes).allMatch(node -> node.judge.problem().isEmpty());
+    }
+    assertThat(everMarked).isEmpty();
+  }
+
+  @Test
+  void refusalsThatFollowTheLeadMoveItOnceUnlessTheyAreTotal() {
+    refuse(a, Refused.SOME, 4);
+    refuse(b, Refused.SOME, 1_800);
+    assertThat(everMarked).containsExactly(a.id);
+    assertThat(b.health().getOutlier()).isFalse();
+
+    refuse(b, Refused.ALL, 10);
+    assertThat(marked()).containsExactly(b.id);
+    assertThat(b.judge.problem()).contains("flushes or compactions are behind");
+  }
+
+  @Test
+  void aFollowerThatIsBehindGetsNoLeadButNoMarkEither() {
+    a.leads = true;
+    b.refused = Refused.SOME;
+    run(60);
+    assertThat(b.health().getProbation()).isTrue();
+    assertThat(everMarked).isEmpty();
+  }
+
+  @Test
+  void aHangingCallIsAProblemUnlessAllNodesHaveOne() {
+    for (Node node : nodes) {
+      node.hang = "the fsync of 7.sst";
+      node.delays.put("probe", 5_000);
+    }
+    run(20);
+    assertThat(nodes).allMatch(node -> node.judge.problem().isEmpty());
+
+    b.hang = "";
+    b.delays.clear();
+    run(4);
+    assertThat(a.judge.problem()).isEqualTo("the fsync of 7.sst");
   }
 
   @Test

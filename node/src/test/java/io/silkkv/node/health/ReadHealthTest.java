@@ -8,6 +8,7 @@ import io.silkkv.v1.DelayReport;
 import io.silkkv.v1.HealthStatus;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -117,7 +118,8 @@ class ReadHealthTest {
       nodes.forEach(other -> judge.heard(other.id, other.report, 1));
       ReadTimes.Figures reads = times.take(Judge.PERIOD.toNanos());
       var load = new Sample.Load(loaded, false, false, false, 0, 1);
-      var sample = new Sample(0, 0, 0, 2, Sensors.millis(diskProbeNanos), false, reads, load);
+      var sample =
+          new Sample(0, 0, 0, 2, Sensors.millis(diskProbeNanos), false, reads, load, "", Map.of());
       report = judge.judge(now, sample, true);
 
       if (isMarked()) {

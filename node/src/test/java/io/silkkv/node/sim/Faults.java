@@ -1,6 +1,7 @@
 package io.silkkv.node.sim;
 
 import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
@@ -58,7 +59,9 @@ final class Faults {
     IO_ERROR,
     DEAD_VOLUME,
     ONLY_SMALL_MESSAGES,
-    SLOW_DISKS
+    SLOW_DISKS,
+    STALLED_JOBS,
+    HANGING_CALL
   }
 
   Faults(SimulatedCluster cluster, List<Key> keys, List<Kind> allowed) {
@@ -101,6 +104,8 @@ final class Faults {
       case DEAD_VOLUME -> victim.failVolume(anyVolume(), time);
       case STALLED_DISK -> victim.running().ifPresent(up -> up.host().stallLogs(time));
       case SLOW_DISKS -> Stream.of(victim, anyNode).forEach(node -> slowDisk(node, time));
+      case STALLED_JOBS -> victim.stallJobs(world.any(List.of(Lane.FLUSH, Lane.L0)), time);
+      case HANGING_CALL -> victim.hang(anyVolume().resolve("hangs.sst"), time.multipliedBy(4));
       case LOST_DISK ->
           ifSafe(() -> world.note("lost: " + victim.swap(victim.blankDisk()).label()));
       case RETURNING_DISKS ->

@@ -2,13 +2,13 @@ package io.silkkv.node.sim;
 
 import com.google.common.base.Throwables;
 import io.silkkv.engine.io.AtomicFile;
-import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.ForwardingFileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.io.WritableFile;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.node.runtime.DiskCalls;
 import io.silkkv.node.runtime.Mount;
 import io.silkkv.raftsm.sim.DiskLatency;
 import io.silkkv.raftsm.sim.Host;
@@ -36,6 +36,7 @@ final class SimulatedMount extends ForwardingFileSystem implements Mount {
 
   private static final long TOTAL_BYTES = 8L << 30;
 
+  private final DiskCalls calls;
   private final World world;
   private final DiskLatency latency;
   private final MemFileSystem disk;
@@ -47,8 +48,9 @@ final class SimulatedMount extends ForwardingFileSystem implements Mount {
    * @param faulty the disk with its faults
    * @param quotas what other programs leave of each volume that they have filled; a live view
    */
-  SimulatedMount(Host host, FileSystem faulty, MemFileSystem disk, Map<Path, Long> quotas) {
+  SimulatedMount(Host host, DiskCalls faulty, MemFileSystem disk, Map<Path, Long> quotas) {
     super(faulty);
+    this.calls = faulty;
     this.world = host.world();
     this.latency = host.disk();
     this.disk = disk;
@@ -78,6 +80,13 @@ final class SimulatedMount extends ForwardingFileSystem implements Mount {
   @Override
   public Usage usage(Path directory) {
     return new Usage(TOTAL_BYTES, freeBytes(directory));
+  }
+
+  @Override
+  public List<DiskCalls.Call> callsUnderWay(Path directory) {
+    return calls.underWay().stream()
+        .filter(call -> call.file().startsWith(device(directory)))
+        .toList();
   }
 
   @Override

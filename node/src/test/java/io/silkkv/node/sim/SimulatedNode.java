@@ -6,6 +6,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
@@ -16,6 +17,7 @@ import io.silkkv.node.boot.StartSteps;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.founding.Lobby;
+import io.silkkv.node.runtime.DiskCalls;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.transport.CallContexts;
@@ -45,6 +47,9 @@ final class SimulatedNode {
 
   /** Free bytes with which a node refuses its clients, while logs and flushes go on. */
   static final long IN_RESERVE = 100 << 20;
+
+  /** A disk call that returns sooner must end no node, whatever its clock. */
+  private static final Duration HARMLESS_HANG = Duration.ofSeconds(55);
 
   /** What runs in a process that has started. */
   record Running(Host host, NodeCore core) {
@@ -79,6 +84,7 @@ final class SimulatedNode {
   private Disk disk;
   private @Nullable Host host;
   private @Nullable FaultInjectingFileSystem files;
+  private @Nullable SimulatedServer server;
   private @Nullable Running running;
 
   private @Nullable Lobby waiting;
@@ -299,6 +305,25 @@ final class SimulatedNode {
     running().ifPresent(process -> process.host().setWallClock(wallOffset));
   }
 
+  /** The flushes or compactions of the present process stand still. */
+  void stallJobs(Lane lane, Duration time) {
+    running().ifPresent(up -> server.stall(lane, time));
+  }
+
+  /**
+   * The fsync of a flush does not return for a time. A task cannot stop halfway, so the call is
+   * only announced, and no other flush runs meanwhile.
+   */
+  void hang(Path file, Duration time) {
+    running()
+        .ifPresent(
+            up -> {
+              world.after(time, up.core().volumes().data().mount().announce("fsync", file));
+              server.stall(Lane.FLUSH, time);
+              diskFailed |= time.compareTo(HARMLESS_HANG) > 0;
+            });
+  }
+
   /** Sets the latency of the disk for the present process. */
   void diskTakes(Duration perRead, Duration perSync) {
     running().ifPresent(up -> up.host().disk().set(perRead, perSync));
@@ -341,8 +366,8 @@ final class SimulatedNode {
   }
 
   private void boot(Host process, Disk mounted, FileSystem faulty, NodeConfig config) {
-    var mount = new SimulatedMount(process, faulty, mounted.files(), quotas);
-    var server = new SimulatedServer(process, mounted, this::makeRoom);
+    var mount = new SimulatedMount(process, new DiskCalls(faulty), mounted.files(), quotas);
+    server = new SimulatedServer(process, mounted, this::makeRoom);
     var machine = new SimulatedMachine(process, mount, cluster.ports, server);
     FaultHandler[] faults = new FaultHandler[1];
     faults[0] = new FaultHandler(code -> stopsItself(process, mount, faults[0].fault()));

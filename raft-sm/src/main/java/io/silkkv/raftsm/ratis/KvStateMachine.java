@@ -291,6 +291,7 @@ public final class KvStateMachine extends BaseStateMachine {
   public void logIsOpen(RaftServer.Division division, LogBudget budget) {
     RaftLog log = division.getRaftLog();
     openLog = log;
+    LogCalls.announce(division, files);
     segments = new SegmentSize(log);
     cached = new CachedEntries(division);
     TermIndex first = log.getTermIndex(log.getStartIndex());

@@ -122,6 +122,7 @@ class ChaosIT {
         dir,
         "change",
         "transfers",
+        "refusing-leader",
         "replicas",
         "splits",
         "merges",

@@ -23,7 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 class ChaosMachineIT {
   private static final long DISK_BYTES = 512L << 20;
   private static final List<String> NEMESES =
-      List.of("power-cut", "dead-disk", "full-disk", "filled-disk", "returning-volumes", "clock");
+      List.of(
+          "power-cut",
+          "dead-disk",
+          "hung-disk",
+          "full-disk",
+          "filled-disk",
+          "returning-volumes",
+          "clock");
 
   private final long seed = Seeded.ofThisRun();
   private final int seconds = Integer.getInteger("silkkv.chaos.seconds", 15);

@@ -119,10 +119,15 @@ public final class LogEndMarker implements AutoCloseable {
     ByteBuffer fields = ByteBuffer.wrap(bytes);
     fields.put(VERSION).putInt(peer).putLong(next.term()).putLong(next.index());
     fields.putInt(crc(bytes, CHECKED_BYTES));
-    to.seek(0);
-    to.write(bytes);
-    if (sync) {
-      to.getFD().sync();
+    Runnable written = files.announce("write", path);
+    try {
+      to.seek(0);
+      to.write(bytes);
+      if (sync) {
+        to.getFD().sync();
+      }
+    } finally {
+      written.run();
     }
     end = next;
   }

@@ -38,11 +38,18 @@ final class CountingRegistry implements RatisMetricRegistry {
     private final LongAdder nanos = new LongAdder();
     private final LongAccumulator longest = new LongAccumulator(Math::max, 0);
 
+    /** See {@link RaftMetrics#accompany}. */
+    private volatile Supplier<Runnable> companion = () -> () -> {};
+
     @Override
     @SuppressForbidden(reason = "the library creates its registries and offers no clock")
     public Context time() {
       long start = System.nanoTime();
-      return () -> stopped(System.nanoTime() - start);
+      Runnable end = companion.get();
+      return () -> {
+        end.run();
+        return stopped(System.nanoTime() - start);
+      };
     }
 
     private long stopped(long elapsed) {
@@ -65,6 +72,10 @@ final class CountingRegistry implements RatisMetricRegistry {
   @Override
   public Timekeeper timer(String name) {
     return timers.computeIfAbsent(name, n -> new Timer());
+  }
+
+  void accompany(String timer, Supplier<Runnable> companion) {
+    timers.computeIfAbsent(timer, n -> new Timer()).companion = companion;
   }
 
   @Override

@@ -2,8 +2,10 @@ package io.silkkv.raftsm.ratis.metrics;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.RatisMetricRegistry;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 
 /** Reads the Raft library's figures of this process. */
 public final class RaftMetrics {
@@ -41,5 +43,20 @@ public final class RaftMetrics {
       }
     }
     return samples;
+  }
+
+  /**
+   * Runs something whenever a timer of an open log starts, and its result when that timer stops.
+   * Both run on the thread that does the work, and must not wait.
+   */
+  public static void accompany(
+      RaftGroupMemberId member, String timer, Supplier<Runnable> companion) {
+    for (RatisMetricRegistry registry : MetricRegistries.global().getMetricRegistries()) {
+      if (registry instanceof CountingRegistry counting
+          && counting.getMetricRegistryInfo().getMetricsComponentName().equals("log_worker")
+          && counting.getMetricRegistryInfo().getPrefix().equals(member.toString())) {
+        counting.accompany(timer, companion);
+      }
+    }
   }
 }

@@ -22,6 +22,9 @@ final class DiskFaults {
    */
   private static final Duration LONGEST_LIFE = Duration.ofSeconds(60);
 
+  /** A node gives a call a minute, and counts no time in which it does not run. */
+  private static final Duration LONGEST_HANG = Duration.ofMinutes(3);
+
   private static final long LOOK_MILLIS = 50;
 
   private DiskFaults() {}
@@ -56,6 +59,50 @@ final class DiskFaults {
   static void stalled(Scene scene) throws IOException, InterruptedException {
     String victim = scene.victim();
     slowed(scene, victim, "stands still", () -> disks(scene).stall(victim));
+  }
+
+  /**
+   * Calls do not return until the node has logged one of them, or every other time until it has
+   * found its disk dead.
+   */
+  static void hung(Scene scene) throws IOException, InterruptedException {
+    String victim = scene.victim();
+    boolean forGood = scene.random().nextBoolean();
+    scene.with(
+        List.of(victim),
+        () -> {
+          try {
+            if (hangUntil(scene, victim, forGood ? "does not answer: the " : "counts as dead after")
+                && forGood) {
+              // Only now can its threads leave the kernel.
+              endsItself(scene, victim);
+            }
+          } finally {
+            scene.revive(List.of(victim));
+          }
+        });
+  }
+
+  /** It is a finding, and false, if the node does not log these words. */
+  private static boolean hangUntil(Scene scene, String victim, String words)
+      throws IOException, InterruptedException {
+    int before = scene.cluster().logged(victim, words).size();
+    long began = scene.now();
+    try {
+      disks(scene).stall(victim);
+      while (scene.cluster().logged(victim, words).size() == before) {
+        if (scene.now() - began > LONGEST_HANG.toNanos()) {
+          scene.crew().finding("the disk calls of " + victim + " hang, and it does not say so");
+          return false;
+        }
+        Scene.sleep(Duration.ofSeconds(1).toNanos());
+      }
+      long seconds = Duration.ofNanos(scene.now() - began).toSeconds();
+      scene.note("the disk calls of " + victim + " hung for " + seconds + " s");
+      return true;
+    } finally {
+      disks(scene).restoreSpeed(victim);
+    }
   }
 
   static void slow(Scene scene) throws IOException, InterruptedException {

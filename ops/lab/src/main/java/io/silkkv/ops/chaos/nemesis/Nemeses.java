@@ -88,6 +88,11 @@ public final class Nemeses {
         Nemeses::hasDelays);
     add("transfers", "leaders move all the time", AdminFaults::transfers, c -> true);
     add("flushes", "memtables are flushed all the time", AdminFaults::flushes, c -> true);
+    add(
+        "refusing-leader",
+        "only a leader's compactions fall behind, so it refuses writes",
+        EngineFaults::refusingLeader,
+        c -> true);
     add("replicas", "replicas come, go and move", AdminFaults::replicas, c -> true);
     add(
         "releases",
@@ -151,6 +156,11 @@ public final class Nemeses {
     add("slow-cpu", "a node has little processor time", LimitFaults::cpu, Nemeses::hasLimits);
     add("slow-disk", "a node's disk is slow", DiskFaults::slow, Nemeses::hasDisks);
     add("stalled-disk", "a node's disk stands still", DiskFaults::stalled, Nemeses::hasDisks);
+    add(
+        "hung-disk",
+        "a node's disk calls hang, at times until it ends itself",
+        DiskFaults::hung,
+        Nemeses::hasDisks);
     add(
         "little-memory",
         "a node starts again with little memory",

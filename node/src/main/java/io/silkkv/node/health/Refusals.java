@@ -18,9 +18,9 @@ import java.util.function.Predicate;
  * <ul>
  *   <li>if it has refused all writes for ten seconds, and one replica is better;
  *   <li>if it leads with a full disk, and one replica is better;
- *   <li>if it leads, has refused some writes for three seconds, and all replicas are better. Not if
- *       one of them did the same as leader within the last hour: a leader has the most work, so
- *       such refusals follow the lead.
+ *   <li>if it leads, has refused some writes for three seconds or for half of the last ten, and all
+ *       replicas are better. Not if one of them did the same as leader within the last hour: a
+ *       leader has the most work, so such refusals follow the lead.
  * </ul>
  *
  * The blame outlasts the lead. Pure: time is counted in samples. Not thread-safe.
@@ -66,7 +66,7 @@ final class Refusals {
     }
 
     boolean lasts() {
-      return count(refusing, NEWEST) >= LASTING;
+      return count(refusing, NEWEST) >= LASTING || 2 * count(refusing, WINDOW) >= WINDOW;
     }
 
     boolean isFull() {

@@ -361,7 +361,7 @@ class JudgeTest {
     run(100);
     assertThat(marked()).containsExactly(a.id);
     a.refused = Refused.NONE;
-    run(32);
+    run(36);
     assertThat(marked()).isEmpty();
   }
 
@@ -369,9 +369,18 @@ class JudgeTest {
   void briefRefusalsMarkNobody() {
     for (int i = 0; i < 50; i++) {
       refuse(a, Refused.ALL, 2);
-      refuse(a, Refused.NONE, 2);
+      refuse(a, Refused.NONE, 3);
     }
     assertThat(everMarked).isEmpty();
+  }
+
+  @Test
+  void briefRefusalsForHalfOfTheTimeDo() {
+    for (int i = 0; i < 5; i++) {
+      refuse(a, Refused.ALL, 1);
+      refuse(a, Refused.NONE, 1);
+    }
+    assertThat(marked()).containsExactly(a.id);
   }
 
   @Test

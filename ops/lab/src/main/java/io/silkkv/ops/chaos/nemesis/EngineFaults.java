@@ -4,8 +4,6 @@ import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.v1.EngineOptionStatus;
-import io.silkkv.v1.LevelStatus;
-import io.silkkv.v1.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,17 +12,30 @@ import java.util.stream.Collectors;
 
 /** Engines that fall behind on one node, while its disk is sound. */
 final class EngineFaults {
-  /** Writes are refused from 13 files on level 0, and no compaction is due before 17. */
-  private static final Map<String, String> LAZY =
-      Map.of("l0-compaction-trigger", "17", "l0-stop-writes", "18");
+  /** Each write is flushed, each flush is compacted into tiny files, and writes wait for both. */
+  private static final Map<String, String> SLOW =
+      Map.of(
+          "memtable-bytes",
+          "1KiB",
+          "max-waiting-memtables",
+          "1",
+          "l0-compaction-trigger",
+          "1",
+          "l0-stop-writes",
+          "2",
+          "block-bytes",
+          "64",
+          "target-file-bytes",
+          "1KiB",
+          "manifest-roll-bytes",
+          "1KiB");
 
-  private static final int FILES = 16;
   private static final Duration LONGEST = Duration.ofSeconds(30);
-  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration LOOK = Duration.ofMillis(250);
 
   private EngineFaults() {}
 
-  /** A leader's level 0 is filled until it refuses writes, which its followers would take. */
+  /** A leader gets options with which it refuses writes that its followers would take. */
   static void refusingLeader(Scene scene) throws IOException, InterruptedException {
     String victim = scene.leader();
     scene.with(
@@ -44,40 +55,24 @@ final class EngineFaults {
     String address = scene.cluster().adminAddress(victim);
     Map<String, String> before =
         admin.changeEngineOptions(address, Map.of()).stream()
-            .filter(option -> LAZY.containsKey(option.getName()))
+            .filter(option -> SLOW.containsKey(option.getName()))
             .collect(Collectors.toMap(EngineOptionStatus::getName, EngineOptionStatus::getValue));
     try {
-      var unused = admin.changeEngineOptions(address, LAZY);
+      var unused = admin.changeEngineOptions(address, SLOW);
       scene.note("the compactions of " + victim + " fall behind");
       long end = scene.now() + LONGEST.toNanos();
-      NodeStatus status = admin.status(address);
-      while (leads(status) && scene.now() - end < 0) {
-        if (mostFiles(status) < FILES) {
-          admin.flush(address);
-        }
+      while (leads(admin, address) && scene.now() - end < 0) {
         Scene.sleep(LOOK.toNanos());
-        status = admin.status(address);
       }
       // It is right to stay if the other replicas have fared no better.
-      scene.note(leads(status) ? "it kept a lead" : "it gave up its leads");
+      scene.note(leads(admin, address) ? "it kept a lead" : "it gave up its leads");
       scene.hold(1_000, 5_000);
     } finally {
       var unused = admin.changeEngineOptions(address, before);
     }
   }
 
-  private static boolean leads(NodeStatus node) {
-    return node.getGroupsList().stream().anyMatch(group -> group.getRole().equals("LEADER"));
-  }
-
-  /** On level 0 of any shard that it leads. */
-  private static int mostFiles(NodeStatus node) {
-    return node.getReplicasList().stream()
-        .filter(replica -> replica.getRole().equals("LEADER"))
-        .flatMap(replica -> replica.getLevelsList().stream())
-        .filter(level -> level.getLevel() == 0)
-        .mapToInt(LevelStatus::getFiles)
-        .max()
-        .orElse(0);
+  private static boolean leads(AdminClient admin, String address) {
+    return admin.groups(address).stream().anyMatch(group -> group.getRole().equals("LEADER"));
   }
 }

@@ -5,7 +5,6 @@ import io.silkkv.v1.RefusalReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -60,8 +59,8 @@ final class Refusals {
 
     void add(State next) {
       state = next;
-      refusing = refusing << 1 | (next.refused != Refused.NONE ? 1 : 0);
-      stalled = stalled << 1 | (next.refused == Refused.ALL ? 1 : 0);
+      refusing = (refusing << 1) | (next.refused != Refused.NONE ? 1 : 0);
+      stalled = (stalled << 1) | (next.refused == Refused.ALL ? 1 : 0);
       remembered = next.leads && lasts() && !isFull() ? MEMORY : Math.max(0, remembered - 1);
     }
 
@@ -126,8 +125,8 @@ final class Refusals {
           history.blamed =
               history.isOwnFault(
                   neighbours.stream()
-                      .map(report -> report.getRefusalsMap().get(group))
-                      .filter(Objects::nonNull)
+                      .filter(report -> report.containsRefusals(group))
+                      .map(report -> report.getRefusalsOrThrow(group))
                       .toList());
         });
   }

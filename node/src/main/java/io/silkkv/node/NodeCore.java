@@ -520,6 +520,8 @@ public final class NodeCore implements AutoCloseable {
             evacuation::step);
     loop.blocking("lost leads", Duration.ofSeconds(1), lostLeads::isDue, lostLeads::step);
     listener.tellAbdications(health::abdicated);
+    health.watch(replicas);
+    state.require("disks and engines", "keep up", health::problem);
     health.start(
         data.background().foreground()::calls, steps::wake, data.counters().waits().pauses());
   }

@@ -55,7 +55,7 @@ public final class DiskCalls extends ForwardingFileSystem {
     }
   }
 
-  private interface Question<T extends @Nullable Object> {
+  private interface Question<T> {
     T ask() throws IOException;
   }
 
@@ -82,7 +82,7 @@ public final class DiskCalls extends ForwardingFileSystem {
     return () -> underWay.remove(call);
   }
 
-  private <T extends @Nullable Object> T ask(String operation, Path file, Question<T> question)
+  private <T> T ask(String operation, Path file, Question<T> question)
       throws IOException {
     Runnable end = announce(operation, file);
     try {
@@ -153,7 +153,12 @@ public final class DiskCalls extends ForwardingFileSystem {
 
   @Override
   public @Nullable Object identity(Path file) throws IOException {
-    return this.<@Nullable Object>ask("stat", file, () -> super.identity(file));
+    Runnable end = announce("stat", file);
+    try {
+      return super.identity(file);
+    } finally {
+      end.run();
+    }
   }
 
   @Override

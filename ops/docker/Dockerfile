@@ -30,7 +30,7 @@ COPY --from=build /src/ops/target/dist/lab /opt/silkkv/lab
 # Nodes start sooner from an archive of their classes, which fits this image's Java only; they start
 # without it too. Before the settings below, which are not for the node that makes it.
 RUN /opt/silkkv/bin/silkkv archive || true
-COPY --from=build /src/ops/docker/entrypoint /opt/silkkv/bin/
+COPY --from=build /src/ops/docker/entrypoint /src/ops/docker/silkkv-pod /opt/silkkv/bin/
 COPY --from=build --chown=7400:7400 /src/ops/docker/node.yaml /etc/silkkv/node.yaml
 # By this copy, the entry point knows whether another configuration is mounted.
 COPY --from=build --chown=7400:7400 /src/ops/docker/node.yaml /opt/silkkv/single-node.yaml

@@ -1,4 +1,5 @@
-# Drains take one node at a time: with two of three away no write is acknowledged.
+# Drains take one node at a time: with two of three away no write is acknowledged. The
+# evicted pod then waits in its preStop hook until the cluster can spare it.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

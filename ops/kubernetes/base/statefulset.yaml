@@ -6,8 +6,7 @@ metadata:
     app.kubernetes.io/name: silkkv
 spec:
   serviceName: silkkv-nodes
-  # At least the three founders of node.yaml. Further pods join by themselves. An apply returns to
-  # this number, so raise it here after a kubectl scale.
+  # At least the three founders of node.yaml. Further pods join by themselves.
   replicas: 3
   # All at once: no founder is ready before all three are there.
   podManagementPolicy: Parallel
@@ -29,9 +28,10 @@ spec:
     spec:
       # Their variables would begin with SILKKV_, and the node would warn of them.
       enableServiceLinks: false
-      automountServiceAccountToken: false
-      # Moving leaders away and flushing, node.shutdown-millis, and time to close files.
-      terminationGracePeriodSeconds: 60
+      serviceAccountName: silkkv
+      # How long an evicted pod may wait until the cluster can spare it. The stop itself takes
+      # node.shutdown-millis at most.
+      terminationGracePeriodSeconds: 3600
       securityContext:
         runAsNonRoot: true
         runAsUser: 7400
@@ -67,6 +67,13 @@ spec:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
+            # Empty before Kubernetes 1.35. Then the image's entry point asks for the machine's.
+            - name: SILKKV_NODE_ZONE
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
+            - name: POD_MACHINE
+              valueFrom:
+                fieldRef: {fieldPath: spec.nodeName}
             # With it, a pod that node.yaml does not list joins through those that it does.
             - name: SILKKV_NODE_ADDRESS
               value: $(SILKKV_NODE_ID).silkkv-nodes.$(POD_NAMESPACE).svc:7400
@@ -95,16 +102,21 @@ spec:
             timeoutSeconds: 2
             periodSeconds: 2
             failureThreshold: 60
+            terminationGracePeriodSeconds: 60
           # Fails on a fault that the node cannot get over; a node that waits for others is alive.
           livenessProbe:
             exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /livez]}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 60
           readinessProbe:
             exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /readyz]}
             periodSeconds: 5
             timeoutSeconds: 3
+          lifecycle:
+            preStop:
+              exec: {command: [/opt/silkkv/bin/silkkv-pod, pre-stop]}
           resources:
             # The launcher gives Java what fits into the limit. No limit of processors: being held
             # back for a part of each period is what makes tails long.

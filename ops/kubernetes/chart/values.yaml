@@ -12,7 +12,8 @@ image:
 cluster:
   # A UUID. Empty: the founding draws it.
   id: ""
-  # The first three pods found a cluster if all their volumes are empty. Otherwise an empty pod joins it.
+  # Whether the first three pods found a cluster if all their volumes are empty. Either way, a pod
+  # on an empty volume joins the cluster that it finds.
   bootstrap: true
   shards: 4
   # Keys that are equal up to their second / stay in one shard, so a batch of them stays atomic.
@@ -21,9 +22,15 @@ cluster:
 # More of node.yaml, e.g. {requests: {slow-millis: 250}}. See docs/configuration.md.
 settings: {}
 
-# The first three pods found the cluster, and further ones join it. Drain and forget a node before
-# you lower this.
-replicas: 3
+# The first three pods found the cluster, and further ones join it. Auto keeps the pods that there
+# are, and is 3 at first. A lower number is refused for pods that were not drained: see
+# "Remove a pod" in docs/containers.md.
+replicas: auto
+
+# Objects outside the namespace: a policy that refuses to drop undrained pods also in a rollback or
+# with kubectl, and before Kubernetes 1.35 the right of pods to read the zone of their machine.
+# False is for those who may not create them.
+clusterWide: true
 
 # The launcher gives Java what fits into the memory limit. No limit of processors: being held back
 # for a part of each period is what makes tails long.
@@ -38,6 +45,11 @@ cpus: 2
 separateMachines: true
 nodeSelector: {}
 tolerations: []
+# Of the nodes and the gateways, so that lesser pods make room for them.
+priorityClassName: ""
+# Of the nodes' pods, and of the Service silkkv.
+podAnnotations: {}
+serviceAnnotations: {}
 
 # The claims of each pod. Kubernetes refuses to change them in a StatefulSet that exists.
 # An empty storageClass is the cluster's default. See docs/volumes.md.
@@ -60,6 +72,27 @@ tls:
   # them; ../tls/certificates.yaml shows what they need. Auto is true only where cert-manager has
   # issued them already.
   certManager: auto
+
+# Serves Redis clients at silkkv-resp:6379. They need TLS and a token as their password, if the
+# cluster requires those. See docs/redis.md.
+gateway:
+  enabled: false
+  replicas: 2
+  # Further options of "silkkv resp", e.g. [--prefix=cache/].
+  args: []
+  resources:
+    requests: {cpu: 500m, memory: 1Gi}
+    limits: {memory: 1Gi}
+  podAnnotations: {}
+  serviceAnnotations: {}
+
+# Lets the Prometheus Operator scrape the nodes as job silkkv, and the gateways as silkkv-resp.
+serviceMonitor:
+  enabled: false
+  # Those by which your Prometheus selects it.
+  labels: {}
+  # A Secret with the file "token", of a user with the role monitor.
+  tokenSecret: silkkv-prometheus
 
 backup:
   # A Secret with AWS_REGION and the credentials.

@@ -6,19 +6,6 @@ DESTINATION: {{ required $missing $values.destination | quote }}
 KEEP: {{ quote $values.keep }}
 {{- end }}
 
-{{/* What the pods of backups have in common. */}}
-{{- define "silkkv.backupPod" -}}
-enableServiceLinks: false
-automountServiceAccountToken: false
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 7400
-  runAsGroup: 7400
-  fsGroup: 7400
-  seccompProfile: {type: RuntimeDefault}
-{{ include "silkkv.pullSecrets" . }}
-{{- end }}
-
 {{/*
 The next three let a container call the nodes over TLS. Not in the mode allow: while that rolls out,
 some nodes have no TLS yet.

@@ -29,6 +29,9 @@
         "raft-address" (print $host ":7401") "http-address" (print $host ":7402")) }}
 {{- end }}
 {{- $cluster := set (omit .Values.cluster (ternary "id" "" (empty $id))) "nodes" $founders }}
+{{- if not $cluster.bootstrap }}
+  {{- $_ := set $cluster "join" true }}
+{{- end }}
 {{- $node := dict }}
 {{- range $name, $_ := include "silkkv.furtherVolumes" . | fromYaml }}
   {{- if eq $name "log" }}
@@ -44,3 +47,30 @@
 {{- end }}
 {{- toYaml (mergeOverwrite $all .Values.settings) }}
 {{ end }}
+
+{{/* The number of pods. Fails if that would drop one that was not drained. */}}
+{{- define "silkkv.replicas" -}}
+{{- $namespace := .Release.Namespace }}
+{{- $present := lookup "apps/v1" "StatefulSet" $namespace "silkkv" | dig "spec" "replicas" 0 | int }}
+{{- /* The claims outlast an uninstall, and a stop of all pods. */}}
+{{- if eq $present 0 }}
+  {{- range (lookup "v1" "PersistentVolumeClaim" $namespace "").items }}
+    {{- if regexMatch "^data-silkkv-[0-9]+$" .metadata.name }}
+      {{- $present = trimPrefix "data-silkkv-" .metadata.name | atoi | add1 | max $present | int }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- $wanted := int .Values.replicas | default (max 3 $present) | int }}
+{{- range untilStep $wanted $present 1 }}
+  {{- $pod := print "silkkv-" . }}
+  {{- if ne (lookup "v1" "Pod" $namespace $pod | dig "metadata" "labels" "silkkv.io/forgotten" "") "true" }}
+    {{- fail (printf "replicas=%d would drop %s, which may hold replicas. Set replicas=%d. Or first run 'silkkv drain %s --forget', and then 'kubectl -n %s label pod %s silkkv.io/forgotten=true'" $wanted $pod $present $pod $namespace $pod) }}
+  {{- end }}
+{{- end }}
+{{- $wanted }}
+{{- end }}
+
+{{/* "yes" if pods must ask for their zone. From 1.35 on, Kubernetes puts it into their labels. */}}
+{{- define "silkkv.asksForZone" -}}
+{{- if and .Values.clusterWide (semverCompare "<1.35-0" .Capabilities.KubeVersion.Version) }}yes{{ end }}
+{{- end }}

@@ -17,23 +17,43 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
+{{/* What the pods beside the nodes have in common. */}}
+{{- define "silkkv.clientPod" -}}
+enableServiceLinks: false
+automountServiceAccountToken: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 7400
+  runAsGroup: 7400
+  fsGroup: 7400
+  seccompProfile: {type: RuntimeDefault}
+{{ include "silkkv.pullSecrets" . }}
+{{- end }}
+
+{{/* Where nodes and gateways run, and who yields to them. */}}
+{{- define "silkkv.scheduling" -}}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
+{{- end }}
+
 {{/* Of (prefix, data). The name has a hash of the data, so a change outdates the pods that use it. */}}
 {{- define "silkkv.configName" -}}
 {{ first . }}-{{ last . | toJson | sha256sum | trunc 10 }}
 {{- end }}
 
-{{/* Of (chart, name, data). Helm keeps earlier ones, because outdated pods still use them. */}}
+{{/* Of (chart, name, data). */}}
 {{- define "silkkv.configMap" -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ index . 1 }}
   namespace: {{ (first .).Release.Namespace | quote }}
-  {{- if hasKey (last .) "node.yaml" }}
-  labels:
-    app.kubernetes.io/name: silkkv
-  {{- end }}
-  annotations:
-    helm.sh/resource-policy: keep
 data: {{- last . | toYaml | nindent 2 }}
 {{- end }}

@@ -8,6 +8,11 @@
 {{- end }}
 {{- end }}
 
+{{/* "yes" if only users get in. */}}
+{{- define "silkkv.secure" -}}
+{{- if and (include "silkkv.tls" .) (eq .Values.tls.mode "require") }}yes{{ end }}
+{{- end }}
+
 {{/* Who makes the certificates: "cert-manager", "job", or nobody. Unless the values decide, cert-manager keeps those it has. */}}
 {{- define "silkkv.issuer" -}}
 {{- if include "silkkv.tls" . }}

@@ -85,4 +85,48 @@ spec:
   usages: [digital signature, client auth]
   privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}
   issuerRef: {name: silkkv-client-ca}
+{{- if .Values.gateway.enabled }}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: silkkv-gateway-ca
+  namespace: {{ .Release.Namespace | quote }}
+spec:
+  isCA: true
+  commonName: silkkv-gateway-ca
+  secretName: silkkv-gateway-ca
+  duration: 87600h
+  # With a new key, a renewed CA would not vouch for the certificates in use.
+  privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Never}
+  issuerRef: {name: silkkv-self-signed}
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: silkkv-gateway-ca
+  namespace: {{ .Release.Namespace | quote }}
+spec:
+  ca: {secretName: silkkv-gateway-ca}
+---
+# From a third CA, so that its key gives no rights in the cluster.
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: silkkv-gateway
+  namespace: {{ .Release.Namespace | quote }}
+spec:
+  commonName: silkkv-gateway
+  secretName: silkkv-gateway
+  dnsNames:
+    - silkkv-resp
+    - silkkv-resp.{{ .Release.Namespace }}
+    - silkkv-resp.{{ .Release.Namespace }}.svc
+    - silkkv-resp.{{ .Release.Namespace }}.svc.cluster.local
+    - localhost
+  ipAddresses: [127.0.0.1]
+  usages: [digital signature, server auth]
+  privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}
+  issuerRef: {name: silkkv-gateway-ca}
+{{- end }}
 {{- end }}

@@ -19,7 +19,7 @@ spec:
       labels:
         app.kubernetes.io/name: silkkv-follow
     spec:
-      {{- include "silkkv.backupPod" . | nindent 6 }}
+      {{- include "silkkv.clientPod" . | nindent 6 }}
       # Leave a lost machine while the nodes still have the changes.
       tolerations:
         - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}

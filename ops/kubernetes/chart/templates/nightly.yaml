@@ -1,6 +1,7 @@
 {{- if .Values.backup.nightly.enabled }}
 {{- $config := include "silkkv.backupVariables" (list . "nightly") | fromYaml }}
-{{- $configName := include "silkkv.configName" (list "silkkv-backup" $config) }}
+{{- /* Without a hash: a Job that runs during an upgrade still needs it to prune. */}}
+{{- $configName := "silkkv-backup" }}
 {{ include "silkkv.configMap" (list . $configName $config) }}
 ---
 apiVersion: batch/v1
@@ -23,7 +24,7 @@ spec:
             app.kubernetes.io/name: silkkv-backup
         spec:
           restartPolicy: Never
-          {{- include "silkkv.backupPod" . | nindent 10 }}
+          {{- include "silkkv.clientPod" . | nindent 10 }}
           # Old backups are pruned only after a new one has succeeded.
           initContainers:
             - name: backup

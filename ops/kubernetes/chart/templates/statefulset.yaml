@@ -1,9 +1,10 @@
 {{- $tls := include "silkkv.tls" . }}
 {{- $further := include "silkkv.furtherVolumes" . | fromYaml }}
-{{- $config := dict "node.yaml" (include "silkkv.nodeYaml" .) }}
-{{- $configName := include "silkkv.configName" (list "silkkv" $config) }}
-{{ include "silkkv.configMap" (list . $configName $config) }}
----
+{{- $annotations := dict "prometheus.io/scrape" "true" "prometheus.io/port" "7402" }}
+{{- if $tls }}
+  {{- $_ := set $annotations "prometheus.io/scheme" "https" }}
+{{- end }}
+{{- $annotations = mergeOverwrite $annotations .Values.podAnnotations (dict "silkkv.io/config" (include "silkkv.nodeYaml" .)) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -13,7 +14,7 @@ metadata:
     app.kubernetes.io/name: silkkv
 spec:
   serviceName: silkkv-nodes
-  replicas: {{ .Values.replicas }}
+  replicas: {{ include "silkkv.replicas" . }}
   # All at once: no founder is ready before all three are there.
   podManagementPolicy: Parallel
   # With Parallel, a rolling update stops a pod while another is down. The script roll does not.
@@ -27,25 +28,17 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: silkkv
-      annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "7402"
-        {{- if $tls }}
-        prometheus.io/scheme: https
-        {{- end }}
+      # With node.yaml among them, each pod keeps its own until it is replaced, also in a rollback.
+      annotations: {{- toYaml $annotations | nindent 8 }}
     spec:
       {{- include "silkkv.pullSecrets" . | nindent 6 }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "silkkv.scheduling" . | nindent 6 }}
       # Their variables would begin with SILKKV_, and the node would warn of them.
       enableServiceLinks: false
-      automountServiceAccountToken: false
-      # Moving leaders away and flushing, node.shutdown-millis, and time to close files.
-      terminationGracePeriodSeconds: 60
+      serviceAccountName: silkkv
+      # How long an evicted pod may wait until the cluster can spare it. The stop itself takes
+      # node.shutdown-millis at most.
+      terminationGracePeriodSeconds: 3600
       securityContext:
         runAsNonRoot: true
         runAsUser: 7400
@@ -82,13 +75,22 @@ spec:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
+            # Empty before Kubernetes 1.35. Then the image's entry point asks for the machine's.
+            - name: SILKKV_NODE_ZONE
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
+            {{- if include "silkkv.asksForZone" . }}
+            - name: POD_MACHINE
+              valueFrom:
+                fieldRef: {fieldPath: spec.nodeName}
+            {{- end }}
             # With it, a pod that node.yaml does not list joins through those that it does.
             - name: SILKKV_NODE_ADDRESS
               value: $(SILKKV_NODE_ID).silkkv-nodes.$(POD_NAMESPACE).svc:7400
             # Without a CPU limit the node would size threads and Raft groups for the whole host.
             - name: SILKKV_CPUS
               value: {{ .Values.cpus | quote }}
-            {{- if not (and $tls (eq .Values.tls.mode "require")) }}
+            {{- if not (include "silkkv.secure" .) }}
             # Plaintext was asked for, or the cluster runs with it.
             - {name: SILKKV_NODE_ALLOW_NON_LOOPBACK, value: "true"}
             {{- end }}
@@ -118,16 +120,21 @@ spec:
             timeoutSeconds: 2
             periodSeconds: 2
             failureThreshold: 60
+            terminationGracePeriodSeconds: 60
           # Fails on a fault that the node cannot get over; a node that waits for others is alive.
           livenessProbe:
             exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /livez]}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 60
           readinessProbe:
             exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /readyz]}
             periodSeconds: 5
             timeoutSeconds: 3
+          lifecycle:
+            preStop:
+              exec: {command: [/opt/silkkv/bin/silkkv-pod, pre-stop]}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/silkkv}
@@ -145,7 +152,10 @@ spec:
             {{- end }}
       volumes:
         - name: config
-          configMap: {name: {{ $configName }}}
+          downwardAPI:
+            items:
+              - path: node.yaml
+                fieldRef: {fieldPath: "metadata.annotations['silkkv.io/config']"}
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
         {{- if $tls }}

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -38,23 +39,33 @@ final class PodCertificates {
    * Returns the names of the Secrets that were missing. Those that exist stay as they are.
    *
    * @param scratch an empty directory, for the files on their way
+   * @param gateway whether the Redis gateway needs one too
    */
-  static List<String> provide(NamespaceSecrets secrets, Path scratch, Clock clock, Duration life)
+  static List<String> provide(
+      NamespaceSecrets secrets, Path scratch, Clock clock, Duration life, boolean gateway)
       throws IOException, InterruptedException {
     String namespace = secrets.namespace();
-    String service = "silkkv." + namespace;
-    List<String> hosts =
-        List.of(
-            "*.silkkv-nodes." + namespace + ".svc",
-            "silkkv",
-            service,
-            service + ".svc",
-            service + ".svc.cluster.local");
+    List<String> nodes = new ArrayList<>(List.of("*.silkkv-nodes." + namespace + ".svc"));
+    nodes.addAll(hosts("silkkv", namespace));
+    Map<String, Subject> wanted = new LinkedHashMap<>();
+    wanted.put("silkkv-node", Subject.node("silkkv-node", nodes));
+    wanted.put("silkkv-root", CertificateDirectory.ROOT);
+    if (gateway) {
+      wanted.put(
+          "silkkv-gateway", Subject.gateway("silkkv-gateway", hosts("silkkv-resp", namespace)));
+    }
     var all = new PodCertificates(secrets, new CertificateDirectory(scratch, clock), life);
-    var unused = all.directory.init(Duration.ofDays(CertificateDirectory.CA_DAYS));
-    all.provide("silkkv-node", Subject.node("silkkv-node", hosts));
-    all.provide("silkkv-root", CertificateDirectory.ROOT);
+    // For their CAs, which those of the namespace replace.
+    var unused = all.directory.provide(List.copyOf(wanted.values()));
+    for (var secret : wanted.entrySet()) {
+      all.provide(secret.getKey(), secret.getValue());
+    }
     return all.created;
+  }
+
+  private static List<String> hosts(String service, String namespace) {
+    String full = service + "." + namespace;
+    return List.of(service, full, full + ".svc", full + ".svc.cluster.local");
   }
 
   private void provide(String name, Subject subject) throws IOException, InterruptedException {

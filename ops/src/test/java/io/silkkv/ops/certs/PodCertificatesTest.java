@@ -82,13 +82,38 @@ class PodCertificatesTest {
     assertThat(provide()).isEmpty();
   }
 
+  @Test
+  void aGatewayThatComesLaterGetsACaOfItsOwn() throws Exception {
+    assertThat(provide()).hasSize(4);
+
+    assertThat(provide(true)).containsExactly("silkkv-gateway-ca", "silkkv-gateway");
+    X509Certificate gateway = certificate("silkkv-gateway", "tls.crt");
+    assertThat(Subject.of(Holder.GATEWAY, gateway).hosts()).contains("silkkv-resp.shop.svc");
+    assertThat(List.of("silkkv-node", "silkkv-root", "silkkv-gateway"))
+        .filteredOn(secret -> hasSigned(secret, gateway))
+        .containsExactly("silkkv-gateway");
+  }
+
+  private boolean hasSigned(String secret, X509Certificate certificate) {
+    try {
+      return Authority.hasIssued(certificate(secret, "ca.crt"), certificate);
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   private List<String> provide() throws IOException, InterruptedException {
+    return provide(false);
+  }
+
+  private List<String> provide(boolean gateway) throws IOException, InterruptedException {
     URI uri = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     return PodCertificates.provide(
         new NamespaceSecrets(HttpClient.newHttpClient(), uri, "shop", "token"),
         Files.createTempDirectory(dir, "run"),
         Clock.systemUTC(),
-        Duration.ofDays(1));
+        Duration.ofDays(1),
+        gateway);
   }
 
   private X509Certificate certificate(String secret, String file) throws IOException {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,12 +28,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("system")
 @Needs(Tool.HELM)
 class HelmChartIT {
-  private static final String CHART = "ops/kubernetes/chart ";
+  private static final String CHART = "ops/kubernetes/chart --kube-version 1.31.0 ";
   private static final String FOLLOWER =
       "backup.follower.enabled=true,backup.follower.destination=s3://my-bucket/prod-points";
   private static final String NIGHTLY =
       "backup.nightly.enabled=true,backup.nightly.destination=s3://my-bucket/prod";
-  private static final String ALL = FOLLOWER + "," + NIGHTLY;
+  private static final String ALL =
+      FOLLOWER + "," + NIGHTLY + ",gateway.enabled=true,serviceMonitor.enabled=true";
+  private static final String GATEWAYS = "Deployment/silkkv-resp";
+  private static final String CLUSTER_WIDE = "(ClusterRole|ValidatingAdmission).*";
   private static final String NODES = "StatefulSet/silkkv";
 
   @TempDir private Path dir;
@@ -61,8 +65,19 @@ class HelmChartIT {
     // The chart names the Job by a hash instead.
     Map<String, String> expected = manifests.values();
     expected.remove("Job/silkkv-certs.spec.ttlSecondsAfterFinished");
-    Map<String, String> chart = render(values).values();
-    chart.keySet().removeIf(path -> path.matches("ConfigMap/.*\\.helm\\.sh/resource-policy"));
+    Map<String, String> chart = new TreeMap<>();
+    // The chart has node.yaml in the pods, and the manifests in a ConfigMap.
+    String annotation = NODES + ".spec.template.metadata.annotations." + Rendered.CONFIG;
+    render(values)
+        .values()
+        .forEach(
+            (path, value) -> chart.put(path.replace(annotation, "ConfigMap/silkkv.data.node.yaml"), value));
+    // Kustomize may not know that policies have no namespace.
+    String wrapping =
+        "ConfigMap/silkkv\\.(apiVersion|kind|metadata).*|.*volumes\\.0\\.(configMap|downwardAPI).*"
+            + "|ValidatingAdmission.*metadata\\.namespace";
+    chart.keySet().removeIf(path -> path.matches(wrapping) && path.startsWith(NODES));
+    expected.keySet().removeIf(path -> path.matches(wrapping) && !chart.containsKey(path));
 
     assertThat(chart).containsExactlyInAnyOrderEntriesOf(expected);
   }
@@ -91,20 +106,29 @@ class HelmChartIT {
         ALL
             + ",volumes.log.enabled=true,volumes.extra.count=2,replicas=5"
             + ",separateMachines=false,nodeSelector.disk=nvme,tolerations[0].operator=Exists"
-            + ",image.pullSecrets[0]=registry,backup.nightly.keep=7";
+            + ",image.pullSecrets[0]=registry,backup.nightly.keep=7"
+            + ",priorityClassName=high,podAnnotations.a=pod,serviceAnnotations.a=service"
+            + ",gateway.podAnnotations.a=pod,gateway.serviceAnnotations.a=service";
     run(0, "helm lint --strict " + CHART + "--set '" + values + "'");
     Rendered chart = render(values);
 
-    chart.objects().keySet().removeIf(key -> key.startsWith("ConfigMap/"));
+    chart.objects().keySet().removeIf(key -> key.matches("(ConfigMap|ServiceMonitor)/.*"));
     chart.objects().values().forEach(KubernetesManifestsTest::validate);
     assertThat(chart.values())
         .containsEntry(NODES + ".spec.replicas", "5")
         .containsEntry(NODES + ".spec.template.spec.nodeSelector.disk", "\"nvme\"")
         .containsEntry(NODES + ".spec.template.spec.tolerations.0.operator", "\"Exists\"");
+    for (String pods : List.of(NODES, GATEWAYS)) {
+      assertThat(chart.values())
+          .containsEntry(pods + ".spec.template.spec.priorityClassName", "\"high\"")
+          .containsEntry(pods + ".spec.template.metadata.annotations.a", "\"pod\"")
+          .containsEntry(
+              pods.replaceFirst("\\w+", "Service") + ".metadata.annotations.a", "\"service\"");
+    }
     assertThat(chart.values().keySet())
         .noneMatch(path -> path.contains("podAntiAffinity"))
         .filteredOn(path -> path.endsWith("imagePullSecrets.0.name"))
-        .hasSize(4);
+        .hasSize(5);
   }
 
   @ParameterizedTest
@@ -115,8 +139,16 @@ class HelmChartIT {
 
     assertThat(chart.values().values())
         .noneMatch(value -> value.matches(".*(silkkv|nodes)\\.silkkv\\b.*"));
-    assertThat(chart.objects().values())
-        .allMatch(object -> at(object, "metadata.namespace").getAsString().equals("shop"));
+    chart
+        .objects()
+        .forEach(
+            (key, object) -> {
+              if (key.matches(CLUSTER_WIDE)) {
+                assertThat(key).endsWith("-shop");
+              } else {
+                assertThat(at(object, "metadata.namespace").getAsString()).isEqualTo("shop");
+              }
+            });
     assertThat(config(chart).self().address()).hasToString("silkkv-0.silkkv-nodes.shop.svc:7400");
   }
 
@@ -184,19 +216,51 @@ class HelmChartIT {
 
     assertThat(config(chart).get(Setting.TLS_MODE)).isEqualTo(TlsMode.OFF);
     assertThat(config(chart).get(Setting.CLUSTER_ID)).hasToString(id);
+    assertThat(config(chart).get(Setting.CLUSTER_JOIN)).as("after a lost volume").isTrue();
     assertThat(chart.objects().toString()).doesNotContain("silkkv-certs", "SILKKV_CACERT");
   }
 
   @Test
-  void aChangedSettingOutdatesThePodsAndLeavesThemTheirConfiguration() throws Exception {
-    String pods = "helm template silkkv " + CHART + "-s templates/statefulset.yaml ";
-    List<JsonObject> before = YamlFiles.parse("before", run(0, pods));
-    List<JsonObject> after =
-        YamlFiles.parse("after", run(0, pods + "--set settings.requests.slow-millis=250"));
+  void aChangedSettingOutdatesThePodsAndLeavesNothingInTheWayOfARollback() throws Exception {
+    Rendered changed = render(ALL + ",settings.requests.slow-millis=250");
 
-    assertThat(at(after.get(1), "spec.template")).isNotEqualTo(at(before.get(1), "spec.template"));
-    assertThat(at(before.get(0), "metadata.annotations"))
-        .hasToString("{\"helm.sh/resource-policy\":\"keep\"}");
+    assertThat(at(changed.get(NODES), "spec.template"))
+        .isNotEqualTo(at(render(ALL).get(NODES), "spec.template"));
+    assertThat(changed.objects().toString()).doesNotContain("helm.sh/resource-policy");
+  }
+
+  @Test
+  void theGatewayAsksForTokensAndHasNoKeyButItsOwn() throws Exception {
+    JsonElement pod = at(render(ALL).get(GATEWAYS), "spec.template.spec");
+
+    assertThat(at(pod, "containers.0.args").toString())
+        .contains("--auth=required", "--tls-cert")
+        .doesNotContain("--allow-non-loopback");
+    assertThat(list(pod, "volumes"))
+        .filteredOn(volume -> volume.getAsJsonObject().has("secret"))
+        .map(volume -> at(volume, "secret").toString())
+        .containsExactly(
+            "{\"secretName\":\"silkkv-node\",\"items\":[{\"key\":\"ca.crt\",\"path\":\"ca.crt\"}]}",
+            "{\"secretName\":\"silkkv-gateway\",\"defaultMode\":288}");
+  }
+
+  @Test
+  void prometheusScrapesTheJobThatTheAlertsName() throws Exception {
+    Rendered chart = render(ALL);
+    JsonElement monitor = at(chart.get("ServiceMonitor/silkkv"), "spec");
+    JsonObject labels = at(chart.get("Service/silkkv-nodes"), "metadata.labels").getAsJsonObject();
+
+    assertThat(at(monitor, "selector.matchLabels")).isEqualTo(labels);
+    assertThat(labels.get(at(monitor, "jobLabel").getAsString()).getAsString()).isEqualTo("silkkv");
+    assertThat(at(monitor, "endpoints.0.scheme").getAsString()).isEqualTo("https");
+  }
+
+  @Test
+  void theRightsToOneNamespaceCanBeEnough() throws Exception {
+    Rendered chart = render(ALL + ",clusterWide=false");
+
+    assertThat(chart.objects().keySet()).noneMatch(key -> key.matches(CLUSTER_WIDE));
+    assertThat(chart.get(NODES).toString()).doesNotContain("POD_MACHINE");
   }
 
   @ParameterizedTest
@@ -238,9 +302,9 @@ class HelmChartIT {
 
   /** As the first pod loads it. */
   private NodeConfig config(Rendered chart) throws IOException {
-    JsonObject files = chart.get("ConfigMap/silkkv-HASH").getAsJsonObject("data");
+    JsonObject annotations = at(chart.get(NODES), "spec.template.metadata.annotations").getAsJsonObject();
     return KubernetesManifestsTest.load(
-        Files.writeString(dir.resolve("node.yaml"), files.get("node.yaml").getAsString()),
+        Files.writeString(dir.resolve("node.yaml"), annotations.get(Rendered.CONFIG).getAsString()),
         at(chart.get(NODES), "metadata.namespace").getAsString(),
         "silkkv-0",
         environment(chart.get(NODES)));

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.kubernetes.client.openapi.JSON;
+import io.kubernetes.client.openapi.models.V1ClusterRole;
+import io.kubernetes.client.openapi.models.V1ClusterRoleBinding;
 import io.kubernetes.client.openapi.models.V1CronJob;
 import io.kubernetes.client.openapi.models.V1Deployment;
 import io.kubernetes.client.openapi.models.V1Job;
@@ -18,6 +20,8 @@ import io.kubernetes.client.openapi.models.V1RoleBinding;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1ServiceAccount;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
+import io.kubernetes.client.openapi.models.V1ValidatingAdmissionPolicy;
+import io.kubernetes.client.openapi.models.V1ValidatingAdmissionPolicyBinding;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;
@@ -38,6 +42,7 @@ import org.junit.jupiter.api.Test;
 class KubernetesManifestsTest {
   private static final Path DIRECTORY = Path.of("kubernetes/base");
   private static final String RBAC = "rbac.authorization.k8s.io/v1/";
+  private static final String POLICY = "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy";
   private static final Map<String, Class<?>> MODELS =
       Map.ofEntries(
           Map.entry("v1/Namespace", V1Namespace.class),
@@ -48,6 +53,10 @@ class KubernetesManifestsTest {
           Map.entry("v1/ServiceAccount", V1ServiceAccount.class),
           Map.entry(RBAC + "Role", V1Role.class),
           Map.entry(RBAC + "RoleBinding", V1RoleBinding.class),
+          Map.entry(RBAC + "ClusterRole", V1ClusterRole.class),
+          Map.entry(RBAC + "ClusterRoleBinding", V1ClusterRoleBinding.class),
+          Map.entry(POLICY, V1ValidatingAdmissionPolicy.class),
+          Map.entry(POLICY + "Binding", V1ValidatingAdmissionPolicyBinding.class),
           Map.entry("apps/v1/StatefulSet", V1StatefulSet.class),
           Map.entry("policy/v1/PodDisruptionBudget", V1PodDisruptionBudget.class),
           Map.entry("networking.k8s.io/v1/NetworkPolicy", V1NetworkPolicy.class));
@@ -95,6 +104,13 @@ class KubernetesManifestsTest {
             "ServiceAccount",
             "Role",
             "RoleBinding",
+            "ServiceAccount",
+            "Role",
+            "RoleBinding",
+            "ClusterRole",
+            "ClusterRoleBinding",
+            "ValidatingAdmissionPolicy",
+            "ValidatingAdmissionPolicyBinding",
             "Service",
             "Service",
             "StatefulSet",

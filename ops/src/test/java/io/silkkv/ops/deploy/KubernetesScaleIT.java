@@ -115,7 +115,7 @@ class KubernetesScaleIT {
   private String value(JsonElement variable, int pod, Map<String, String> before) {
     if (at(variable, "value") == null) {
       return Map.of("metadata.name", "silkkv-" + pod, "metadata.namespace", "silkkv")
-          .get(at(variable, "valueFrom.fieldRef.fieldPath").getAsString());
+          .getOrDefault(at(variable, "valueFrom.fieldRef.fieldPath").getAsString(), "");
     }
     String value = at(variable, "value").getAsString();
     for (var known : before.entrySet()) {

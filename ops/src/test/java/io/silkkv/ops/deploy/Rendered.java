@@ -14,9 +14,12 @@ import java.util.TreeMap;
 /**
  * What Helm or kustomize prints.
  *
- * @param objects by {@code Kind/name}, where {@code HASH} stands for the hash in a ConfigMap's name
+ * @param objects by {@code Kind/name}, without the hash in a ConfigMap's name
  */
 record Rendered(Map<String, JsonObject> objects) {
+  /** The annotation in which the chart's pods have their node.yaml. */
+  static final String CONFIG = "silkkv.io/config";
+
   /** Lists that Kubernetes merges by name. */
   private static final Set<String> UNORDERED = Set.of("env", "volumes", "volumeMounts");
 
@@ -26,7 +29,7 @@ record Rendered(Map<String, JsonObject> objects) {
     for (JsonObject object : YamlFiles.parse("rendered", yaml)) {
       if (key(object).startsWith("ConfigMap/")) {
         String name = at(object, "metadata.name").getAsString();
-        text = text.replace(name, name.replaceFirst("\\w{10}$", "HASH"));
+        text = text.replace(name, name.replaceFirst("-\\w{10}$", ""));
       }
     }
     Map<String, JsonObject> objects = new TreeMap<>();
@@ -53,7 +56,7 @@ record Rendered(Map<String, JsonObject> objects) {
   }
 
   private static void flatten(String path, String name, JsonElement at, Map<String, String> into) {
-    if (name.equals("node.yaml")) {
+    if (name.equals("node.yaml") || name.equals(CONFIG)) {
       flatten(path, "", YamlFiles.parse(path, at.getAsString()).get(0), into);
     } else if (at instanceof JsonObject object && !object.isEmpty()) {
       object.asMap().forEach((key, value) -> flatten(path + "." + key, key, value, into));

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RollTest {
   /**
    * A pod that is down comes up after three listings; a deleted one is down and current. At -1 a
-   * pod runs but never gets ready, and at -2 it never starts.
+   * pod runs but never gets ready, and at -2 it never starts. The file "answers" has the exit
+   * codes of the next commands in pods; later ones succeed.
    */
   private static final String KUBECTL =
       """
@@ -31,7 +32,13 @@ class RollTest {
             echo "$pod $revision ready=$( ((wait == 0)) && echo True || echo False)" "started=$( ((wait == -2)) || echo true)"
             echo "$revision $((wait > 0 ? wait - 1 : wait))" >"$pod"
           done ;;
+        exec*)
+          code="$(head -n 1 answers)"
+          tail -n +2 answers >rest && mv rest answers
+          echo "${*:7}: ${code:-0}" >>events
+          exit "${code:-0}" ;;
         "delete pod")
+          echo "delete $5" >>events
           echo "$5, with $(grep -L ' 0$' silkkv-? | grep -cv "$5") others down" >>deleted
           echo "new 3" >"$5" ;;
       esac
@@ -63,9 +70,37 @@ class RollTest {
     assertThat(deletions("old 0", "old 4")).hasSize(3).allMatch(line -> line.contains(" 0 others"));
   }
 
-  private List<String> deletions(String first, String others) throws Exception {
+  @Test
+  void aReadyPodStaysUntilTheClusterCanSpareItAndTheLastOneIsWarm() throws Exception {
+    assertThat(events("3", "3", "3", "1", "2", "3"))
+        .filteredOn(event -> !event.endsWith(": 3"))
+        .startsWith(
+            "status --spare silkkv-2: 1",
+            "status --spare silkkv-2: 2",
+            "status --spare silkkv-2: 0",
+            "delete silkkv-2",
+            "pause",
+            "status --spare silkkv-1: 0",
+            "delete silkkv-1")
+        .endsWith("delete silkkv-0");
+  }
+
+  @Test
+  void podsThatDoNotKnowTheQuestionMustHaveASoundStatus() throws Exception {
+    assertThat(events("2", "2", "2", "3", "2", "2", "2"))
+        .filteredOn(event -> !event.endsWith(": 2"))
+        .startsWith("status: 3", "status: 0", "delete silkkv-2");
+  }
+
+  private List<String> events(String... answers) throws Exception {
+    assertThat(deletions("old 0", "old 0", answers)).hasSize(3);
+    return Files.readAllLines(bin.resolve("events"));
+  }
+
+  private List<String> deletions(String first, String others, String... answers) throws Exception {
     program("kubectl", KUBECTL);
-    program("sleep", "#!/bin/sh\n");
+    program("sleep", "#!/bin/sh\n[ $1 != 60 ] || echo pause >>\"${0%/*}/events\"\n");
+    Files.write(bin.resolve("answers"), List.of(answers));
     Files.writeString(bin.resolve("silkkv-0"), first + "\n");
     Files.writeString(bin.resolve("silkkv-1"), others + "\n");
     Files.writeString(bin.resolve("silkkv-2"), others + "\n");

@@ -24,6 +24,7 @@ class KubernetesIT {
   private static final String FIT_ONE_MACHINE =
       """
       sed -i 's/requests: {cpu: "1"/requests: {cpu: 100m/' ops/kubernetes/{base/statefulset,backup/cronjob,chart/values}.yaml
+      sed -i 's/requests: {cpu: 500m/requests: {cpu: 100m/' ops/kubernetes/chart/values.yaml
       sed -i 's|topologyKey: kubernetes.io/hostname|topologyKey: no-such-label|' ops/kubernetes/{base,chart/templates}/statefulset.yaml
       """;
 
@@ -48,6 +49,7 @@ class KubernetesIT {
       kubectl wait --for condition=Ready pod/load --timeout 5m
       """;
 
+  /** What {@code kubectl drain} does to a pod. */
   private static final String EVICT =
       """
       evict() {
@@ -55,9 +57,30 @@ class KubernetesIT {
           | kubectl create --raw /api/v1/namespaces/silkkv/pods/$1/eviction -f -
       }
       kubectl -n silkkv wait --for jsonpath='{.status.disruptionsAllowed}'=1 pdb/silkkv --timeout 5m
+      """;
+
+  /** The node of silkkv-1 stands still, and silkkv-0 is evicted before the probes notice. */
+  private static final String EVICT_BESIDE_A_STALLED_NODE =
+      """
+      signal() { kubectl -n silkkv exec silkkv-1 -- pkill -$1 -x java; }
+      signal STOP
       evict silkkv-0
-      evict silkkv-2 || true
+      until kubectl -n silkkv logs silkkv-0 | grep 'waits until the cluster can spare it'; do sleep 1; done
+      kubectl -n silkkv exec silkkv-2 -- silkkv kv put while evicted --deadline 60
+      signal CONT
       ops/kubernetes/roll
+      """;
+
+  private static final String UPGRADE = "helm upgrade silkkv ops/kubernetes/chart -n silkkv ";
+
+  private static final String ASK_THE_GATEWAY =
+      """
+      kubectl -n silkkv rollout status deployment/silkkv-resp --timeout 5m
+      kubectl -n silkkv exec deployment/silkkv-resp -- find -L /run/silkkv -maxdepth 2 -name '*.key'
+      printf 'GET a\\r\\nAUTH %s\\r\\nSET a b\\r\\nQUIT\\r\\n' "$(cat root.token)" \\
+        | kubectl -n silkkv exec -i deployment/silkkv-resp -- openssl s_client -quiet -verify_quiet -verify_return_error \\
+          -CAfile /run/silkkv/gateway/ca.crt -verify_hostname silkkv-resp.silkkv.svc -connect silkkv-resp.silkkv.svc:6379 \\
+        | cut -c 1-7 | tr -d '\\r'
       """;
 
   private static final String AWS =
@@ -98,6 +121,16 @@ class KubernetesIT {
     onKubernetes(image -> installTheChart());
   }
 
+  @Test
+  void theChartLosesNoWriteToAnUpgradeALostVolumeOrAnEviction() throws Exception {
+    onKubernetes(this::operateTheChart);
+  }
+
+  @Test
+  void onlyDrainedPodsAreDroppedAndOneVolumeIsEnoughToRecover() throws Exception {
+    onKubernetes(image -> resizeAndRecover());
+  }
+
   private void onKubernetes(Steps steps) throws Exception {
     String image = Image.build();
     Path log = dir.resolve("kubernetes.log");
@@ -124,13 +157,10 @@ class KubernetesIT {
   private void followTheManual(String image) throws Exception {
     run(Manual.example("containers.md", "Kubernetes"), "silkkv-2");
     run(STRANGER, "a stranger gets 77");
-    try (InputStream load = PodLoad.class.getResourceAsStream("PodLoad.class")) {
-      Files.copy(Objects.requireNonNull(load), dir.resolve("PodLoad.class"));
-    }
-    run(START_LOAD.replace("IMAGE", image), "condition met");
+    startLoad(image);
 
     run("kubectl -n silkkv delete pod silkkv-1; ops/kubernetes/roll", "all 3 pods are current");
-    run(EVICT, "would violate the pod's disruption budget");
+    run(EVICT + "evict silkkv-0; evict silkkv-2 || true; ops/kubernetes/roll", "would violate the pod's disruption budget");
 
     run(
         """
@@ -147,8 +177,56 @@ class KubernetesIT {
         "kubectl -n silkkv wait --for condition=Complete job/first-backup --timeout 5m",
         "condition met");
 
+    endLoad();
+  }
+
+  private void startLoad(String image) throws Exception {
+    try (InputStream load = PodLoad.class.getResourceAsStream("PodLoad.class")) {
+      Files.copy(Objects.requireNonNull(load), dir.resolve("PodLoad.class"));
+    }
+    run(START_LOAD.replace("IMAGE", image), "condition met");
+  }
+
+  private void endLoad() throws Exception {
     run(IN_POD + "silkkv kv put stop now --deadline 60", "");
     run("kubectl logs --follow load", "puts are kept");
+  }
+
+  private void operateTheChart(String image) throws Exception {
+    run(Manual.example("containers.md", "Helm"), "silkkv token create root");
+    startLoad(image);
+
+    run(UPGRADE + "--set settings.requests.slow-millis=250; ops/kubernetes/roll", "\"silkkv-0\" deleted");
+    run(IN_POD + "cat /etc/silkkv/node.yaml", "slow-millis: 250");
+    run("helm rollback silkkv -n silkkv", "Rollback was a success");
+
+    run(Manual.example("containers.md", "Replace a volume"), "all 3 pods are current");
+    run(IN_POD + "grep -c slow-millis /etc/silkkv/node.yaml || true", "0\n");
+    run(EVICT + EVICT_BESIDE_A_STALLED_NODE, "all 3 pods are current");
+    endLoad();
+    run(IN_POD + "silkkv placement --deadline 60 | grep -c ' zone-one '", "3\n");
+
+    run(UPGRADE + "--set gateway.enabled=true,gateway.replicas=1", "silkkv-resp.silkkv.svc:6379");
+    run(ASK_THE_GATEWAY, "out\n/run/silkkv/gateway/tls.key\n-NOAUTH\n+OK\n+OK\n");
+  }
+
+  private void resizeAndRecover() throws Exception {
+    String refused = " || true; kubectl -n silkkv get statefulset silkkv -o jsonpath='{.spec.replicas} pods'";
+    run(Manual.example("containers.md", "Helm"), "silkkv token create root");
+    run(IN_POD + "silkkv kv put a kept --deadline 60", "version");
+    run(UPGRADE + "--set replicas=4; ops/kubernetes/roll", "all 4 pods are current");
+
+    run(UPGRADE + "--reset-values" + refused, "4 pods");
+    run(UPGRADE + "--set replicas=3" + refused, "4 pods");
+    run("helm rollback silkkv 1 -n silkkv" + refused, "4 pods");
+    run("kubectl -n silkkv scale statefulset silkkv --replicas 3" + refused, "4 pods");
+    run(Manual.example("containers.md", "Remove a pod"), "\"data-silkkv-3\" deleted");
+
+    // Answers the question that the manual's reader is asked.
+    run(
+        Manual.example("containers.md", "Recover in Kubernetes").replace("silkkv recover data", "silkkv recover data --yes"),
+        "all 3 pods are current");
+    run("kubectl -n silkkv exec silkkv-2 -- silkkv kv get a --deadline 60", "kept");
   }
 
   private void installTheChart() throws Exception {
@@ -177,6 +255,7 @@ class KubernetesIT {
     builder
         .environment()
         .merge("PATH", dir.resolve("k8s/bin").toString(), (path, own) -> own + ":" + path);
+    builder.environment().put("ROLL_PAUSE", "0");
     int exitCode = builder.start().waitFor();
     String output = Files.readString(out);
     System.out.print(output);

@@ -72,5 +72,5 @@
 
 {{/* "yes" if pods must ask for their zone. From 1.35 on, Kubernetes puts it into their labels. */}}
 {{- define "silkkv.asksForZone" -}}
-{{- if and .Values.clusterWide (semverCompare "<1.35-0" .Capabilities.KubeVersion.Version) }}yes{{ end }}
+{{- if and (ne .Values.clusterWide false) (semverCompare "<1.35-0" .Capabilities.KubeVersion.Version) }}yes{{ end }}
 {{- end }}

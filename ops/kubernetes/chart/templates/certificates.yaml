@@ -85,7 +85,7 @@ spec:
   usages: [digital signature, client auth]
   privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}
   issuerRef: {name: silkkv-client-ca}
-{{- if .Values.gateway.enabled }}
+{{- if (.Values.gateway).enabled }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate

@@ -4,7 +4,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # A Job cannot be changed, so other values make another one.
-  name: {{ include "silkkv.configName" (list "silkkv-certs" (list .Chart.Version .Values.image .Values.tolerations .Values.gateway.enabled)) }}
+  name: {{ include "silkkv.configName" (list "silkkv-certs" (list .Chart.Version .Values.image .Values.tolerations (.Values.gateway).enabled)) }}
   namespace: {{ .Release.Namespace | quote }}
 spec:
   # It fails until it has its rights, or while the API server is away.
@@ -30,7 +30,7 @@ spec:
       containers:
         - name: certs
           {{- include "silkkv.container" . | nindent 10 }}
-          args: [certs, kubernetes{{ if .Values.gateway.enabled }}, --gateway{{ end }}]
+          args: [certs, kubernetes{{ if (.Values.gateway).enabled }}, --gateway{{ end }}]
           resources:
             requests: {cpu: 100m, memory: 256Mi}
             limits: {memory: 256Mi}
@@ -58,7 +58,7 @@ rules:
     verbs: [create]
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [silkkv-node, silkkv-node-ca, silkkv-root, silkkv-client-ca{{ if .Values.gateway.enabled }}, silkkv-gateway, silkkv-gateway-ca{{ end }}]
+    resourceNames: [silkkv-node, silkkv-node-ca, silkkv-root, silkkv-client-ca{{ if (.Values.gateway).enabled }}, silkkv-gateway, silkkv-gateway-ca{{ end }}]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,4 +1,4 @@
-{{- if .Values.gateway.enabled }}
+{{- if (.Values.gateway).enabled }}
 {{- $secure := include "silkkv.secure" . }}
 # The gateway has no rights of its own: clients give a token as their password.
 apiVersion: apps/v1
@@ -15,7 +15,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: silkkv-resp
-      annotations: {{- mergeOverwrite (dict "prometheus.io/scrape" "true" "prometheus.io/port" "7402") .Values.gateway.podAnnotations | toYaml | nindent 8 }}
+      annotations: {{- mergeOverwrite (dict "prometheus.io/scrape" "true" "prometheus.io/port" "7402") (.Values.gateway.podAnnotations | default dict) | toYaml | nindent 8 }}
     spec:
       {{- include "silkkv.clientPod" . | nindent 6 }}
       {{- include "silkkv.scheduling" . | nindent 6 }}

@@ -1,4 +1,4 @@
-{{- if .Values.serviceMonitor.enabled }}
+{{- if (.Values.serviceMonitor).enabled }}
 # Fits the alerts and dashboards. The namespace of Prometheus needs the label silkkv.io/monitoring=true.
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -26,7 +26,7 @@ spec:
       authorization:
         credentials: {name: {{ quote .Values.serviceMonitor.tokenSecret }}, key: token}
       {{- end }}
-{{- if .Values.gateway.enabled }}
+{{- if (.Values.gateway).enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

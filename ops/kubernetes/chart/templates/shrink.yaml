@@ -1,4 +1,4 @@
-{{- if and .Values.clusterWide (semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version) }}
+{{- if and (ne .Values.clusterWide false) (semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version) }}
 # Refuses to drop a pod that was not drained, whoever lowers the replicas: an apply, kubectl scale or
 # helm rollback. Such pods stop at once, and with them each group that has two of them.
 apiVersion: admissionregistration.k8s.io/v1

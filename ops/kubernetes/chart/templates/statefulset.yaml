@@ -4,7 +4,7 @@
 {{- if $tls }}
   {{- $_ := set $annotations "prometheus.io/scheme" "https" }}
 {{- end }}
-{{- $annotations = mergeOverwrite $annotations .Values.podAnnotations (dict "silkkv.io/config" (include "silkkv.nodeYaml" .)) }}
+{{- $annotations = mergeOverwrite $annotations (.Values.podAnnotations | default dict) (dict "silkkv.io/config" (include "silkkv.nodeYaml" .)) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -62,7 +62,7 @@ class KubernetesIT {
   /** The node of silkkv-1 stands still, and silkkv-0 is evicted before the probes notice. */
   private static final String EVICT_BESIDE_A_STALLED_NODE =
       """
-      signal() { kubectl -n silkkv exec silkkv-1 -- pkill -$1 -x java; }
+      signal() { kubectl -n silkkv exec silkkv-1 -- bash -c "kill -$1 \\$(pgrep -o -x java)"; }
       signal STOP
       evict silkkv-0
       until kubectl -n silkkv logs silkkv-0 | grep 'waits until the cluster can spare it'; do sleep 1; done

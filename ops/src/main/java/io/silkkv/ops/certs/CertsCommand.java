@@ -156,7 +156,13 @@ public final class CertsCommand {
       description =
           "In a pod: makes the Secrets silkkv-node and silkkv-root, and those of their CAs. Keeps what exists. They last as long as the CAs, unless --days is given.",
       mixinStandardHelpOptions = true)
-  void kubernetes(@Mixin Life life, @Option(names = "--gateway", description = "Also make silkkv-gateway, for the Redis gateway, and its CA.") boolean gateway) throws InterruptedException {
+  void kubernetes(
+      @Mixin Life life,
+      @Option(
+              names = "--gateway",
+              description = "Also make silkkv-gateway, for the Redis gateway, and its CA.")
+          boolean gateway)
+      throws InterruptedException {
     Duration days = life.or(CertificateDirectory.CA_DAYS);
     try {
       NamespaceSecrets secrets = NamespaceSecrets.ofThisPod(console.environment());

@@ -71,7 +71,8 @@ class HelmChartIT {
     render(values)
         .values()
         .forEach(
-            (path, value) -> chart.put(path.replace(annotation, "ConfigMap/silkkv.data.node.yaml"), value));
+            (path, value) ->
+                chart.put(path.replace(annotation, "ConfigMap/silkkv.data.node.yaml"), value));
     // Kustomize may not know that policies have no namespace.
     String wrapping =
         "ConfigMap/silkkv\\.(apiVersion|kind|metadata).*|.*volumes\\.0\\.(configMap|downwardAPI).*"
@@ -302,7 +303,8 @@ class HelmChartIT {
 
   /** As the first pod loads it. */
   private NodeConfig config(Rendered chart) throws IOException {
-    JsonObject annotations = at(chart.get(NODES), "spec.template.metadata.annotations").getAsJsonObject();
+    JsonObject annotations =
+        at(chart.get(NODES), "spec.template.metadata.annotations").getAsJsonObject();
     return KubernetesManifestsTest.load(
         Files.writeString(dir.resolve("node.yaml"), annotations.get(Rendered.CONFIG).getAsString()),
         at(chart.get(NODES), "metadata.namespace").getAsString(),

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RollTest {
   /**
    * A pod that is down comes up after three listings; a deleted one is down and current. At -1 a
-   * pod runs but never gets ready, and at -2 it never starts. The file "answers" has the exit
-   * codes of the next commands in pods; later ones succeed.
+   * pod runs but never gets ready, and at -2 it never starts. The file "answers" has the exit codes
+   * of the next commands in pods; later ones succeed.
    */
   private static final String KUBECTL =
       """

@@ -160,7 +160,9 @@ class KubernetesIT {
     startLoad(image);
 
     run("kubectl -n silkkv delete pod silkkv-1; ops/kubernetes/roll", "all 3 pods are current");
-    run(EVICT + "evict silkkv-0; evict silkkv-2 || true; ops/kubernetes/roll", "would violate the pod's disruption budget");
+    run(
+        EVICT + "evict silkkv-0; evict silkkv-2 || true; ops/kubernetes/roll",
+        "would violate the pod's disruption budget");
 
     run(
         """
@@ -196,7 +198,9 @@ class KubernetesIT {
     run(Manual.example("containers.md", "Helm"), "silkkv token create root");
     startLoad(image);
 
-    run(UPGRADE + "--set settings.requests.slow-millis=250; ops/kubernetes/roll", "\"silkkv-0\" deleted");
+    run(
+        UPGRADE + "--set settings.requests.slow-millis=250; ops/kubernetes/roll",
+        "\"silkkv-0\" deleted");
     run(IN_POD + "cat /etc/silkkv/node.yaml", "slow-millis: 250");
     run("helm rollback silkkv -n silkkv", "Rollback was a success");
 
@@ -211,7 +215,8 @@ class KubernetesIT {
   }
 
   private void resizeAndRecover() throws Exception {
-    String refused = " || true; kubectl -n silkkv get statefulset silkkv -o jsonpath='{.spec.replicas} pods'";
+    String refused =
+        " || true; kubectl -n silkkv get statefulset silkkv -o jsonpath='{.spec.replicas} pods'";
     run(Manual.example("containers.md", "Helm"), "silkkv token create root");
     run(IN_POD + "silkkv kv put a kept --deadline 60", "version");
     run(UPGRADE + "--set replicas=4; ops/kubernetes/roll", "all 4 pods are current");
@@ -224,7 +229,8 @@ class KubernetesIT {
 
     // Answers the question that the manual's reader is asked.
     run(
-        Manual.example("containers.md", "Recover in Kubernetes").replace("silkkv recover data", "silkkv recover data --yes"),
+        Manual.example("containers.md", "Recover in Kubernetes")
+            .replace("silkkv recover data", "silkkv recover data --yes"),
         "all 3 pods are current");
     run("kubectl -n silkkv exec silkkv-2 -- silkkv kv get a --deadline 60", "kept");
   }

@@ -208,7 +208,7 @@ class KubernetesIT {
     run(IN_POD + "grep -c slow-millis /etc/silkkv/node.yaml || true", "0\n");
     run(EVICT + EVICT_BESIDE_A_STALLED_NODE, "all 3 pods are current");
     endLoad();
-    run(IN_POD + "silkkv placement --deadline 60 | grep -c ' zone-one '", "3\n");
+    run(IN_POD + "silkkv placement explain --deadline 60 | grep -c ' zone-one '", "3\n");
 
     run(UPGRADE + "--set gateway.enabled=true,gateway.replicas=1", "silkkv-resp.silkkv.svc:6379");
     run(ASK_THE_GATEWAY, "out\n/run/silkkv/gateway/tls.key\n-NOAUTH\n+OK\n+OK\n");

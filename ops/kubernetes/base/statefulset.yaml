@@ -96,24 +96,25 @@ spec:
             - {name: http, containerPort: 7402}
           # The probes come from inside the pod: the HTTPS port looks up the name of every other
           # caller, so a DNS outage would fail the kubelet's own probes on all pods at once.
+          # They end themselves: the kubelet's timeout leaves their children, and then counts no failure.
           # Answered before tables are opened and logs replayed; those only delay readiness.
           startupProbe:
-            exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /livez]}
-            timeoutSeconds: 2
+            exec: {command: [timeout, "2", /opt/silkkv/bin/silkkv-ready, "7402", /livez]}
+            timeoutSeconds: 3
             periodSeconds: 2
             failureThreshold: 60
             terminationGracePeriodSeconds: 60
           # Fails on a fault that the node cannot get over; a node that waits for others is alive.
           livenessProbe:
-            exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /livez]}
+            exec: {command: [timeout, "5", /opt/silkkv/bin/silkkv-ready, "7402", /livez]}
             periodSeconds: 10
-            timeoutSeconds: 5
+            timeoutSeconds: 6
             failureThreshold: 6
             terminationGracePeriodSeconds: 60
           readinessProbe:
-            exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /readyz]}
+            exec: {command: [timeout, "3", /opt/silkkv/bin/silkkv-ready, "7402", /readyz]}
             periodSeconds: 5
-            timeoutSeconds: 3
+            timeoutSeconds: 4
           lifecycle:
             preStop:
               exec: {command: [/opt/silkkv/bin/silkkv-pod, pre-stop]}

@@ -205,7 +205,7 @@ class KubernetesManifestsTest {
     }
     assertThat(text(pods, "spec.serviceName")).isEqualTo("silkkv-nodes");
     for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
-      assertThat(text(container, probe + ".exec.command.1"))
+      assertThat(text(container, probe + ".exec.command.3"))
           .isEqualTo(text(find(stream(container, "ports"), "name", "http"), "containerPort"));
     }
     List<String> volumes =

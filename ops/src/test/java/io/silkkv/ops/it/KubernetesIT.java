@@ -67,6 +67,7 @@ class KubernetesIT {
       evict silkkv-0
       until kubectl -n silkkv logs silkkv-0 | grep 'waits until the cluster can spare it'; do sleep 1; done
       kubectl -n silkkv exec silkkv-2 -- silkkv kv put while evicted --deadline 60
+      kubectl -n silkkv wait --for condition=Ready=false pod/silkkv-1 --timeout 5m
       signal CONT
       ops/kubernetes/roll
       """;

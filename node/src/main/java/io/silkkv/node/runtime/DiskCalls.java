@@ -82,8 +82,7 @@ public final class DiskCalls extends ForwardingFileSystem {
     return () -> underWay.remove(call);
   }
 
-  private <T> T ask(String operation, Path file, Question<T> question)
-      throws IOException {
+  private <T> T ask(String operation, Path file, Question<T> question) throws IOException {
     Runnable end = announce(operation, file);
     try {
       return question.ask();

@@ -117,7 +117,7 @@ class StuckLeaderTest extends SettingsFixture {
     Host process = up().host();
     leader.hang(TABLE, Duration.ofSeconds(303));
     seconds(2);
-    process.pause(Duration.ofSeconds(300));
+    process.pause(Duration.ofMinutes(5));
     seconds(305);
 
     assertThat(process.isAlive()).isTrue();

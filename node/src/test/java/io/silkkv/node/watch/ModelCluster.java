@@ -22,6 +22,7 @@ import io.silkkv.v1.WatchChange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -56,8 +58,10 @@ final class ModelCluster {
   /** Whether their calls run into a timeout, and are not refused. */
   boolean packetsVanish;
 
-  /** The calls that wait for it, by its time. */
-  private final Map<CompletableFuture<?>, Long> timeouts = new LinkedHashMap<>();
+  private record Timeout(CompletableFuture<?> call, long at) {}
+
+  /** Of the calls that wait, the earliest first. */
+  private final Queue<Timeout> timeouts = new ArrayDeque<>();
 
   private final RandomGenerator random;
   private final NavigableMap<ByteString, Model> shards = new TreeMap<>(KeyOrder::compare);
@@ -103,11 +107,8 @@ final class ModelCluster {
   /** Lets time pass. Nodes learn the map late. */
   void tick(int millis) {
     now += TimeUnit.MILLISECONDS.toNanos(millis);
-    for (CompletableFuture<?> call : List.copyOf(timeouts.keySet())) {
-      if (timeouts.get(call) <= now) {
-        timeouts.remove(call);
-        call.completeExceptionally(new IOException("timed out"));
-      }
+    while (!timeouts.isEmpty() && timeouts.element().at() <= now) {
+      timeouts.remove().call().completeExceptionally(new IOException("timed out"));
     }
     if (random.nextInt(3) == 0) {
       map = currentMap();
@@ -124,7 +125,7 @@ final class ModelCluster {
       return CompletableFuture.failedFuture(new IOException("cut off"));
     }
     CompletableFuture<HistoryPage> call = new CompletableFuture<>();
-    timeouts.put(call, now + TimeUnit.SECONDS.toNanos(3));
+    timeouts.add(new Timeout(call, now + TimeUnit.SECONDS.toNanos(3)));
     return call;
   }
 

@@ -115,7 +115,8 @@ final class StagedCluster implements ClusterConsole.Sources {
                       .getStatusBuilder()
                       .addGroupsBuilder()
                       .setNumber(group.number())
-                      .setRole("LEADER"));
+                      .setRole("LEADER")
+                      .setWhole(true));
     }
     return CompletableFuture.completedFuture(
         vitals

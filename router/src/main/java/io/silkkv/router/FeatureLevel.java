@@ -4,7 +4,7 @@ package io.silkkv.router;
  * The number in a shard map that bounds the formats which its cluster stores.
  *
  * <p>Invariant: a node serves calls and changes replicas only by a map of the {@link #CURRENT}
- * level. So nothing else asks for the level. A new cluster starts there, and the map of an older
+ * level. So no feature asks for the level. A new cluster starts there, and the map of an older
  * release is {@link #raised} in one write. All other stored data stays as it is, because each
  * format keeps its decoder.
  */
@@ -30,6 +30,11 @@ public final class FeatureLevel {
     }
   }
 
+  /** Whether the logs beside this map may have splits that give a shard a group of its own. */
+  public static boolean splitsIntoGroups(ShardMap map) {
+    return map.featureLevel() < SHARED_GROUPS;
+  }
+
   /**
    * The next version of a map, at the current level; the same map if it is not below that.
    *
@@ -39,7 +44,7 @@ public final class FeatureLevel {
     if (map.featureLevel() >= CURRENT) {
       return map;
     }
-    if (map.featureLevel() < SHARED_GROUPS && !map.splitting().isEmpty()) {
+    if (splitsIntoGroups(map) && !map.splitting().isEmpty()) {
       throw new PendingSplitException(map.splitting().get(0).shardId());
     }
     return map.withFeatureLevel(CURRENT);

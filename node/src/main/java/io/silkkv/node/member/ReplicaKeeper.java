@@ -6,6 +6,7 @@ import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReplicaState;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Group;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
@@ -94,6 +95,9 @@ public final class ReplicaKeeper {
   /** Groups that had files at the start, and were not removed since. */
   private final Set<UUID> found = new HashSet<>();
 
+  /** Whether a solo group here may have yet to apply a split that makes another group. */
+  private boolean mayLackSplits;
+
   private long storedVersion;
   private long rounds;
 
@@ -137,6 +141,7 @@ public final class ReplicaKeeper {
     List<Group> groups = map.groups();
     if (maps.confirmed()) {
       storedVersion = map.version();
+      mayLackSplits = FeatureLevel.splitsIntoGroups(map);
 
       groups.stream()
           .filter(group -> group.replicaOf(peerId) != null)
@@ -163,7 +168,7 @@ public final class ReplicaKeeper {
     failure = null;
     boolean complete = true;
     for (GroupSpec spec : prepare(map, map.groups())) {
-      complete &= attempt("open group " + spec.number(), () -> open(spec));
+      complete &= !awaitsSplit(spec) && attempt("open group " + spec.number(), () -> open(spec));
     }
     if (mayRemove) {
       removeUnlisted(map, complete);
@@ -244,6 +249,17 @@ public final class ReplicaKeeper {
         maps.map().nodes().stream()
             .map(node -> new PeerSpec(node.peerId(), node.raftAddress()))
             .toList());
+  }
+
+  /**
+   * Whether a solo group may still leave a copy for this voter. Opened before that, it would be
+   * empty, and no candidate counts the vote of an empty log.
+   */
+  private boolean awaitsSplit(GroupSpec spec) {
+    return mayLackSplits
+        && !spec.peers().isEmpty()
+        && open.groups().stream()
+            .anyMatch(group -> group.number() != ShardMap.META_SHARD_ID && !group.founded());
   }
 
   private void open(GroupSpec spec) {

@@ -136,6 +136,25 @@ class ReplicaKeeperTest {
   }
 
   @Test
+  void aGroupFromAMissedSplitIsOpenedOnceItsParentHasAppliedItsLog() {
+    ShardMap unsplit = ShardMap.initial(map().clusterId(), List.of(node("n1", 10)), List.of());
+    ShardMapHolder maps =
+        new ShardMapHolder(
+            ShardMap.fromProto(unsplit.toProto().toBuilder().setFeatureLevel(0).build()), true);
+    ReplicaKeeper keeper = keeper("n1", maps, new FakeReplicas().add(shard.on("n1")));
+    keeper.start(Set.of());
+    done.clear();
+
+    maps.update(ShardMap.fromProto(shared().toProto().toBuilder().setVersion(9).build()));
+    keeper.follow();
+    assertThat(done).isEmpty();
+
+    shard.founded = true;
+    keeper.follow();
+    assertThat(done).containsExactly("open 4 [n1]", "store");
+  }
+
+  @Test
   void filesOfAGroupThatHasLeftAreRemovedOnceEvenWithoutItsLog() {
     ShardMapHolder maps = new ShardMapHolder(shared(), true);
     withFiles.addAll(Set.of(2L, 3L));

@@ -2,8 +2,8 @@ package io.silkkv.ops.chaos.sabotage;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
-import io.silkkv.node.storage.Identity;
 import java.lang.instrument.Instrumentation;
+import java.util.UUID;
 import net.bytebuddy.asm.Advice;
 
 /**
@@ -26,7 +26,7 @@ public final class StorageAgent {
               instrumentation,
               "io.silkkv.node.storage.Identity",
               named("ofNewPeer"),
-              AlwaysFounds.class);
+              SamePeer.class);
       case "backup-past-its-cut" ->
           SabotageAgent.change(
               instrumentation,
@@ -43,15 +43,15 @@ public final class StorageAgent {
     }
   }
 
-  /** Each empty directory is taken for that of a founder. */
-  public static final class AlwaysFounds {
-    private AlwaysFounds() {}
+  /** All directories with which a node joins get the same peer id. */
+  public static final class SamePeer {
+    private SamePeer() {}
 
-    // What is assigned becomes the method's result.
+    // What is assigned becomes the method's argument.
     @SuppressWarnings("UnusedVariable")
-    @Advice.OnMethodExit
-    static void exit(@Advice.Return(readOnly = false) Identity identity) {
-      identity = new Identity(identity.clusterId(), identity.nodeId(), identity.nodeId());
+    @Advice.OnMethodEnter
+    static void enter(@Advice.Argument(value = 2, readOnly = false) UUID random) {
+      random = new UUID(0, 0);
     }
   }
 

@@ -10,7 +10,7 @@ package io.silkkv.router;
  */
 public final class FeatureLevel {
   /** The level that this build writes, and the highest that it reads. */
-  public static final int CURRENT = 8;
+  public static final int CURRENT = 9;
 
   /** Below this level, a split gave the new shard a Raft group of its own. */
   private static final int SHARED_GROUPS = 2;
@@ -28,6 +28,14 @@ public final class FeatureLevel {
               + ". Stop all nodes, and run 'silkkv recover' with all of them as survivors, which"
               + " loses no write; see docs/upgrade.md#with-all-nodes-stopped");
     }
+  }
+
+  /**
+   * Whether all nodes know range conditions, range locks, views, and the formats that these bring.
+   * Before that, some may still run the release before this one.
+   */
+  public static boolean isCurrent(ShardMap map) {
+    return map.featureLevel() >= CURRENT;
   }
 
   /** Whether the logs beside this map may have splits that give a shard a group of its own. */

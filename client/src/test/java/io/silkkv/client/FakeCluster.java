@@ -423,7 +423,7 @@ final class FakeCluster implements AutoCloseable {
       case PRESENT -> found.getFound();
       case VERSION_EQUALS -> found.getFound() && found.getVersion() == condition.getVersionEquals();
       case VALUE_EQUALS -> found.getFound() && found.getValue().equals(condition.getValueEquals());
-      case KIND_NOT_SET -> false;
+      case NONE_NEWER, KIND_NOT_SET -> false;
     };
   }
 

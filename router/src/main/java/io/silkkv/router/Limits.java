@@ -274,7 +274,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
     return switch (condition.getKindCase()) {
       case ABSENT, PRESENT, VERSION_EQUALS -> null;
       case VALUE_EQUALS -> checkValue(field + ".value_equals", condition.getValueEquals());
-      case KIND_NOT_SET ->
+      case NONE_NEWER, KIND_NOT_SET ->
           KvErrors.badField(
               Reason.INVALID_ARGUMENT,
               field,

@@ -76,7 +76,7 @@ public final class Commands {
                   index,
                   "version_equals",
                   Long.toUnsignedString(version) + ": no version is larger than 2^63-1");
-      case VALUE_EQUALS, KIND_NOT_SET -> null;
+      case VALUE_EQUALS, NONE_NEWER, KIND_NOT_SET -> null;
     };
   }
 
@@ -228,7 +228,7 @@ public final class Commands {
             case VALUE_EQUALS ->
                 new Condition.ValueEquals(
                     Bytes.slice(key), Bytes.slice(condition.getValueEquals()));
-            case KIND_NOT_SET ->
+            case NONE_NEWER, KIND_NOT_SET ->
                 throw new IllegalArgumentException(
                     "the condition on " + Bytes.slice(key) + " says nothing");
           });

@@ -116,6 +116,8 @@ class OpsMainTest {
         "statsu|Did you mean",
         "put a b|silkkv kv put: Sets",
         "split 2 m|silkkv shard split",
+"shard split 2|either SHARD and KEY, or --at KEY",
+"shard split 2 m --at t|either SHARD and KEY, or --at KEY",
         "kv set a b|silkkv kv put",
         "kv get --prefix a|silkkv kv scan: Prints",
         "kv get --prefix=a|silkkv kv scan",

@@ -1,16 +1,23 @@
 package io.silkkv.router;
+import java.util.Map;
+import java.util.List;
+import io.silkkv.v1.NodeStatus;
 
 /**
  * The number in a shard map that bounds the formats which its cluster stores.
  *
- * <p>Invariant: a node serves calls and changes replicas only by a map of the {@link #CURRENT}
- * level. So no feature asks for the level. A new cluster starts there, and the map of an older
- * release is {@link #raised} in one write. All other stored data stays as it is, because each
- * format keeps its decoder.
+ * <p>A new cluster starts at the {@link #CURRENT} level. An upgraded one gets there {@linkplain
+ * #agreed once all its nodes support it}, and until then stores nothing that the release before
+ * this one cannot read. No node serves calls or changes replicas below the level of that release,
+ * {@link #PREVIOUS}: an older map is {@link #raised} to it in one write. All other stored data stays
+ * as it is, because each format keeps its decoder.
  */
 public final class FeatureLevel {
   /** The level that this build writes, and the highest that it reads. */
   public static final int CURRENT = 9;
+
+  /** The level of the release before this one, whose nodes may run beside this build's. */
+  public static final int PREVIOUS = 8;
 
   /** Below this level, a split gave the new shard a Raft group of its own. */
   private static final int SHARED_GROUPS = 2;
@@ -44,18 +51,37 @@ public final class FeatureLevel {
   }
 
   /**
-   * The next version of a map, at the current level; the same map if it is not below that.
+   * The next version of a map, at the {@link #PREVIOUS} level; the same map if it is not below that.
    *
    * @throws PendingSplitException when a split into a new group is pending
    */
   public static ShardMap raised(ShardMap map) {
-    if (map.featureLevel() >= CURRENT) {
-      return map;
+    if (map.featureLevel() >= PREVIOUS) { return map;
     }
     if (splitsIntoGroups(map) && !map.splitting().isEmpty()) {
       throw new PendingSplitException(map.splitting().get(0).shardId());
     }
-    return map.withFeatureLevel(CURRENT);
+    return map.withFeatureLevel(PREVIOUS);
+  }
+
+  /**
+   * The next version of a map, at the current level; the same map while a node is {@link #awaited}.
+   *
+   * @param statuses what nodes said a moment ago, by node id
+   */
+  public static ShardMap agreed(ShardMap map, Map<String, NodeStatus> statuses) {
+    return isCurrent(map) || !awaited(map, statuses).isEmpty()
+        ? map
+        : map.withFeatureLevel(CURRENT);
+  }
+
+  /** The nodes that have not said that they support the current level. */
+  public static List<String> awaited(ShardMap map, Map<String, NodeStatus> statuses) {
+    NodeStatus silent = NodeStatus.getDefaultInstance();
+    return map.nodes().stream()
+        .map(NodeInfo::nodeId)
+        .filter(node -> statuses.getOrDefault(node, silent).getSupportedFeatureLevel() < CURRENT)
+        .toList();
   }
 
   /**

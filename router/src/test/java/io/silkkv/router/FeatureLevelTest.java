@@ -1,4 +1,7 @@
 package io.silkkv.router;
+import java.util.HashMap;
+import java.util.Map;
+import io.silkkv.v1.NodeStatus;
 
 import static io.silkkv.router.TestMaps.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,7 +40,7 @@ class FeatureLevelTest {
     ShardMap raised = FeatureLevel.raised(stored(map, level));
 
     assertThat(raised.toProto())
-        .isEqualTo(map.toProto().toBuilder().setVersion(map.version() + 1).build());
+        .isEqualTo(map.toProto().toBuilder().setVersion(map.version() + 1).setFeatureLevel(FeatureLevel.PREVIOUS).build());
   }
 
   @Test
@@ -63,8 +66,26 @@ class FeatureLevelTest {
 
   @Test
   void aNodeBelowTheLevelCannotJoin() {
-    FeatureLevel.checkJoin(map, "n4", 8);
-    assertThatThrownBy(() -> FeatureLevel.checkJoin(map, "n4", 7))
-        .hasMessageContaining("n4 supports feature level 7 but the cluster uses level 8");
+    FeatureLevel.checkJoin(map, "n4", 9);
+    assertThatThrownBy(() -> FeatureLevel.checkJoin(map, "n4", 8))
+        .hasMessageContaining("n4 supports feature level 8 but the cluster uses level 9");
+  }
+
+  @Test
+  void theLevelRisesOnlyWhenEveryNodeSupportsIt() {
+    ShardMap old = stored(map, FeatureLevel.PREVIOUS);
+    Map<String, NodeStatus> statuses = new HashMap<>();
+    statuses.put("n1", supporting(FeatureLevel.CURRENT));
+    statuses.put("n2", supporting(FeatureLevel.PREVIOUS));
+
+    assertThat(FeatureLevel.awaited(old, statuses)).containsExactly("n2", "n3");
+    statuses.put("n2", supporting(FeatureLevel.CURRENT));
+    assertThat(FeatureLevel.agreed(old, statuses)).isSameAs(old);
+    statuses.put("n3", supporting(FeatureLevel.CURRENT + 1));
+    assertThat(FeatureLevel.agreed(old, statuses).featureLevel()).isEqualTo(FeatureLevel.CURRENT);
+  }
+
+  private static NodeStatus supporting(int level) {
+    return NodeStatus.newBuilder().setSupportedFeatureLevel(level).build();
   }
 }

@@ -1,4 +1,5 @@
 package io.silkkv.testkit;
+import java.nio.file.Path;
 
 import io.silkkv.testkit.internal.network.LinkOrder;
 import io.silkkv.testkit.internal.network.LinkOrder.Kind;
@@ -133,11 +134,27 @@ final class EmbeddedDeployment implements Deployment {
     if (tls != null && !plan.users().isEmpty()) {
       List<String> endpoints = plan.nodes().stream().map(this::endpoint).toList();
       try {
-        NodeClasses.get().addUsers(endpoints, tls, plan.users());
+        NodeClasses.get().addUsers(endpoints, adminFiles(), plan.users());
       } catch (Exception e) {
         throw EmbeddedSilkKv.unchecked("add users to", e);
       }
     }
+  }
+
+  @Override
+  public void split(List<String> through, byte[] key) {
+    try {
+      NodeClasses.get().split(through.stream().map(this::endpoint).toList(), adminFiles(), key);
+    } catch (Exception e) {
+      throw EmbeddedSilkKv.unchecked("split a shard of", e);
+    }
+  }
+
+  private List<Path> adminFiles() {
+    String root = Certificates.ROOT;
+    return tls == null
+        ? List.of()
+        : List.of(tls.caFile(), tls.certificateFile(root), tls.keyFile(root));
   }
 
   @Override

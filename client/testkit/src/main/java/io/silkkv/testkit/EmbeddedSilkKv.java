@@ -1,4 +1,6 @@
 package io.silkkv.testkit;
+import java.util.stream.Stream;
+import java.nio.charset.StandardCharsets;
 
 import io.silkkv.client.KvClient;
 import java.io.IOException;
@@ -89,6 +91,27 @@ public final class EmbeddedSilkKv implements AutoCloseable {
       client = connect(endpoint());
     }
     return client;
+  }
+
+  /**
+   * Puts a shard boundary before a key, as the node does by itself when its data grows, and waits
+   * until it is there. Does nothing if it is there already.
+   */
+  public void split(byte[] key) {
+    List<Path> tls =
+        settings.containsKey("tls.cert")
+            ? Stream.of("tls.ca", "tls.cert", "tls.key").map(settings::get).map(Path::of).toList()
+            : List.of();
+    try {
+      NodeClasses.get().split(List.of(endpoint()), tls, key);
+    } catch (Exception e) {
+      throw unchecked("split a shard of", e);
+    }
+  }
+
+  /** The same, for a key given as UTF-8. */
+  public void split(String key) {
+    split(key.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Stops the node and keeps its data: an outage, until {@link #restart}. */

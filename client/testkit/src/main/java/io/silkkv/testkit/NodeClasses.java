@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeClasses {
   private static final String GUEST = "io.silkkv.node.GuestNode";
-  private static final String DETOURS = "io.silkkv.router.names.Detours";
+  private static final String ADMIN = "io.silkkv.node.GuestAdmin";
+ private static final String DETOURS = "io.silkkv.router.names.Detours";
 
   /**
    * By a node's place in its cluster. They last, so that later nodes find their classes loaded.
@@ -120,12 +121,15 @@ final class NodeClasses {
     var unused = call(DETOURS, null, "remove", byAdvertised);
   }
 
-  void addUsers(List<String> endpoints, Certificates tls, Map<String, Map<String, String>> users)
+  /** The files are an admin's CA, certificate and key. */
+  void addUsers(List<String> endpoints, List<Path> tls, Map<String, Map<String, String>> users)
       throws Exception {
-    Path cert = tls.certificateFile(Certificates.ROOT);
-    Path key = tls.keyFile(Certificates.ROOT);
-    var unused =
-        call("io.silkkv.node.GuestUsers", null, "add", endpoints, tls.caFile(), cert, key, users);
+    var unused = call(ADMIN, null, "addUsers", endpoints, tls, users);
+  }
+
+  /** Without TLS, there are no files. */
+  void split(List<String> endpoints, List<Path> tls, byte[] key) throws Exception {
+    var unused = call(ADMIN, null, "split", endpoints, tls, key);
   }
 
   /** Calls a class's only public method of a name, and throws what that throws. */

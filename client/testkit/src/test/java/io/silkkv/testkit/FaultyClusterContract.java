@@ -1,4 +1,6 @@
 package io.silkkv.testkit;
+import io.silkkv.client.ScanOptions;
+import io.silkkv.client.KvBatch;
 
 import static io.silkkv.testkit.cluster.FaultyCluster.CLIENTS;
 import static io.silkkv.testkit.cluster.FaultyCluster.NODES;
@@ -71,7 +73,15 @@ abstract class FaultyClusterContract {
   }
 
   @Test
-  void theManualsSampleOfLinksWorks() {
+  void aSplitPartsKeysThatStillChangeTogether() {
+    cluster.split("split/m");
+
+    client.write(KvBatch.create().put("split/a", "1").put("split/z", "1"));
+
+    assertThat(client.count(ScanOptions.prefix("split/"))).isEqualTo(2);
+  }
+
+  @Test void theManualsSampleOfLinksWorks() {
     try (KvClient client = cluster.newClient()) {
       client.put("stock", "7");
       Links links = cluster.links(CLIENTS, NODES).delay(Duration.ofMillis(300));

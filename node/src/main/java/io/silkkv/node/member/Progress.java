@@ -1,4 +1,5 @@
 package io.silkkv.node.member;
+import io.silkkv.router.FeatureLevel;
 
 import io.silkkv.router.Group;
 import io.silkkv.router.Handover;
@@ -16,7 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Ends the pending operations of a shard map that a status snapshot shows to be done. Pure
+ * Ends the pending operations of a shard map, and the upgrade, that a status snapshot shows to be done. Pure
  * functions.
  */
 final class Progress {
@@ -54,7 +55,7 @@ final class Progress {
         next = Handovers.done(next, handover, source.getTerm(), source.getAppliedIndex());
       }
     }
-    return next;
+    return FeatureLevel.agreed(next, snapshot.statuses());
   }
 
   /** The leader too: it lets calls wait for the new shard only while the merge is pending. */

@@ -118,7 +118,7 @@ public final class MapBootstrap {
     }
     try {
       ShardMap read = ShardMap.fromProto(io.silkkv.v1.ShardMap.parseFrom(bytes));
-      if (read.featureLevel() < FeatureLevel.CURRENT) {
+      if (read.featureLevel() < FeatureLevel.PREVIOUS) {
         complain("it is of an older release, and waits for a meta leader of this one");
         return;
       }

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the shard map of an older release to the current {@link FeatureLevel}, at the node that
+ * Raises the shard map of an older release to {@link FeatureLevel#PREVIOUS}, at the node that
  * leads the meta shard. It waits for no node that is down. It is one compare-and-set, so a crash
  * leaves the old map or the new one. Confined to the control loop's thread.
  */
@@ -35,7 +35,7 @@ public final class Migration {
         LOG.info(
             "Raises the shard map from feature level {} to {}",
             maps.map().featureLevel(),
-            FeatureLevel.CURRENT);
+            FeatureLevel.PREVIOUS);
       }
       // The writer raises each map that it reads.
       attempt = writer.change(UnaryOperator.identity()).whenComplete((map, e) -> ended(e));

@@ -103,9 +103,9 @@ public final class ShardMapHolder {
     return confirmed;
   }
 
-  /** Whether calls may be served by the map: it is confirmed, and not of an older release. */
+  /** Whether calls may be served by the map: it is confirmed, and not of too old a release. */
   public boolean usable() {
-    return confirmed && map.featureLevel() >= FeatureLevel.CURRENT;
+    return confirmed && map.featureLevel() >= FeatureLevel.PREVIOUS;
   }
 
   /**

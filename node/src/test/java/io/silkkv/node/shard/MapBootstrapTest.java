@@ -1,4 +1,5 @@
 package io.silkkv.node.shard;
+import io.silkkv.router.FeatureLevel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -78,7 +79,7 @@ class MapBootstrapTest {
     migrate();
 
     await().until(follower::usable);
-    assertThat(follower.map()).isEqualTo(mapOf(10, 3)).isEqualTo(stored());
+    assertThat(follower.map()).isEqualTo(atLevel(FeatureLevel.PREVIOUS, mapOf(10, 3))).isEqualTo(stored());
   }
 
   @Test

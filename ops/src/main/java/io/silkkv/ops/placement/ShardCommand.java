@@ -1,4 +1,5 @@
 package io.silkkv.ops.placement;
+import picocli.CommandLine.Option;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.admin.AdminClient;
@@ -267,14 +268,25 @@ public final class ShardCommand implements Runnable {
     private final Console console;
     @Mixin private MemberOptions options = new MemberOptions();
 
-    @Parameters(index = "0", paramLabel = "SHARD", description = "Number of the shard.")
-    private long shard;
+    @Parameters(
+        index = "0",
+        arity = "0..1",
+        paramLabel = "SHARD",
+        description = "Number of the shard.")
+    private @Nullable Long shard;
 
     @Parameters(
         index = "1",
+        arity = "0..1",
         paramLabel = "KEY",
         description = "First key of the new shard; \\xNN stands for a byte.")
-    private String key = "";
+    private @Nullable String key;
+
+    @Option(
+        names = "--at",
+        paramLabel = "KEY",
+        description = "In the place of SHARD and KEY: splits whichever shard has this key.")
+    private @Nullable String at;
 
     SplitShard(Console console) {
       this.console = console;
@@ -282,17 +294,23 @@ public final class ShardCommand implements Runnable {
 
     @Override
     public Integer call() {
+      ByteString cut = cut();
       try (AdminClient admin = options.connect()) {
-        long child = options.decide(console, () -> admin.splitShard(shard, at()));
+        long parent = shard != null ? shard : admin.map().shards().findBefore(cut).shardId();
+        long child = options.decide(console, () -> admin.splitShard(parent, cut));
         console.err().println("the new shard is " + child);
         return options.await(
-            console, admin, is(shard), map -> ChangeProgress.ofSplit(map.shards(), shard, child));
+            console, admin, is(parent), map -> ChangeProgress.ofSplit(map.shards(), parent, child));
       }
     }
 
-    private ByteString at() {
+    private ByteString cut() {
+      String text = shard == null ? at : key;
+      if (text == null || (shard != null && at != null)) {
+        throw new OpsException(ExitCode.BAD_INPUT, "give either SHARD and KEY, or --at KEY");
+      }
       try {
-        return KeyText.parse(key);
+        return KeyText.parse(text);
       } catch (IllegalArgumentException e) {
         throw new OpsException(ExitCode.BAD_INPUT, "KEY: " + e.getMessage(), e);
       }

@@ -1,4 +1,6 @@
 package io.silkkv.ops.status;
+import java.util.HashMap;
+import io.silkkv.router.FeatureLevel;
 
 import io.silkkv.node.version.Version;
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
@@ -68,7 +70,7 @@ public final class StatusText {
                 fullDisks(),
                 HealthText.notes(status),
                 garbage(),
-                regrowth(),
+                regrowth(), upgrade(),
                 groupChanges(),
                 shardChanges(shown),
                 new ChangeWaits(status).notes(),
@@ -284,6 +286,21 @@ public final class StatusText {
         .filter(shard -> !map.atRest(shard.shardId()))
         .map(shard -> "pending in " + ShardText.describe(map, shard))
         .toList();
+  }
+
+  private List<String> upgrade() {
+    Map<String, NodeStatus> answers = new HashMap<>();
+    status.nodes().values().stream()
+        .map(StatusOrFailure::status)
+        .filter(Objects::nonNull)
+        .forEach(node -> answers.put(node.getNodeId(), node));
+    List<String> awaited = FeatureLevel.awaited(map, answers);
+    return FeatureLevel.isCurrent(map) || awaited.isEmpty()
+        ? List.of()
+        : List.of(
+            "the upgrade ends once this release runs on "
+                + String.join(", ", awaited)
+                + " (docs/upgrade.md#feature-levels)");
   }
 
   private List<String> outdated() {

@@ -186,11 +186,12 @@ class StoredDataIT {
     Path root = SampleSplit.MISSED.unpack(dir);
     try (TestCluster cluster = TestCluster.notStarted(root, SampleData.STORED_CLUSTER, List.of())) {
       cluster.embedded().start(List.of("n3", "n1"));
-      assertThat(cluster.admin().map().shards().featureLevel()).isEqualTo(FeatureLevel.CURRENT);
+      assertThat(cluster.admin().map().shards().featureLevel()).isEqualTo(FeatureLevel.PREVIOUS);
       assertHolds(cluster, "n3", SampleSplit.MISSED.content());
 
       cluster.embedded().start(List.of("n2"));
       assertHolds(cluster, "n2", SampleSplit.MISSED.content());
+    TestCluster.within(TestCluster.START_LIMIT).until(() -> FeatureLevel.isCurrent(cluster.admin().map().shards()));
     }
   }
 

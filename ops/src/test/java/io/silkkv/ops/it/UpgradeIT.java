@@ -65,7 +65,14 @@ class UpgradeIT {
           load.assertGoesOn();
           sample.assertWhole();
           recording.assertHasSlowCall();
+          if (node.equals("n2")) {
+            Invocation.silkkv("status", cluster).ends(0, "once this release runs on n3");
+            rollBackAndForth(cluster, "n1", current);
+            load.assertGoesOn();
+          }
         }
+        TestCluster.within(SETTLE_LIMIT).until(() -> FeatureLevel.isCurrent(map(cluster)));
+        load.assertGoesOn();
         acknowledged = load.stop();
       }
       String token = Files.readString(new SampleFeatures(cluster).watchToken()).strip();
@@ -77,8 +84,8 @@ class UpgradeIT {
 
       install(LATEST.launcher());
       stop(cluster, "n1");
-      cluster.restart("n1");
-      assertThat(contentAt(cluster, "n1")).as("rolled back").containsAllEntriesOf(acknowledged);
+      assertThatThrownBy(() -> cluster.restart("n1")).hasMessageContaining("feature level 9");
+
       install(current);
       cluster.killAll();
       cluster.restartAll();
@@ -88,8 +95,17 @@ class UpgradeIT {
     }
   }
 
-  @Test
-  void nodesThatMeetTooOldAReleaseSaySoAndHarmNothing() throws Exception {
+  private void rollBackAndForth(TestCluster cluster, String node, Launcher current)
+      throws Exception {
+    for (Launcher build : List.of(LATEST.launcher(), current)) {
+      install(build);
+      stop(cluster, node);
+      cluster.restart(node);
+      leadAndServeAShortLivedClient(cluster, node);
+    }
+  }
+
+  @Test void nodesThatMeetTooOldAReleaseSaySoAndHarmNothing() throws Exception {
     Launcher old = Release.SIXTH.launcher();
     Launcher current = TestCluster.launcher();
     try (TestCluster cluster = oldCluster(Release.SIXTH, List.of())) {
@@ -188,7 +204,7 @@ class UpgradeIT {
   /** Up to 0.5.0, a new cluster raises its level after it is ready. */
   private static void awaitFeatures(TestCluster cluster) {
     TestCluster.within(SETTLE_LIMIT)
-        .until(() -> map(cluster).featureLevel() == FeatureLevel.CURRENT);
+        .until(() -> map(cluster).featureLevel() == FeatureLevel.PREVIOUS);
   }
 
   private static ShardMap map(TestCluster cluster) {

@@ -138,6 +138,12 @@ final class ContainerDeployment implements Deployment {
   }
 
   @Override
+  public void split(List<String> through, byte[] key) {
+    String at = HexFormat.of().withPrefix("\\x").formatHex(key);
+    container(through.get(0)).runAsNode("shard", "split", "--at", at);
+  }
+
+  @Override
   public String endpoint(String node) {
     RelayContainer before = relay;
     return (before == null ? container(node) : before).published(clientPort(node));

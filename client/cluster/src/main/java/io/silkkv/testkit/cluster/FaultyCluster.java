@@ -1,4 +1,5 @@
 package io.silkkv.testkit.cluster;
+import java.nio.charset.StandardCharsets;
 
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
@@ -163,16 +164,37 @@ public abstract class FaultyCluster implements AutoCloseable {
    * {@link #links} do not count: a leader whose links were just cut still leads for a moment.
    */
   public final String leader() {
-    List<String> sound = nodes().stream().filter(node -> !hosting(node).hasFault(node)).toList();
-    if (sound.size() < Math.min(2, nodes().size())) {
-      throw new IllegalStateException(
-          "a leader needs a majority, but only " + sound + " has no fault; call heal()");
-    }
-    Function<String, String> metrics = node -> fetch(node, Leaders.ROUTE).orElse("");
+    List<String> sound = sound("a leader");
+Function<String, String> metrics = node -> fetch(node, Leaders.ROUTE).orElse("");
     return Polls.find(
         () -> Leaders.ofMostShards(sound.stream().collect(Collectors.toMap(node -> node, metrics))),
         Polls.LIMIT,
         () -> "none of " + sound + " leads");
+  }
+
+  /** The nodes without a fault. */
+  private List<String> sound(String needing) {
+    List<String> sound = nodes().stream().filter(node -> !hosting(node).hasFault(node)).toList();
+    if (sound.size() < Math.min(2, nodes().size())) {
+      throw new IllegalStateException(
+          needing + " needs a majority, but only " + sound + " has no fault; call heal()");
+    }
+    return sound;
+  }
+
+  /**
+   * Puts a shard boundary before a key, as the cluster does by itself when its data grows, and
+   * waits until it is there. Does nothing if it is there already.
+   */
+  public final void split(byte[] key) {
+    if (key.length > 0) {
+      running().nodes().split(sound("a split"), key);
+    }
+  }
+
+  /** The same, for a key given as UTF-8. */
+  public final void split(String key) {
+    split(key.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Kills the {@link #leader}, and returns its name. */

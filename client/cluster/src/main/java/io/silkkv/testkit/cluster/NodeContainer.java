@@ -37,8 +37,10 @@ final class NodeContainer extends PeerContainer<NodeContainer> {
           "SILKKV_NODE_WARM_UP_MILLIS", "0",
           "SILKKV_IO_PROBE_MILLIS", "0");
 
-  /**
-   * @param relayed whether clients come through a relay, and get no port here
+  private volatile boolean hasTls;
+
+/**
+ * @param relayed whether clients come through a relay, and get no port here
    */
   NodeContainer(DockerImageName image, Network peers, String peerIp, boolean relayed) {
     super(image, peers, peerIp, relayed ? List.of(HTTP_PORT) : List.of(CLIENT_PORT, HTTP_PORT));
@@ -49,7 +51,8 @@ final class NodeContainer extends PeerContainer<NodeContainer> {
    * @param files settings that name files of this machine
    */
   void configure(String config, Map<String, Path> files, Map<String, String> settings) {
-    Map<String, String> all = new LinkedHashMap<>();
+    hasTls = files.containsKey("tls.cert");
+Map<String, String> all = new LinkedHashMap<>();
     files.forEach(
         (key, file) -> {
           withCopyFileToContainer(MountableFile.forHostPath(file, READABLE), copyOf(key));
@@ -66,13 +69,14 @@ final class NodeContainer extends PeerContainer<NodeContainer> {
     return "/etc/silkkv/" + setting + ".pem";
   }
 
-  /** Runs a command of the launcher with the node's certificate, which has all rights. */
+  /** Runs a command of the launcher with all rights: under TLS, with the node's certificate. */
   void runAsNode(String... arguments) {
     List<String> command = new ArrayList<>(List.of("silkkv"));
     command.addAll(List.of(arguments));
     command.addAll(List.of("--endpoint", "127.0.0.1:" + CLIENT_PORT, "--deadline", "60"));
-    command.addAll(List.of("--cacert", copyOf("tls.ca")));
-    command.addAll(List.of("--cert", copyOf("tls.cert"), "--key", copyOf("tls.key")));
+    if (hasTls) {
+    command.addAll(List.of("--cacert", copyOf("tls.ca"))); command.addAll(List.of("--cert", copyOf("tls.cert"), "--key", copyOf("tls.key")));
+    }
     String failed = "'silkkv " + String.join(" ", arguments) + "' has failed";
     try {
       ExecResult result = execInContainer(command.toArray(String[]::new));

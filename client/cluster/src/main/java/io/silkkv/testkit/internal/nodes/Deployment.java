@@ -14,6 +14,13 @@ public interface Deployment extends AutoCloseable {
   /** Adds the users of the blueprint, once all nodes are ready. */
   void addUsers();
 
+  /**
+   * Returns once a shard begins at a key.
+   *
+   * @param through the nodes that may be asked; at least one
+   */
+  void split(List<String> through, byte[] key);
+
   /** The {@code host:port} for clients in this JVM. */
   String endpoint(String node);
 

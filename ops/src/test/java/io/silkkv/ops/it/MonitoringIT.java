@@ -59,6 +59,9 @@ class MonitoringIT {
             ClusterWish.exactly(3, TestPorts.inARow(30), 2),
             "io.device-rate=200MB/s",
             "engine.memtable-bytes=1MiB");
+    // Clients call leaders only, and the figures of calls begin with a node's first one.
+    cluster.admin().map().shards().shards().forEach(shard -> cluster.lead("n1", shard.shardId()));
+    work();
   }
 
   @AfterAll

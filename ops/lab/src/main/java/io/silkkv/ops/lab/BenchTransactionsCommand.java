@@ -22,6 +22,7 @@ import picocli.CommandLine.ParseResult;
     description = {
       "Starts three nodes on this machine, and sends puts and commits of two keys in turn.",
       "Shows the latency of lone calls and the rate of many, within a Raft group and across two.",
+      "Then compares scans in transactions with batch gets, and puts beside views with calm ones.",
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
@@ -42,7 +43,7 @@ final class BenchTransactionsCommand extends BenchmarkCommand {
       names = "--seconds",
       paramLabel = "S",
       converter = Units.WholeSeconds.class,
-      description = "Of each of a round's six phases (default ${DEFAULT-VALUE}).")
+      description = "Of each of a round's ten phases (default ${DEFAULT-VALUE}).")
   private int seconds = 3;
 
   @Option(

@@ -1,4 +1,5 @@
 package io.silkkv.ops.bench.transactions;
+import java.util.stream.Stream;
 
 import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvBatch;
@@ -59,13 +60,13 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
   }
 
   public List<Step<OwnClients, Measurement>> round() {
-    return List.of(
-        step("put", 1, Kind.PUT, true),
+    var writes = Stream.of( step("put", 1, Kind.PUT, true),
         step("commit within a group", 1, Kind.TWO_PUTS, true),
         step("commit across groups", 1, Kind.TWO_PUTS, false),
         step("puts", inFlight, Kind.PUT, true),
         step("transfers within a group", inFlight, Kind.TRANSFER, true),
         step("transfers across groups", inFlight, Kind.TRANSFER, false));
+return Stream.concat(writes, new ReadSteps(this).round().stream()).toList();
   }
 
   private Step<OwnClients, Measurement> step(String name, int calls, Kind kind, boolean sameGroup) {
@@ -73,9 +74,7 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
       AsyncKvClient client = cluster.client(0).async();
       String other = partner(cluster, sameGroup);
       String workload = name + ", " + calls + " in flight";
-      LoadResult load =
-          cluster.drive(
-              workload,
+      return measured(cluster, workload, round,
               Drive.closed(ClusterOp.PUT, calls, seconds),
               (n, value) ->
                   switch (kind) {
@@ -91,17 +90,22 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
                                 .increment(key(n % 2 == 0 ? HOME : other, "n", n >> 1), -1)
                                 .increment(key(n % 2 == 0 ? other : HOME, "n", n >> 32), 1));
                   });
-      return List.of(
-          new Measurement(
-              SilkVariants.DEFAULTS,
-              workload,
-              round,
-              load,
-              new ProcessFigures(Double.NaN, -1, -1, -1, Double.NaN),
-              Map.of(),
-              new TreeMap<>(),
-              Measurement.Watched.of(new TreeMap<>())));
-    };
+      };
+  }
+
+  static List<Measurement> measured(
+      OwnClients cluster, String workload, int round, Drive drive, OwnClients.Calls calls)
+      throws InterruptedException {
+    return List.of(
+        new Measurement(
+            SilkVariants.DEFAULTS,
+            workload,
+            round,
+            cluster.drive(workload, drive, calls),
+            new ProcessFigures(Double.NaN, -1, -1, -1, Double.NaN),
+            Map.of(),
+            new TreeMap<>(),
+            Measurement.Watched.of(new TreeMap<>())));
   }
 
   /** The prefix of another shard than the first, in its group or not. */
@@ -116,7 +120,7 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
     }
   }
 
-  private byte[] key(String prefix, String kind, long random) {
+  byte[] key(String prefix, String kind, long random) {
     return (prefix + kind + Math.floorMod(random, accounts)).getBytes(StandardCharsets.UTF_8);
   }
 

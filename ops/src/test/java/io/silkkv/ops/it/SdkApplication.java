@@ -7,6 +7,7 @@ import io.silkkv.client.ReadMode;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.client.WatchOptions;
 import io.silkkv.client.WatchToken;
+import io.silkkv.client.WriteResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -16,6 +17,7 @@ final class SdkApplication {
   static final String PRINTS =
       """
       applied true, then false
+      across shards true, with its version true
       counted 3
       touched true, with a lifetime true
       copy b
@@ -35,6 +37,9 @@ final class SdkApplication {
       boolean first = client.write(KvBatch.create().ifAbsent("sdk/a").put("sdk/a", "a")).applied();
       boolean again = client.write(KvBatch.create().ifAbsent("sdk/a").delete("sdk/a")).applied();
       System.out.println("applied " + first + ", then " + again);
+      WriteResult far = client.write(KvBatch.create().put("!first", "1").put("~last", "1"));
+      boolean same = far.version() == client.get("~last").orElseThrow().version();
+      System.out.println("across shards " + far.applied() + ", with its version " + same);
       System.out.println("counted " + client.async().increment("sdk/count", 3).join());
       client.put("sdk/b", "b", Duration.ofHours(1));
       boolean touched = client.touch("sdk/a", Duration.ofHours(1));

@@ -37,6 +37,9 @@ final class EngineWriter {
   /** Whether other replicas may have begun a memtable at the same entry. Written by the writer. */
   private volatile boolean inStep = true;
 
+  /** Whether somebody searches for newer keys, so that memtables should keep marks. */
+  private volatile boolean searched;
+
   /** Written by the single writer only. */
   private final AtomicLong writtenBytes = new AtomicLong();
 
@@ -72,6 +75,9 @@ final class EngineWriter {
     MemTable memtable = active;
     long before = memtable.sizeBytes();
     long sequence = lastSequence - batch.count();
+    if (searched) {
+      memtable.keepMarks(sequence);
+    }
     List<RangeDeletion> ranges = new ArrayList<>();
     for (WriteBatch.Mutation mutation : batch.mutations()) {
       long at = ++sequence;
@@ -95,6 +101,11 @@ final class EngineWriter {
     if (!ranges.isEmpty()) {
       rangeMemory.wrote();
     }
+  }
+
+  /** From the next write on, a search for newer keys can pass older entries. For any thread. */
+  void expectSearches() {
+    searched = true;
   }
 
   /** Copies the unflushed changes of other engines, and makes them visible. */

@@ -441,6 +441,12 @@ public final class LsmEngine implements StorageEngine {
   }
 
   @Override
+  public @Nullable Slice firstNewer(Slice start, Slice end, long sequence, long clock) {
+    writer.expectSearches();
+    return state.firstNewer(start, end, sequence, clock);
+  }
+
+  @Override
   public void startClock(long millis) {
     state.publish(state.applied(), millis);
   }

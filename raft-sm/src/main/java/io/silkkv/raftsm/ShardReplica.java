@@ -2,10 +2,12 @@ package io.silkkv.raftsm;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.raftsm.apply.RangePrecheck;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
@@ -24,9 +26,11 @@ import io.silkkv.raftsm.transaction.Locks;
 import io.silkkv.raftsm.transaction.PinnedShard;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -44,6 +48,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
   private static final long INGEST_RETRY_MILLIS = 20;
   private static final long EXPIRY_RETRY_MILLIS = 20;
   private static final long CLOCK_RETRY_MILLIS = 10;
+  private static final long PRECHECK_RETRY_MILLIS = 20;
 
   private final ReplicaStore store;
   private final String name;
@@ -87,7 +92,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
    *
    * @return completes when the command is applied here, on the thread that applies: continue
    *     elsewhere with anything that takes long or blocks. Fails with a {@link ProposalException}.
-   *     A {@link TimedOutcome}, unless it is refused at once
+   *     A {@link TimedOutcome}, unless it is refused at once or needs a {@link RangePrecheck}
    */
   @Override
   public CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender) {
@@ -100,6 +105,52 @@ public final class ShardReplica implements Replica, AutoCloseable {
   }
 
   private CompletableFuture<CommandResult> propose(
+      Command command, @Nullable Object sender, @Nullable Caller caller) {
+    if (!needsPrecheck(command)) {
+      return append(command, sender, caller);
+    }
+    CompletableFuture<CommandResult> result = new CompletableFuture<>();
+    try {
+      var unused =
+          CompletableFuture.supplyAsync(() -> prechecked(command), group.hosted().state().readers())
+              .thenCompose(checked -> append(checked, sender, caller))
+              .whenComplete(
+                  (outcome, failure) -> {
+                    if (failure == null) {
+                      result.complete(outcome);
+                    } else {
+                      result.completeExceptionally(
+                          Objects.requireNonNullElse(failure.getCause(), failure));
+                    }
+                  });
+    } catch (RejectedExecutionException full) {
+      result.completeExceptionally(
+          ProposalException.retryAfter(
+              Reason.OVERLOADED,
+              PRECHECK_RETRY_MILLIS,
+              name + " has too many ranges to check; retry later"));
+    }
+    return result;
+  }
+
+  private boolean needsPrecheck(Command command) {
+    try {
+      return RangePrecheck.isNeeded(command, engine()) && leads() && engine().keepsVersions();
+    } catch (EngineClosedException replaced) {
+      return false;
+    }
+  }
+
+  private Command prechecked(Command command) {
+    try {
+      return RangePrecheck.of(command, engine());
+    } catch (EngineException unreadable) {
+      // It means the same unchecked, and applying handles the fault.
+      return command;
+    }
+  }
+
+  private CompletableFuture<CommandResult> append(
       Command command, @Nullable Object sender, @Nullable Caller caller) {
     GroupReplica now = group;
     ProposalException refusal = notLeading(now);

@@ -134,6 +134,26 @@ public interface StorageEngine extends AutoCloseable {
   }
 
   /**
+   * The first key of {@code [start, end)} that is live at a time and has a version above a
+   * sequence; null when there is none. Needs {@link #keepsVersions}. Reads no value from a blob
+   * file, and no table without a newer entry.
+   */
+  default @Nullable Slice firstNewer(Slice start, Slice end, long sequence, long clock) {
+    if (start.compareTo(end) >= 0) {
+      return null;
+    }
+    try (ReadView view = view();
+        Cursor keys = view.cursor(start, end)) {
+      for (keys.first(); keys.valid(); keys.next()) {
+        if (keys.version() > sequence && !VersionedValue.isOver(keys.expiresAt(), clock)) {
+          return keys.key().copy();
+        }
+      }
+      return null;
+    }
+  }
+
+  /**
    * Sets the {@linkplain WriteBatch#clock clock} before the first read or write. The engine does
    * not store it: the owner does, in its attachment. At 0 no key has expired.
    */

@@ -122,7 +122,14 @@ public final class MemTable {
 
   /** Announces a range deletion before any newer entry, so that scans can skip what it hides. */
   public void expectRange() {
-    list.beginMarks();
+    list.beginMarks(0);
+  }
+
+  /**
+   * Lets searches skip older entries from now on. All further entries are newer than a sequence.
+   */
+  public void keepMarks(long sequence) {
+    list.beginMarks(sequence);
   }
 
   /** Adds the range deletions of one batch, oldest first, after its other entries. */
@@ -143,6 +150,11 @@ public final class MemTable {
   /** The heap that its range deletions take. Needs no reference. */
   public long rangeBytes() {
     return ranges.heapBytes();
+  }
+
+  /** Of its entries, range deletions not included; 0 when it has none. */
+  public long largestSequence() {
+    return list.largestSequence();
   }
 
   /** Sequence of the last point or range tombstone; 0 when there is none. */

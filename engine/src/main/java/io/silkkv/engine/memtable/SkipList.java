@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A link's <em>mark</em> is an upper bound for the sequences from its node up to the next one in
  * that level. It lets a scan pass what a range tombstone hides ({@link SurvivorSearch}). Marks cost
- * a store in each level, so they stay 0 until the memtable gets such a tombstone.
+ * a store in each level, so they stay 0 until the memtable gets such a tombstone, or its engine is
+ * searched for newer keys.
  *
  * <p>Single writer, many readers, no locks: a node is filled, then linked from the lowest level up
  * with release stores; readers follow links with acquire loads. So a reader sees a node entirely or
@@ -242,10 +243,13 @@ final class SkipList {
     }
   }
 
-  /** Keeps marks from now on. Called by the writer only. */
-  void beginMarks() {
+  /**
+   * Keeps marks from now on. They have 31 bits, so they count from its largest sequence, or from a
+   * larger one that is given. Called by the writer only.
+   */
+  void beginMarks(long sequence) {
     if (marksFrom == NEVER) {
-      marksFrom = largestSequence.getPlain();
+      marksFrom = Math.max(sequence, largestSequence.getPlain());
     }
   }
 

@@ -124,6 +124,16 @@ public final class PublishedState {
     }
   }
 
+  /** The first key of {@code [start, end)} that is live at a time and newer than a sequence. */
+  public @Nullable Slice firstNewer(Slice start, Slice end, long after, long clock) {
+    Moment now = now();
+    try {
+      return new NewerKeys(now.state, now.sequence, clock).first(start, end, after);
+    } finally {
+      now.state.release();
+    }
+  }
+
   /** The newest values of several keys; {@code loaded} is told the length of each. */
   public List<@Nullable VersionedValue> getAll(List<Slice> keys, IntConsumer loaded) {
     Moment now = now();

@@ -262,6 +262,19 @@ final class ReadState {
     return new MergingIterator(parts);
   }
 
+  /** Like {@link #iterator}, over the parts that hold an entry newer than a sequence. */
+  MergingIterator newer(Slice lower, Slice upper, long after, IoClass why) {
+    List<InternalIterator> parts = new ArrayList<>();
+    memtables.stream()
+        .filter(each -> each.largestSequence() > after)
+        .forEach(each -> parts.add(each.iterator()));
+    ingested.stream()
+        .filter(table -> table.metadata().largestSequence() > after)
+        .forEach(table -> parts.add(table.iterator(why, true)));
+    parts.addAll(version.newerIterators(lower, upper, after, why));
+    return new MergingIterator(parts);
+  }
+
   /** The entries of the parts that hold any with a lifetime, from a key on. */
   MergingIterator expiring(@Nullable Slice lower, IoClass why) {
     List<InternalIterator> parts = new ArrayList<>();

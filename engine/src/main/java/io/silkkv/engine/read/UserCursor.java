@@ -337,7 +337,7 @@ final class UserCursor implements Cursor {
     return kind == ValueKind.PUT ? 0 : expiresAt(kind, stored());
   }
 
-  private static long expiresAt(ValueKind kind, Slice stored) {
+  static long expiresAt(ValueKind kind, Slice stored) {
     return switch (kind) {
       case PUT, DELETE -> 0;
       case EXPIRING -> ExpiringValue.expiresAt(stored);

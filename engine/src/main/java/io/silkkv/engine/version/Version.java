@@ -318,12 +318,21 @@ public final class Version {
 
   /** Iterators over the tables from a key on that hold entries with a lifetime. */
   public List<InternalIterator> expiringIterators(@Nullable Slice lower, IoClass why) {
+    return iterators(
+        file -> meets(file.metadata(), lower, null) && file.reader().hasExpiring(), why);
+  }
+
+  /** Iterators over the tables that meet {@code [lower, upper)} and are newer than a sequence. */
+  public List<InternalIterator> newerIterators(Slice lower, Slice upper, long after, IoClass why) {
+    return iterators(
+        file -> file.metadata().largestSequence() > after && meets(file.metadata(), lower, upper),
+        why);
+  }
+
+  private List<InternalIterator> iterators(Predicate<TableFile> wanted, IoClass why) {
     List<InternalIterator> all = new ArrayList<>();
     for (int level = 0; level < Levels.COUNT; level++) {
-      List<TableFile> met =
-          meeting(level, lower, null, why).stream()
-              .filter(file -> file.reader().hasExpiring())
-              .toList();
+      List<TableFile> met = tables.get(level).stream().filter(wanted).toList();
       if (level == 0) {
         met.forEach(file -> all.add(file.iterator(why, true)));
       } else if (!met.isEmpty()) {

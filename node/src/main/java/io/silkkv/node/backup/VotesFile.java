@@ -8,6 +8,7 @@ import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.v1.ImageVotes;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 
 /** The file of an image that holds its {@link ImageVotes}. */
 public final class VotesFile {
@@ -21,11 +22,14 @@ public final class VotesFile {
   public static ImageVotes of(List<Intent> intents, ReadView view) {
     ImageVotes.Builder votes = ImageVotes.newBuilder();
     for (Intent intent : intents) {
+      Set<Integer> parts = intent.parts().keySet();
       votes
           .addVotesBuilder()
           .setAttempt(name(intent.attempt()))
-          .setPartCount(intent.spans().size())
-          .setParts(intent.parts())
+          .setPartCount(intent.partCount())
+          .setParts(
+              parts.stream().filter(part -> part < Long.SIZE).mapToLong(part -> 1L << part).sum())
+          .addAllFurtherParts(parts.stream().filter(part -> part >= Long.SIZE).toList())
           .setCommitted(intent.committed())
           .addAllWrites(intent.mutations(view::stored).stream().map(VotesFile::write).toList());
     }
@@ -43,6 +47,8 @@ public final class VotesFile {
         ImageVotes.Write.newBuilder().setKey(ByteString.copyFrom(mutation.key().toByteBuffer()));
     if (mutation instanceof WriteBatch.Put put) {
       write.setValue(ByteString.copyFrom(put.value().toByteBuffer())).setExpiresAt(put.expiresAt());
+    } else if (mutation instanceof WriteBatch.DeleteRange range) {
+      write.setEnd(ByteString.copyFrom(range.end().toByteBuffer()));
     }
     return write.build();
   }

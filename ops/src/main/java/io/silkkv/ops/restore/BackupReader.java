@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -160,12 +159,16 @@ public final class BackupReader implements AutoCloseable {
       later.apply(shard, from, to, tables, sink);
       return;
     }
-    NavigableMap<Slice, Edit> edits = new TreeMap<>();
-    committed(image, downloads).stream()
-        .map(write -> Edit.of(write, shard.clockMillis()))
-        .forEach(edit -> edits.put(edit.key(), edit));
+    DeletedRanges deleted = new DeletedRanges();
+    NavigableMap<Slice, Edit> edits =
+        VotedEdits.of(committed(image, downloads), shard.clockMillis(), deleted).keys();
     Overlay overlay = new Overlay(new ArrayDeque<>(edits.subMap(from, to).values())::poll, sink);
-    tables.into(overlay);
+    tables.into(
+        (key, value, millisLeft) -> {
+          if (deleted.versionAt(key) == 0) {
+            overlay.accept(key, value, millisLeft);
+          }
+        });
     overlay.finish();
   }
 

@@ -2,6 +2,7 @@ package io.silkkv.ops.restore;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.v1.ImageVotes;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,25 +13,30 @@ import java.util.Map;
  */
 public final class Ballot {
   /** By attempt, one bit for each part that has voted yes. */
-  private final Map<ByteString, Long> parts = new HashMap<>();
+  private final Map<ByteString, BitSet> parts = new HashMap<>();
 
   /** Counts the votes of one image. */
   public void count(ImageVotes image) {
     for (ImageVotes.Vote vote : image.getVotesList()) {
-      long yes = vote.getCommitted() ? allParts(vote) : vote.getParts();
-      parts.merge(vote.getAttempt(), yes, (some, others) -> some | others);
+      BitSet yes = parts.computeIfAbsent(vote.getAttempt(), attempt -> new BitSet());
+      yes.or(BitSet.valueOf(new long[] {vote.getParts()}));
+      vote.getFurtherPartsList().forEach(yes::set);
+      if (vote.getCommitted()) {
+        yes.set(0, vote.getPartCount());
+      }
     }
   }
 
   /** The committed writes of an image, in order. All images must have been counted. */
   public List<ImageVotes.Write> committed(ImageVotes image) {
     return image.getVotesList().stream()
-        .filter(vote -> parts.getOrDefault(vote.getAttempt(), 0L) == allParts(vote))
+        .filter(this::isCommitted)
         .flatMap(vote -> vote.getWritesList().stream())
         .toList();
   }
 
-  private static long allParts(ImageVotes.Vote vote) {
-    return -1L >>> (Long.SIZE - vote.getPartCount());
+  private boolean isCommitted(ImageVotes.Vote vote) {
+    BitSet yes = parts.get(vote.getAttempt());
+    return yes != null && yes.nextClearBit(0) >= vote.getPartCount();
   }
 }

@@ -10,7 +10,6 @@ import io.silkkv.ops.ingest.Scratch;
 import io.silkkv.ops.ingest.SortedRecords;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KeyText;
-import io.silkkv.v1.ImageVotes;
 import io.silkkv.v1.RestorePoint;
 import io.silkkv.v1.WatchChange;
 import java.io.BufferedInputStream;
@@ -67,8 +66,12 @@ final class Changes implements AutoCloseable {
       Ballot ballot = new Ballot();
       point.getShardsList().forEach(shard -> ballot.count(shard.getView().getVotes()));
       for (RestorePoint.Shard shard : point.getShardsList()) {
-        for (ImageVotes.Write write : ballot.committed(shard.getView().getVotes())) {
-          put(sorter, Edit.of(write, shard.getView().getClockMillis()), Long.MAX_VALUE);
+        var view = shard.getView();
+        for (Edit edit :
+            VotedEdits.of(ballot.committed(view.getVotes()), view.getClockMillis(), deleted)
+                .keys()
+                .values()) {
+          put(sorter, edit, VotedEdits.VERSION);
         }
       }
       write(sorter.sorted());

@@ -234,7 +234,7 @@ public final class CommandApplier {
     if (yes != null) {
       return yes;
     }
-    if (!state.holds(step.span().last())) {
+    if (!state.holds(step.span())) {
       return new CommandResult.Moved();
     }
     SessionStamp session = command.session();
@@ -256,16 +256,11 @@ public final class CommandApplier {
     if (!state.holds(command)) {
       return new CommandResult.Moved();
     }
-    if (!timely || (touchedBytes >= UpdateResolver.TOUCHED_BYTES && touches(command))) {
+    if (!timely || (touchedBytes >= UpdateResolver.TOUCHED_BYTES && command.touches())) {
       return new CommandResult.Deferred();
     }
     Locks locks = intents.locks();
     return !locks.isEmpty() && locks.block(Access.of(command)) ? new CommandResult.Locked() : null;
-  }
-
-  private static boolean touches(Command command) {
-    return !command.updates().isEmpty()
-        && command.updates().stream().anyMatch(Update.Touch.class::isInstance);
   }
 
   private CommandResult execute(Command command, PendingWrites pending) {
@@ -279,8 +274,8 @@ public final class CommandApplier {
     for (int i = 0; i < conditions.size(); i++) {
       Condition condition = conditions.get(i);
       if (!pending.holds(condition)) {
-        return new ConditionFailed(
-            i, engine.keepsVersions() ? pending.version(condition.key()) : 0);
+        boolean hasVersion = engine.keepsVersions() && !(condition instanceof Condition.NoneNewer);
+        return new ConditionFailed(i, hasVersion ? pending.version(condition.key()) : 0);
       }
     }
     if (!command.updates().isEmpty()) {

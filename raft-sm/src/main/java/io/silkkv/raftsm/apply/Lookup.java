@@ -37,7 +37,9 @@ public record Lookup(StorageEngine engine, Slice key, long mostValueBytes) {
     List<Lookup> all = new ArrayList<>();
     for (Condition condition : command.conditions()) {
       int bytes = condition instanceof Condition.ValueEquals equals ? equals.value().length() : 0;
-      all.add(new Lookup(engine, condition.key(), bytes));
+      if (!(condition instanceof Condition.NoneNewer)) {
+        all.add(new Lookup(engine, condition.key(), bytes));
+      }
     }
     for (Update update : command.updates()) {
       if (update instanceof Update.Touch) {

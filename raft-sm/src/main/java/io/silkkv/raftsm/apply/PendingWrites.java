@@ -50,6 +50,9 @@ final class PendingWrites {
 
   private long clock;
 
+  /** Null until a range condition comes. */
+  private @Nullable RangeChecks ranges;
+
   /** Of the values that were fetched from the engine; 0 in a draft. */
   private long fetchedBytes;
 
@@ -115,7 +118,18 @@ final class PendingWrites {
         absent -> !isLive(state(absent.key())),
         present -> isLive(state(present.key())),
         equals -> isLive(state(equals.key())) && version(equals.key()) == equals.version(),
-        equals -> hasValue(equals.key(), equals.value()));
+        equals -> hasValue(equals.key(), equals.value()),
+        this::noneNewer);
+  }
+
+  private boolean noneNewer(Condition.NoneNewer condition) {
+    if (before != null) {
+      // Conditions come before a draft's mutations.
+      return before.noneNewer(condition);
+    } else if (ranges == null) {
+      ranges = new RangeChecks(engine, this);
+    }
+    return ranges.holds(condition);
   }
 
   /** 0 when the key is absent. */

@@ -1,15 +1,20 @@
 package io.silkkv.raftsm.apply;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Counted;
 import io.silkkv.raftsm.command.CommandResult.SessionExpired;
 import io.silkkv.raftsm.command.CommandResult.TooManyClients;
+import io.silkkv.raftsm.command.CommandResult.Unsettled;
+import io.silkkv.raftsm.command.CommandResult.Written;
 import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.raftsm.command.ResultCodec;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.Versions;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -103,6 +108,14 @@ public final class SessionTable {
     // Outcomes of sequences below are forgotten.
     private long floor;
 
+    // The weight of the versions in its results.
+    private int versionWeight;
+
+    /** By which the one is chosen that loses outcomes. */
+    int load() {
+      return results.size() + versionWeight;
+    }
+
     int weight() {
       return results.values().stream().mapToInt(SessionTable::weight).sum();
     }
@@ -110,7 +123,38 @@ public final class SessionTable {
 
   /** As how many outcomes one counts: three values of counters take the memory of another. */
   private static int weight(CommandResult result) {
-    return result instanceof Counted counted ? 1 + counted.values().size() / 3 : 1;
+    List<Long> values = List.of();
+    if (result instanceof Counted counted) {
+      values = counted.values();
+    } else if (result instanceof Written written) {
+      values = written.counters();
+    } else if (result instanceof Unsettled unsettled) {
+      values = unsettled.counters();
+    }
+    return 1 + values.size() / 3 + versionWeight(result);
+  }
+
+  private static int versionWeight(CommandResult result) {
+    return result instanceof Written written
+        ? 1 + (int) (written.versions().bytes() / RESULT_BYTES)
+        : 0;
+  }
+
+  /** Sets an outcome, and returns the one that it replaces. */
+  @CanIgnoreReturnValue
+  private @Nullable CommandResult put(Session session, long sequence, CommandResult result) {
+    CommandResult old = session.results.put(sequence, result);
+    resultCount += weight(result) - (old == null ? 0 : weight(old));
+    session.versionWeight += versionWeight(result) - (old == null ? 0 : versionWeight(old));
+    return old;
+  }
+
+  /** Whether one outcome can be what a settle has made of the other. */
+  private static boolean settles(CommandResult later, CommandResult earlier) {
+    return later instanceof Written written
+        && earlier instanceof Unsettled unsettled
+        && written.version() == 0
+        && written.counters().equals(unsettled.counters());
   }
 
   /** The clock of the log. */
@@ -159,10 +203,10 @@ public final class SessionTable {
         .tailMap(session.floor)
         .forEach(
             (sequence, result) -> {
-              CommandResult known = session.results.putIfAbsent(sequence, result);
-              if (known == null) {
-                resultCount += weight(result);
-              } else if (!known.equals(result)) {
+              CommandResult known = session.results.get(sequence);
+              if (known == null || settles(result, known)) {
+                put(session, sequence, result);
+              } else if (!known.equals(result) && !settles(known, result)) {
                 // One number for two writes: a retry must not get the outcome of the other.
                 raiseFloor(session, sequence + 1);
               }
@@ -266,7 +310,7 @@ public final class SessionTable {
     long target = room / RESULT_BYTES / 8 * 7;
     while (resultCount > target) {
       Session largest = largest();
-      if (largest.results.size() < FEW_RESULTS) {
+      if (largest.load() < FEW_RESULTS) {
         forgetLongestIdle(target);
       } else {
         forgetHalf(largest);
@@ -321,13 +365,31 @@ public final class SessionTable {
   /** Remembers the result of a command for which {@link #begin} returned null just before. */
   void record(SessionStamp stamp, CommandResult result) {
     Session session = sessions.get(stamp.clientId());
-    if (session == null || session.results.put(stamp.sequence(), result) != null) {
+    if (session == null || put(session, stamp.sequence(), result) != null) {
       throw new IllegalStateException("result without begin: " + stamp);
     }
-    resultCount += weight(result);
     if (session.results.size() > options.maxResultsPerSession()) {
       raiseFloor(session, session.results.firstKey() + 1);
     }
+    keepBounds();
+  }
+
+  /** Gives an attempt's outcome its versions, unless that is forgotten. */
+  void settle(SessionStamp stamp, Attempt attempt, Versions versions) {
+    Session session = sessions.get(stamp.clientId());
+    if (session == null) {
+      return;
+    }
+    // The lookup has moved it to the end of the order.
+    session.lastUsedMillis = logMillis;
+    if (session.results.get(stamp.sequence()) instanceof Unsettled outcome
+        && outcome.attempt().equals(attempt)) {
+      put(session, stamp.sequence(), new Written(0, outcome.counters(), versions));
+      keepBounds();
+    }
+  }
+
+  private void keepBounds() {
     while (resultCount > options.maxResults()) {
       forgetHalf(largest());
     }
@@ -370,7 +432,7 @@ public final class SessionTable {
   private Session largest() {
     Session largest = null;
     for (Session session : sessions.values()) {
-      if (largest == null || session.results.size() > largest.results.size()) {
+      if (largest == null || session.load() > largest.load()) {
         largest = session;
       }
     }
@@ -406,7 +468,9 @@ public final class SessionTable {
     }
     session.floor = floor;
     while (!session.results.isEmpty() && session.results.firstKey() < floor) {
-      resultCount -= weight(session.results.pollFirstEntry().getValue());
+      CommandResult forgotten = session.results.pollFirstEntry().getValue();
+      resultCount -= weight(forgotten);
+      session.versionWeight -= versionWeight(forgotten);
     }
   }
 
@@ -482,9 +546,8 @@ public final class SessionTable {
         throw in.corrupt("sequences out of order");
       }
       sequence += step;
-      session.results.put(sequence, ResultCodec.readOutcome(in));
+      put(session, sequence, ResultCodec.readOutcome(in));
     }
-    resultCount += session.weight();
     return session;
   }
 }

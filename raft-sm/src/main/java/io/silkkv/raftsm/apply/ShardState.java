@@ -8,6 +8,7 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.raftsm.command.Ingest;
+import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.TimeStamp;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.command.WallOrigins;
@@ -34,10 +35,12 @@ import org.jspecify.annotations.Nullable;
  *       | version:u8 (7)  the same, with {@link WallOrigins} before the intents
  *                                             (it has keys with a lifetime; level 6)
  *       | version:u8 (8)  the same            (an intent has a touch; level 7)
+ *       | version:u8 (9)  the same, with the intents' parts in their second form
+ *                                             (an intent has ranges, versions or over 64 parts; level 9)
  * clock = run:u64  stamps:varint  millis:varint
  * </pre>
  *
- * <p>A session table begins with its own version, which is never 2 or 4 to 8. Not thread-safe:
+ * <p>A session table begins with its own version, which is never 2 or 4 to 9. Not thread-safe:
  * guarded by the mutex of the shard's store.
  */
 public final class ShardState {
@@ -47,6 +50,7 @@ public final class ShardState {
   static final int INTENTS_VERSION = 6;
   static final int ORIGINS_VERSION = 7;
   static final int TOUCHES_VERSION = 8;
+  static final int RANGES_VERSION = 9;
 
   private final SessionTable sessions;
   private final Intents intents;
@@ -158,6 +162,11 @@ public final class ShardState {
     return end == null || key.compareTo(end) < 0;
   }
 
+  /** Whether no key of a part was given away. */
+  boolean holds(Span span) {
+    return end == null || !span.reaches(end);
+  }
+
   /** Whether no key of a command was given away. */
   boolean holds(Command command) {
     Slice bound = end;
@@ -165,7 +174,9 @@ public final class ShardState {
       return true;
     }
     for (Condition condition : command.conditions()) {
-      if (!holds(condition.key())) {
+      if (condition instanceof Condition.NoneNewer range
+          ? range.end().compareTo(bound) > 0
+          : !holds(condition.key())) {
         return false;
       }
     }
@@ -216,7 +227,7 @@ public final class ShardState {
         clock.origins().encode(out);
       }
       if (version >= INTENTS_VERSION) {
-        intents.encode(out);
+        intents.encode(out, version >= RANGES_VERSION);
       }
     } else {
       out.u8(shared ? SHARED_VERSION : VERSION).bytes(bound);
@@ -226,7 +237,9 @@ public final class ShardState {
 
   /** The lowest version with a clock that can hold it. */
   private int timedVersion() {
-    if (intents.touchedBytes() > 0) {
+    if (intents.needsOneKeySpace()) {
+      return RANGES_VERSION;
+    } else if (intents.touchedBytes() > 0) {
       return TOUCHES_VERSION;
     } else if (!clock.origins().isEmpty()) {
       return ORIGINS_VERSION;
@@ -242,11 +255,11 @@ public final class ShardState {
    */
   public static ShardState decode(byte[] bytes, SessionOptions options) {
     if (bytes.length == 0
-        || (bytes[0] != VERSION && (bytes[0] < SHARED_VERSION || bytes[0] > TOUCHES_VERSION))) {
+        || (bytes[0] != VERSION && (bytes[0] < SHARED_VERSION || bytes[0] > RANGES_VERSION))) {
       return new ShardState(SessionTable.decode(bytes, options), new Intents(), null);
     }
     ByteReader in = new ByteReader("state of a shard", bytes, bytes.length);
-    int version = in.version(TOUCHES_VERSION);
+    int version = in.version(RANGES_VERSION);
     boolean timed = version >= CLOCK_VERSION;
     Slice end = in.bytes().copy();
     boolean shared = timed ? in.u8() != 0 : version == SHARED_VERSION;
@@ -258,7 +271,7 @@ public final class ShardState {
     }
     Intents intents = new Intents();
     if (version >= INTENTS_VERSION) {
-      intents.decode(in);
+      intents.decode(in, version >= RANGES_VERSION);
       intents.moveClock(clock.millis());
     }
     byte[] table = Arrays.copyOfRange(bytes, bytes.length - in.remaining(), bytes.length);

@@ -1,20 +1,28 @@
 package io.silkkv.raftsm.apply;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.api.WriteBatch.Mutation;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.Stretch;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.TransactionStep.Abort;
 import io.silkkv.raftsm.command.TransactionStep.Commit;
 import io.silkkv.raftsm.command.TransactionStep.Forget;
 import io.silkkv.raftsm.command.TransactionStep.Inquire;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
+import io.silkkv.raftsm.command.TransactionStep.Settle;
 import io.silkkv.raftsm.command.Update;
+import io.silkkv.raftsm.command.Versions;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.Intents;
+import io.silkkv.raftsm.transaction.Parts;
 import io.silkkv.raftsm.transaction.PreparedWrite;
+import io.silkkv.raftsm.transaction.Receipt;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,24 +78,8 @@ record StepApplier(Intents intents, SessionTable sessions) {
         || result instanceof CommandResult.Rejected) {
       return result;
     }
-    List<Slice> reads = keysRead(command);
-    long expiresAt = reads.stream().mapToLong(pending::expiresAt).reduce(0, Intent::earlier);
-    reads.addAll(step.reads());
-    Map<Integer, Long> counters =
-        result instanceof CommandResult.Counted counted
-            ? place(counted.values(), step.counters())
-            : Map.of();
-    Intent intent =
-        new Intent(
-            step.attempt(),
-            step.spans(),
-            1L << step.part(),
-            false,
-            command.session(),
-            reads,
-            draft.mutations().stream().map(PreparedWrite::of).toList(),
-            counters,
-            expiresAt);
+    Intent intent = intent(step, command, result, draft, pending);
+    Map<Integer, Long> counters = intent.counters();
     if (step.decides()) {
       List<Long> values = List.copyOf(new TreeMap<>(counters).values());
       commit(intents.joined(intent), new Commit(step.attempt(), step.key(), values), pending);
@@ -98,6 +91,75 @@ record StepApplier(Intents intents, SessionTable sessions) {
       intents.add(lean);
     }
     return new CommandResult.Prepared(counters);
+  }
+
+  /** Of a command that has succeeded on a draft. */
+  private static Intent intent(
+      Prepare step,
+      Command command,
+      CommandResult result,
+      PendingWrites draft,
+      PendingWrites pending) {
+    List<Slice> reads = keysRead(command);
+    long expiresAt = reads.stream().mapToLong(pending::expiresAt).reduce(0, Intent::earlier);
+    reads.addAll(step.reads());
+    List<Stretch> ranges = new ArrayList<>();
+    for (Condition condition : command.conditions()) {
+      if (condition instanceof Condition.NoneNewer range) {
+        ranges.add(range.stretch());
+      }
+    }
+    List<Long> values =
+        result instanceof CommandResult.Counted counted
+            ? counted.values()
+            : result instanceof CommandResult.Written written ? written.counters() : List.of();
+    return new Intent(
+        step.attempt(),
+        Parts.of(step),
+        false,
+        command.session(),
+        reads,
+        ranges,
+        writes(draft.mutations(), step.places(), result),
+        place(values, step.counters()),
+        expiresAt,
+        step.places() == null ? null : new Receipt(Versions.NONE, home(command)));
+  }
+
+  /** Puts get their places. A change that has yielded no mutation has no version in the result. */
+  private static List<PreparedWrite> writes(
+      List<Mutation> mutations, @Nullable List<Integer> places, CommandResult result) {
+    List<PreparedWrite> writes = new ArrayList<>(mutations.size());
+    mutations.forEach(mutation -> writes.add(PreparedWrite.of(mutation)));
+    if (places == null) {
+      return writes;
+    }
+    long[] versions =
+        result instanceof CommandResult.Written written
+            ? written.versions().toArray(places.size())
+            : null;
+    int change = 0;
+    for (int i = 0; i < writes.size(); i++, change++) {
+      while (versions != null && versions[change] == 0) {
+        change++;
+      }
+      if (mutations.get(i) instanceof WriteBatch.Put) {
+        writes.set(i, writes.get(i).at(places.get(change)));
+      }
+    }
+    return writes;
+  }
+
+  /** The first changed key of the part with the session; null for any other part. */
+  private static @Nullable Slice home(Command command) {
+    if (command.session() == null) {
+      return null;
+    }
+    return Stream.concat(
+            command.mutations().mutations().stream().map(Mutation::key),
+            command.updates().stream().map(Update::key))
+        .findFirst()
+        .orElse(null);
   }
 
   private static Intent withoutTouchedValues(
@@ -112,7 +174,11 @@ record StepApplier(Intents intents, SessionTable sessions) {
 
   private static List<Slice> keysRead(Command command) {
     List<Slice> keys = new ArrayList<>();
-    command.conditions().forEach(condition -> keys.add(condition.key()));
+    for (Condition condition : command.conditions()) {
+      if (!(condition instanceof Condition.NoneNewer)) {
+        keys.add(condition.key());
+      }
+    }
     for (Update update : command.updates()) {
       if (update instanceof Update.Touch
           || update instanceof Update.Increment
@@ -142,6 +208,9 @@ record StepApplier(Intents intents, SessionTable sessions) {
       return commit(commit, pending);
     } else if (step instanceof Abort abort) {
       return abort(abort, session);
+    } else if (step instanceof Settle settle) {
+      settle.calls().forEach(this::settle);
+      return ENDED;
     }
     for (Attempt attempt : ((Forget) step).attempts()) {
       Intent intent = intents.get(attempt);
@@ -165,17 +234,36 @@ record StepApplier(Intents intents, SessionTable sessions) {
     Intent intent = intents.get(step.attempt());
     if (intent != null && !intent.committed()) {
       commit(intent, step, pending);
+      intent = intents.get(step.attempt());
     }
-    return ENDED;
+    Receipt receipt = intent == null ? null : intent.receipt();
+    return receipt == null ? ENDED : new CommandResult.Ended(0, receipt.versions(), receipt.home());
   }
 
   private void commit(Intent intent, Commit step, PendingWrites pending) {
+    long firstVersion = pending.sequence() + 1;
     intent.mutations(pending::stored).forEach(pending::add);
-    intents.put(intent.mark());
+    intents.put(intent.mark(firstVersion));
     SessionStamp session = intent.session();
     if (session != null) {
       // The session may be gone, or have the outcome from the other half of a split.
-      var unused = conclude(session, step.outcome());
+      var unused =
+          conclude(
+              session,
+              intent.receipt() == null
+                  ? step.outcome()
+                  : new CommandResult.Unsettled(step.attempt(), step.counters()));
+    }
+  }
+
+  /** Only the mark of the home shard has a home key, so no other shard acts on it. */
+  private void settle(Settle.Call call) {
+    Intent mark = intents.get(call.attempt());
+    Receipt receipt = mark == null || !mark.committed() ? null : mark.receipt();
+    SessionStamp session = mark == null ? null : mark.session();
+    if (receipt != null && receipt.home() != null && session != null) {
+      sessions.settle(session, call.attempt(), call.versions());
+      intents.remove(call.attempt());
     }
   }
 

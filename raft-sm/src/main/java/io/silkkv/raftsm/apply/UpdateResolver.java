@@ -6,10 +6,15 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Fault;
+import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.Update;
+import io.silkkv.raftsm.command.Versions;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +36,9 @@ final class UpdateResolver {
   private long touchedBytes;
   private final List<Long> counters = new ArrayList<>();
 
+  /** The places of the updates that have yielded no mutation. */
+  private final BitSet missed = new BitSet();
+
   UpdateResolver(PendingWrites entry) {
     this.entry = entry;
     this.own = entry.draft();
@@ -47,15 +55,38 @@ final class UpdateResolver {
     command.mutations().mutations().forEach(own::add);
     List<Update> updates = command.updates();
     for (int i = 0; i < updates.size(); i++) {
+      long before = own.sequence();
       Fault fault = resolve(updates.get(i));
       if (fault != null) {
         return new CommandResult.Rejected(i, fault);
+      } else if (own.sequence() == before) {
+        missed.set(command.mutations().count() + i);
       }
     }
+    long first = entry.sequence() + 1;
     entry.addAll(own);
+    if (!missed.isEmpty() && wantsVersions(command)) {
+      int changes = command.mutations().count() + updates.size();
+      return new CommandResult.Written(entry.sequence(), counters, versions(first, changes));
+    }
     return !counters.isEmpty()
         ? new CommandResult.Counted(entry.sequence(), counters)
         : new CommandResult.Applied(entry.sequence());
+  }
+
+  private static boolean wantsVersions(Command command) {
+    return command.reportsTouches()
+        || (command.step() instanceof TransactionStep.Prepare part && part.places() != null);
+  }
+
+  private Versions versions(long first, int changes) {
+    SortedMap<Integer, Long> byPlace = new TreeMap<>();
+    for (int place = missed.nextClearBit(0);
+        place < changes;
+        place = missed.nextClearBit(place + 1)) {
+      byPlace.put(place, first + byPlace.size());
+    }
+    return Versions.of(byPlace);
   }
 
   private @Nullable Fault resolve(Update update) {

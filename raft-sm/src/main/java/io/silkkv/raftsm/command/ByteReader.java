@@ -77,6 +77,15 @@ public final class ByteReader {
     throw corrupt("a number of more than 63 bits");
   }
 
+  /** A varint of at most a limit. */
+  public int varint(int most) {
+    long value = varint();
+    if (value > most) {
+      throw corrupt("the number " + value + " is above " + most);
+    }
+    return (int) value;
+  }
+
   /** How many items follow; each takes at least {@code itemBytes}, which bounds memory. */
   public int count(int itemBytes) {
     long count = varint();

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param time moves the shard's clock first; the replica sets it when it is proposed
  * @param watchMillis see {@link #watching}; else 0
  * @param step makes it a step of a transaction; null for all other commands
+ * @param reportsTouches see {@link #reportingTouches}
  */
 public record Command(
     @Nullable SessionStamp session,
@@ -26,7 +27,8 @@ public record Command(
     List<Update> updates,
     @Nullable TimeStamp time,
     long watchMillis,
-    @Nullable TransactionStep step) {
+    @Nullable TransactionStep step,
+    boolean reportsTouches) {
 
   public Command {
     conditions = List.copyOf(conditions);
@@ -41,6 +43,10 @@ public record Command(
             || !mutations.isEmpty())) {
       throw new IllegalArgumentException("a command that closes a session cannot write: " + close);
     }
+    List<Integer> places = step instanceof TransactionStep.Prepare part ? part.places() : null;
+    if (places != null && places.size() != mutations.count() + updates.size()) {
+      throw new IllegalArgumentException("a prepare needs one place for each of its changes");
+    }
   }
 
   /** Not a step of a transaction. */
@@ -52,7 +58,7 @@ public record Command(
       List<Update> updates,
       @Nullable TimeStamp time,
       long watchMillis) {
-    this(session, conditions, mutations, close, updates, time, watchMillis, null);
+    this(session, conditions, mutations, close, updates, time, watchMillis, null, false);
   }
 
   /** Without updates. */
@@ -80,20 +86,67 @@ public record Command(
 
   /** The same with a leader's time. */
   public Command at(TimeStamp stamp) {
-    return new Command(session, conditions, mutations, close, updates, stamp, watchMillis, step);
+    return new Command(
+        session, conditions, mutations, close, updates, stamp, watchMillis, step, reportsTouches);
+  }
+
+  /** The same as a step of a transaction. Only a prepare has conditions and mutations. */
+  public Command as(TransactionStep role) {
+    return new Command(
+        session, conditions, mutations, close, updates, time, watchMillis, role, false);
+  }
+
+  /** The same with other conditions. */
+  public Command when(List<Condition> others) {
+    return new Command(
+        session, others, mutations, close, updates, time, watchMillis, step, reportsTouches);
   }
 
   /**
-   * The same as a step of a transaction. Only a prepare has conditions and mutations, and no range
-   * deletes among them.
+   * The same write, whose outcome tells the version of each change even if a touch finds no key,
+   * and so takes no sequence. That outcome is {@link CommandResult.Written}.
    */
-  public Command as(TransactionStep role) {
-    return new Command(session, conditions, mutations, close, updates, time, watchMillis, role);
+  public Command reportingTouches() {
+    return step != null || !touches()
+        ? this
+        : new Command(
+            session, conditions, mutations, close, updates, time, watchMillis, null, true);
+  }
+
+  public boolean touches() {
+    return !updates.isEmpty() && updates.stream().anyMatch(Update.Touch.class::isInstance);
+  }
+
+  /** Whether it has a condition on a range. */
+  public boolean readsRanges() {
+    return !conditions.isEmpty()
+        && conditions.stream().anyMatch(Condition.NoneNewer.class::isInstance);
+  }
+
+  public boolean deletesRanges() {
+    return mutations.mutations().stream().anyMatch(WriteBatch.DeleteRange.class::isInstance)
+        || updates.stream()
+            .anyMatch(
+                update ->
+                    update instanceof Update.Plain plain
+                        && plain.mutation() instanceof WriteBatch.DeleteRange);
+  }
+
+  /** Whether only nodes of feature level 9 can apply it. */
+  public boolean needsOneKeySpace() {
+    return reportsTouches
+        || readsRanges()
+        || (step != null && (step.needsOneKeySpace() || deletesRanges()));
   }
 
   /** Whether it brings a transaction to its end. No overload may keep it from freeing locks. */
   public boolean finishes() {
     return step != null && !(step instanceof TransactionStep.Prepare);
+  }
+
+  /** Whether it may wait a moment to share a log entry, because no client waits for it. */
+  public boolean lingers() {
+    return finishes() && !(step instanceof TransactionStep.Commit commit && commit.awaited());
   }
 
   /**
@@ -126,7 +179,8 @@ public record Command(
   /** Whether it depends on when a key was written. */
   public boolean comparesVersions() {
     for (Condition condition : conditions) {
-      if (condition.match(absent -> false, present -> false, version -> true, value -> false)) {
+      if (condition.match(
+          absent -> false, present -> false, version -> true, value -> false, range -> true)) {
         return true;
       }
     }
@@ -143,7 +197,7 @@ public record Command(
                         ? new Condition.Absent(condition.key())
                         : condition)
             .toList();
-    return new Command(session, meant, mutations, close, updates, time, watchMillis, step);
+    return when(meant);
   }
 
   /** A write without session and conditions. */

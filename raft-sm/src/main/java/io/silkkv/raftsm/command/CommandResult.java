@@ -1,7 +1,9 @@
 package io.silkkv.raftsm.command;
 
+import io.silkkv.engine.api.Slice;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** What became of a command that the log holds. Every replica finds the same. */
 public sealed interface CommandResult {
@@ -21,6 +23,28 @@ public sealed interface CommandResult {
   record Counted(long version, List<Long> values) implements CommandResult {
     public Counted {
       values = List.copyOf(values);
+    }
+  }
+
+  /**
+   * Like {@link Counted}, where the versions do not follow from the last one: a touch has found no
+   * key, or several shards have written.
+   *
+   * @param version 0 for a transaction
+   */
+  record Written(long version, List<Long> counters, Versions versions) implements CommandResult {
+    public Written {
+      counters = List.copyOf(counters);
+    }
+  }
+
+  /**
+   * A transaction is committed, and its versions are still in the marks of its attempt. {@link
+   * TransactionStep.Settle} replaces this outcome by {@link Written}.
+   */
+  record Unsettled(Attempt attempt, List<Long> counters) implements CommandResult {
+    public Unsettled {
+      counters = List.copyOf(counters);
     }
   }
 
@@ -60,7 +84,7 @@ public sealed interface CommandResult {
    * Nothing was applied.
    *
    * @param index the first condition that failed, from 0 on
-   * @param foundVersion version of its key; 0 when the key is absent
+   * @param foundVersion version of its key; 0 when the key is absent, and for a range
    */
   record ConditionFailed(int index, long foundVersion) implements CommandResult {}
 
@@ -116,9 +140,20 @@ public sealed interface CommandResult {
   record Crowded() implements CommandResult {}
 
   /**
-   * The shard has taken a commit, abort or forget.
+   * The shard has taken a commit, abort, settle or forget.
    *
    * @param reads how many keys that the attempt had read were locked here until an abort
+   * @param versions that a commit has given here; null unless the attempt wants them and the shard
+   *     has its mark
+   * @param home after a commit, the key by which to settle it; null unless this shard waits for
+   *     that
    */
-  record Ended(long reads) implements CommandResult {}
+  record Ended(long reads, @Nullable Versions versions, @Nullable Slice home)
+      implements CommandResult {
+
+    /** Without versions. */
+    public Ended(long reads) {
+      this(reads, null, null);
+    }
+  }
 }

@@ -3,7 +3,7 @@ package io.silkkv.raftsm.command;
 import io.silkkv.engine.api.Slice;
 import java.util.function.Function;
 
-/** What must be true of a key for a command to be applied. */
+/** What must be true of a key, or of a range, for a command to be applied. */
 public sealed interface Condition {
   Slice key();
 
@@ -15,7 +15,8 @@ public sealed interface Condition {
       Function<Absent, R> absent,
       Function<Present, R> present,
       Function<VersionEquals, R> versionEquals,
-      Function<ValueEquals, R> valueEquals);
+      Function<ValueEquals, R> valueEquals,
+      Function<NoneNewer, R> noneNewer);
 
   /** The key has no value. */
   record Absent(Slice key) implements Condition {
@@ -24,7 +25,8 @@ public sealed interface Condition {
         Function<Absent, R> absent,
         Function<Present, R> present,
         Function<VersionEquals, R> versionEquals,
-        Function<ValueEquals, R> valueEquals) {
+        Function<ValueEquals, R> valueEquals,
+        Function<NoneNewer, R> noneNewer) {
       return absent.apply(this);
     }
   }
@@ -36,7 +38,8 @@ public sealed interface Condition {
         Function<Absent, R> absent,
         Function<Present, R> present,
         Function<VersionEquals, R> versionEquals,
-        Function<ValueEquals, R> valueEquals) {
+        Function<ValueEquals, R> valueEquals,
+        Function<NoneNewer, R> noneNewer) {
       return present.apply(this);
     }
   }
@@ -57,7 +60,8 @@ public sealed interface Condition {
         Function<Absent, R> absent,
         Function<Present, R> present,
         Function<VersionEquals, R> versionEquals,
-        Function<ValueEquals, R> valueEquals) {
+        Function<ValueEquals, R> valueEquals,
+        Function<NoneNewer, R> noneNewer) {
       return versionEquals.apply(this);
     }
   }
@@ -69,8 +73,51 @@ public sealed interface Condition {
         Function<Absent, R> absent,
         Function<Present, R> present,
         Function<VersionEquals, R> versionEquals,
-        Function<ValueEquals, R> valueEquals) {
+        Function<ValueEquals, R> valueEquals,
+        Function<NoneNewer, R> noneNewer) {
       return valueEquals.apply(this);
+    }
+  }
+
+  /**
+   * No key from this one to before the end is live with a version above a sequence. It fails in a
+   * shard that has not reached the sequence: that is not the shard which was read.
+   */
+  record NoneNewer(Slice key, Slice end, long sequence) implements Condition {
+
+    /**
+     * @throws IllegalArgumentException when the range is empty or the sequence negative
+     */
+    public NoneNewer {
+      if (key.compareTo(end) >= 0) {
+        throw new IllegalArgumentException("a range must end behind its start");
+      } else if (sequence < 0) {
+        throw new IllegalArgumentException("sequence " + sequence + " must not be negative");
+      }
+    }
+
+    public Stretch stretch() {
+      return new Stretch(key, end);
+    }
+
+    /** The same condition, once it is known to hold at a later sequence. */
+    public NoneNewer heldAt(long later) {
+      return new NoneNewer(key, end, later);
+    }
+
+    /** One that fails wherever this one is judged. */
+    public NoneNewer failed() {
+      return new NoneNewer(key, end, Long.MAX_VALUE);
+    }
+
+    @Override
+    public <R> R match(
+        Function<Absent, R> absent,
+        Function<Present, R> present,
+        Function<VersionEquals, R> versionEquals,
+        Function<ValueEquals, R> valueEquals,
+        Function<NoneNewer, R> noneNewer) {
+      return noneNewer.apply(this);
     }
   }
 }

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *             count:varint  (shard (command | close | extended))*  crc32c:u32
  *           | version:u8 (8)  the same fields             (only with a step or origins)
  *           | version:u8 (9)  one of the others, compressed   ({@link EntryCompression})
+ *           | version:u8 (10) the fields of 7             (only with what needs level 9)
  * shard     = id:varint     (versions 1 to 3 are for the shard that has the group's number)
  * close     = flags:u8 (2, or 6 when settled)  client-id:16 bytes
  * command   = flags:u8 (bit 0: session)  [session]  count:varint  condition*  count:varint  mutation*
@@ -38,7 +39,9 @@ import org.jspecify.annotations.Nullable;
  *           | 2:u8 key            (present)
  *           | 3:u8 key version:varint (version equals)
  *           | 4:u8 key value      (value equals)
- * extended  = flags:u8 (8, bit 0: session, bit 4: stamp, bit 5: step, bit 6: origins)
+ *           | 5:u8 stretch sequence:varint (none newer; {@link Stretch})
+ * extended  = flags:u8 (8, bit 0: session, bit 4: stamp, bit 5: step, bit 6: origins,
+ *             bit 7: reports touches)
  *             the rest of a command  [stamp [origins]]  watch-millis:varint  count:varint  update*  [step]
  *             ({@link UpdateCodec}, {@link WallOrigins}, {@link StepCodec})
  * stamp     = run:u64  after:varint  millis:varint
@@ -64,6 +67,7 @@ public final class EntryCodec {
   static final int INGEST_VERSION = 6;
   static final int EXTENDED_VERSION = 7;
   static final int STEP_VERSION = 8;
+  static final int RANGES_VERSION = 10;
 
   /** An entry of one command is at most this much longer than the command. */
   public static final int ENTRY_OVERHEAD_BYTES = 1 + 10 + 10 + 1 + 9 + 4;
@@ -78,6 +82,7 @@ public final class EntryCodec {
   private static final int FLAG_STAMP = 16;
   private static final int FLAG_STEP = 32;
   private static final int FLAG_ORIGINS = 64;
+  private static final int FLAG_REPORTS_TOUCHES = 128;
   private static final int SMALLEST_COMMAND_BYTES = 3;
   private static final int SMALLEST_ITEM_BYTES = 2;
 
@@ -101,6 +106,7 @@ public final class EntryCodec {
             | (command.isExtended() ? FLAG_EXTENDED : 0)
             | (time == null ? 0 : FLAG_STAMP)
             | (origins == null ? 0 : FLAG_ORIGINS)
+            | (command.reportsTouches() ? FLAG_REPORTS_TOUCHES : 0)
             | (step.length == 0 ? 0 : FLAG_STEP));
     if (session != null) {
       out.uuid(session.clientId()).varint(session.sequence()).varint(session.acknowledgedBelow());
@@ -111,7 +117,12 @@ public final class EntryCodec {
           absent -> out.u8(1).bytes(absent.key()),
           present -> out.u8(2).bytes(present.key()),
           equals -> out.u8(3).bytes(equals.key()).varint(equals.version()),
-          equals -> out.u8(4).bytes(equals.key()).bytes(equals.value()));
+          equals -> out.u8(4).bytes(equals.key()).bytes(equals.value()),
+          range ->
+              out.u8(5)
+                  .bytes(range.key())
+                  .bytes(Stretch.storedEnd(range.end()))
+                  .varint(range.sequence()));
     }
     out.varint(command.mutations().count());
     for (Mutation mutation : command.mutations().mutations()) {
@@ -152,7 +163,9 @@ public final class EntryCodec {
       ShardCommand each = entry.commands().get(i);
       size = Math.addExact(size, encoded.get(i).length);
       shardBytes += varintSize(each.shardId());
-      if (each.command().isExtended()) {
+      if (each.command().needsOneKeySpace()) {
+        version = RANGES_VERSION;
+      } else if (each.command().isExtended()) {
         boolean older = each.command().step() == null && origins(each.command()) == null;
         version = Math.max(version, older ? EXTENDED_VERSION : STEP_VERSION);
       } else if (each.shardId() != group) {
@@ -212,7 +225,7 @@ public final class EntryCodec {
     }
     ByteReader in = new ByteReader(WHAT, bytes, bytes.length - 4);
     // The version decides how everything else is laid out, the checksum included.
-    int version = in.version(EntryCompression.VERSION);
+    int version = in.version(RANGES_VERSION);
     ByteReader tail = new ByteReader(WHAT, bytes, bytes.length);
     tail.skip(bytes.length - 4);
     if (tail.u32() != checksum(bytes, bytes.length - 4)) {
@@ -251,7 +264,10 @@ public final class EntryCodec {
     }
     boolean extended = version >= EXTENDED_VERSION && (flags & FLAG_EXTENDED) != 0;
     int more =
-        FLAG_EXTENDED | FLAG_STAMP | (version == STEP_VERSION ? FLAG_STEP | FLAG_ORIGINS : 0);
+        FLAG_EXTENDED
+            | FLAG_STAMP
+            | (version >= STEP_VERSION ? FLAG_STEP | FLAG_ORIGINS : 0)
+            | (version >= RANGES_VERSION ? FLAG_REPORTS_TOUCHES : 0);
     if ((flags & ~(FLAG_SESSION | (extended ? more : 0))) != 0) {
       throw in.corrupt("unknown command flags " + flags);
     }
@@ -280,7 +296,16 @@ public final class EntryCodec {
     long watchMillis = in.varint();
     List<Update> updates = UpdateCodec.decodeUpdates(in);
     TransactionStep step = (flags & FLAG_STEP) == 0 ? null : StepCodec.read(in);
-    return new Command(session, conditions, mutations, null, updates, time, watchMillis, step);
+    return new Command(
+        session,
+        conditions,
+        mutations,
+        null,
+        updates,
+        time,
+        watchMillis,
+        step,
+        (flags & FLAG_REPORTS_TOUCHES) != 0);
   }
 
   static WriteBatch.DeleteRange decodeRange(ByteReader in) {
@@ -298,6 +323,10 @@ public final class EntryCodec {
 
   private static Condition decodeCondition(ByteReader in) {
     int kind = in.u8();
+    if (kind == 5) {
+      Stretch range = Stretch.decode(in);
+      return new Condition.NoneNewer(range.start(), range.end(), in.varint());
+    }
     Slice key = in.bytes();
     return switch (kind) {
       case 1 -> new Condition.Absent(key);
@@ -330,7 +359,9 @@ public final class EntryCodec {
               absent -> 0L,
               present -> 0L,
               equals -> (long) varintSize(equals.version()),
-              equals -> UpdateCodec.bytes(equals.value()));
+              equals -> UpdateCodec.bytes(equals.value()),
+              range ->
+                  UpdateCodec.bytes(Stretch.storedEnd(range.end())) + varintSize(range.sequence()));
     }
     bytes += varintSize(command.mutations().count());
     for (Mutation mutation : command.mutations().mutations()) {

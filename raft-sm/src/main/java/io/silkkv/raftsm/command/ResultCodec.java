@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.command;
 
+import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
 import io.silkkv.raftsm.command.CommandResult.Counted;
@@ -12,6 +13,9 @@ import io.silkkv.raftsm.command.CommandResult.Refused;
 import io.silkkv.raftsm.command.CommandResult.Rejected;
 import io.silkkv.raftsm.command.CommandResult.Repeated;
 import io.silkkv.raftsm.command.CommandResult.SessionExpired;
+import io.silkkv.raftsm.command.CommandResult.Unsettled;
+import io.silkkv.raftsm.command.CommandResult.Written;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -24,9 +28,13 @@ import java.util.TreeMap;
  *          | 2:u8 index:varint found-version:varint       (condition failed)
  *          | 3:u8 version:varint count:varint value:u64*  (counted)
  *          | 4:u8 index:varint fault:u8                   (rejected)
+ *          | 12:u8 the fields of 3  versions              (written; level 9; {@link Versions})
+ *          | 13:u8 attempt count:varint value:u64*        (unsettled; level 9)
  * result   = outcome
  *          | 5:u8 counters (prepared) | 6:u8 floor:varint (refused) | 7:u8 outcome (repeated)
  *          | 8:u8 reads:varint (ended) | 9:u8 (locked) | 10:u8 (moved) | 11:u8 (session expired)
+ *          | 14:u8 reads:varint  flags:u8 [versions] [home:key]
+ *                                                         (ended; level 9)
  * counters = count:varint  (place:u8 value:u64)*
  * </pre>
  */
@@ -42,7 +50,7 @@ public final class ResultCodec {
     } else if (result instanceof Repeated repeated) {
       writeOutcome(repeated.outcome(), out.u8(7));
     } else if (result instanceof Ended ended) {
-      out.u8(8).varint(ended.reads());
+      writeEnded(ended, out);
     } else if (result instanceof Locked) {
       out.u8(9);
     } else if (result instanceof Moved) {
@@ -67,6 +75,7 @@ public final class ResultCodec {
           case 6 -> new Refused(in.varint());
           case 7 -> new Repeated(readOutcome(in));
           case 8 -> new Ended(in.varint());
+          case 14 -> readEnded(in);
           case 9 -> new Locked();
           case 10 -> new Moved();
           case 11 -> new SessionExpired();
@@ -76,14 +85,43 @@ public final class ResultCodec {
     return result;
   }
 
+  private static void writeEnded(Ended ended, ByteWriter out) {
+    Versions versions = ended.versions();
+    Slice home = ended.home();
+    int flags = (versions == null ? 0 : 1) | (home == null ? 0 : 2);
+    if (flags == 0) {
+      out.u8(8).varint(ended.reads());
+      return;
+    }
+    out.u8(14).varint(ended.reads()).u8(flags);
+    if (versions != null) {
+      versions.encode(out);
+    }
+    if (home != null) {
+      out.bytes(home);
+    }
+  }
+
+  private static Ended readEnded(ByteReader in) {
+    long reads = in.varint();
+
+    int flags = in.u8();
+    return new Ended(
+        reads, (flags & 1) == 0 ? null : Versions.decode(in), (flags & 2) == 0 ? null : in.bytes());
+  }
+
   public static void writeOutcome(CommandResult result, ByteWriter out) {
     if (result instanceof Applied applied) {
       out.u8(1).varint(applied.version());
     } else if (result instanceof ConditionFailed failed) {
       out.u8(2).varint(failed.index()).varint(failed.foundVersion());
     } else if (result instanceof Counted counted) {
-      out.u8(3).varint(counted.version()).varint(counted.values().size());
-      counted.values().forEach(out::u64);
+      writeValues(counted.values(), out.u8(3).varint(counted.version()));
+    } else if (result instanceof Written written) {
+      writeValues(written.counters(), out.u8(12).varint(written.version()));
+      written.versions().encode(out);
+    } else if (result instanceof Unsettled unsettled) {
+      writeValues(unsettled.counters(), StepCodec.write(unsettled.attempt(), out.u8(13)));
     } else if (result instanceof Rejected rejected) {
       out.u8(4).varint(rejected.index()).u8(rejected.fault().code());
     } else {
@@ -98,11 +136,30 @@ public final class ResultCodec {
   private static CommandResult readOutcome(int kind, ByteReader in) {
     return switch (kind) {
       case 1 -> new Applied(in.varint());
-      case 2 -> new ConditionFailed(readIndex(in), in.varint());
-      case 3 -> new Counted(in.varint(), in.list(Long.BYTES, ByteReader::u64));
-      case 4 -> new Rejected(readIndex(in), readFault(in));
+      case 2 -> new ConditionFailed(StepCodec.readIndex(in), in.varint());
+      case 3 -> new Counted(in.varint(), readValues(in));
+      case 4 -> new Rejected(StepCodec.readIndex(in), readFault(in));
+      case 12 -> new Written(in.varint(), readValues(in), Versions.decode(in));
+      case 13 -> new Unsettled(readAttempt(in), readValues(in));
       default -> throw in.corrupt("unknown kind of result " + kind);
     };
+  }
+
+  private static Attempt readAttempt(ByteReader in) {
+    try {
+      return StepCodec.readAttempt(in);
+    } catch (IllegalArgumentException e) {
+      throw in.corrupt(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static void writeValues(List<Long> values, ByteWriter out) {
+    out.varint(values.size());
+    values.forEach(out::u64);
+  }
+
+  private static List<Long> readValues(ByteReader in) {
+    return in.list(Long.BYTES, ByteReader::u64);
   }
 
   private static Fault readFault(ByteReader in) {
@@ -113,14 +170,6 @@ public final class ResultCodec {
       }
     }
     throw in.corrupt("unknown fault " + code);
-  }
-
-  private static int readIndex(ByteReader in) {
-    long index = in.varint();
-    if (index > Integer.MAX_VALUE) {
-      throw in.corrupt("condition " + index);
-    }
-    return (int) index;
   }
 
   public static void writeCounters(Map<Integer, Long> counters, ByteWriter out) {

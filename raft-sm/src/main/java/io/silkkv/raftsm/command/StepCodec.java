@@ -7,6 +7,7 @@ import io.silkkv.raftsm.command.TransactionStep.Commit;
 import io.silkkv.raftsm.command.TransactionStep.Forget;
 import io.silkkv.raftsm.command.TransactionStep.Inquire;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
+import io.silkkv.raftsm.command.TransactionStep.Settle;
 import java.util.List;
 
 /**
@@ -21,8 +22,15 @@ import java.util.List;
  *         | 6:u8 count:varint attempt* key                        (forget)
  *         | 7:u8 the fields of 1                                  (budgeted prepare; level 7)
  *         | 8:u8 the fields of 1                                  (deciding prepare; level 7)
+ *         | 9:u8 kind:u8 (1, 7 or 8) attempt bounds part:varint counters:u64 keys
+ *           part-count:varint  placed:u8 [count:varint place:varint*]
+ *                                                                 (prepare; level 9, as all below)
+ *         | 10:u8 attempt part:varint key                         (inquire)
+ *         | 11:u8 the fields of 3                                 (awaited commit)
+ *         | 12:u8 count:varint (attempt key versions)*            (settle; {@link Versions})
  * attempt = coordinator:u64  number:varint  nonce:u64
  * spans   = count:varint  (key key)*                  (first and last; an empty last is the first)
+ * bounds  = count:varint  (0:u8 key key | 1:u8 stretch)*    (spans that may end before a key)
  * keys    = count:varint  key*
  * </pre>
  */
@@ -35,24 +43,25 @@ public final class StepCodec {
 
   /** Whether bytes that begin so are no prepare; see {@link Command#finishes}. */
   public static boolean finishes(byte first) {
-    return first != 1 && first != 7 && first != 8;
+    return first != 1 && first != 7 && first != 8 && first != 9;
   }
 
   public static byte[] encode(TransactionStep step) {
     ByteWriter out = new ByteWriter(USUAL_BYTES);
     if (step instanceof Prepare prepare) {
-      int kind =
-          switch (prepare.mode()) {
-            case CAPPED -> 1;
-            case BUDGETED -> 7;
-            case DECIDING -> 8;
-          };
-      writeSpans(prepare.spans(), write(prepare.attempt(), out.u8(kind)));
-      writeKeys(prepare.reads(), out.u8(prepare.part()).u64(prepare.counters()));
+      writePrepare(prepare, out);
     } else if (step instanceof Inquire inquire) {
-      write(inquire.attempt(), out.u8(2)).u8(inquire.part()).bytes(step.key());
+      // Below 64, a varint is one byte.
+      write(inquire.attempt(), out.u8(step.needsOneKeySpace() ? 10 : 2));
+      out.varint(inquire.part()).bytes(step.key());
+    } else if (step instanceof Settle settle) {
+      out.u8(12).varint(settle.calls().size());
+      for (Settle.Call call : settle.calls()) {
+        call.versions().encode(write(call.attempt(), out).bytes(call.home()));
+      }
     } else if (step instanceof Commit commit) {
-      write(commit.attempt(), out.u8(3)).bytes(step.key()).varint(commit.counters().size());
+      write(commit.attempt(), out.u8(commit.awaited() ? 11 : 3));
+      out.bytes(step.key()).varint(commit.counters().size());
       commit.counters().forEach(out::u64);
     } else if (step instanceof Abort abort) {
       CommandResult outcome = abort.outcome();
@@ -67,6 +76,29 @@ public final class StepCodec {
       out.bytes(step.key());
     }
     return out.finish();
+  }
+
+  private static void writePrepare(Prepare prepare, ByteWriter out) {
+    int kind =
+        switch (prepare.mode()) {
+          case CAPPED -> 1;
+          case BUDGETED -> 7;
+          case DECIDING -> 8;
+        };
+    if (!prepare.needsOneKeySpace()) {
+      writeSpans(prepare.spans(), write(prepare.attempt(), out.u8(kind)));
+      writeKeys(prepare.reads(), out.u8(prepare.part()).u64(prepare.counters()));
+      return;
+    }
+    writeBounds(prepare.spans(), write(prepare.attempt(), out.u8(9).u8(kind)));
+    writeKeys(prepare.reads(), out.varint(prepare.part()).u64(prepare.counters()));
+    out.varint(prepare.partCount());
+    List<Integer> places = prepare.places();
+    out.u8(places == null ? 0 : 1);
+    if (places != null) {
+      out.varint(places.size());
+      places.forEach(out::varint);
+    }
   }
 
   /**
@@ -85,14 +117,17 @@ public final class StepCodec {
     int kind = in.u8();
     try {
       return switch (kind) {
-        case 1 -> readPrepare(in, Prepare.Mode.CAPPED);
-        case 2 -> new Inquire(readAttempt(in), in.u8(), in.bytes());
-        case 3 -> new Commit(readAttempt(in), in.bytes(), in.list(Long.BYTES, ByteReader::u64));
+        case 1, 7, 8 -> readPrepare(in, mode(kind, in));
+        case 2 -> new Inquire(readAttempt(in), in.varint(Long.SIZE - 1), in.bytes());
+        case 3, 11 ->
+            new Commit(
+                readAttempt(in), in.bytes(), in.list(Long.BYTES, ByteReader::u64), kind == 11);
         case 4 -> new Abort(readAttempt(in), in.bytes(), null);
         case 5 -> new Abort(readAttempt(in), in.bytes(), ResultCodec.readOutcome(in));
         case 6 -> new Forget(in.list(SMALLEST_ATTEMPT_BYTES, StepCodec::readAttempt), in.bytes());
-        case 7 -> readPrepare(in, Prepare.Mode.BUDGETED);
-        case 8 -> readPrepare(in, Prepare.Mode.DECIDING);
+        case 9 -> readWholePrepare(in, mode(in.u8(), in));
+        case 10 -> new Inquire(readAttempt(in), readIndex(in), in.bytes());
+        case 12 -> new Settle(in.list(SMALLEST_ATTEMPT_BYTES, StepCodec::readCall));
         default -> throw in.corrupt("unknown kind of step " + kind);
       };
     } catch (IllegalArgumentException e) {
@@ -102,6 +137,35 @@ public final class StepCodec {
 
   private static Prepare readPrepare(ByteReader in, Prepare.Mode mode) {
     return new Prepare(readAttempt(in), readSpans(in), in.u8(), in.u64(), readKeys(in), mode);
+  }
+
+  private static Prepare readWholePrepare(ByteReader in, Prepare.Mode mode) {
+    return new Prepare(
+        readAttempt(in),
+        readBounds(in),
+        readIndex(in),
+        in.u64(),
+        readKeys(in),
+        mode,
+        readIndex(in),
+        in.u8() == 0 ? null : in.list(1, StepCodec::readIndex));
+  }
+
+  private static Prepare.Mode mode(int kind, ByteReader in) {
+    return switch (kind) {
+      case 1 -> Prepare.Mode.CAPPED;
+      case 7 -> Prepare.Mode.BUDGETED;
+      case 8 -> Prepare.Mode.DECIDING;
+      default -> throw in.corrupt("unknown kind of prepare " + kind);
+    };
+  }
+
+  private static Settle.Call readCall(ByteReader in) {
+    return new Settle.Call(readAttempt(in), in.bytes(), Versions.decode(in));
+  }
+
+  public static int readIndex(ByteReader in) {
+    return in.varint(Integer.MAX_VALUE);
   }
 
   @CanIgnoreReturnValue
@@ -115,9 +179,11 @@ public final class StepCodec {
 
   public static void writeSpans(List<Span> spans, ByteWriter out) {
     out.varint(spans.size());
-    for (Span span : spans) {
-      out.bytes(span.first()).bytes(span.first().equals(span.last()) ? Slice.EMPTY : span.last());
-    }
+    spans.forEach(span -> writeSpan(span, out));
+  }
+
+  private static void writeSpan(Span span, ByteWriter out) {
+    out.bytes(span.first()).bytes(span.first().equals(span.last()) ? Slice.EMPTY : span.last());
   }
 
   public static List<Span> readSpans(ByteReader in) {
@@ -128,6 +194,34 @@ public final class StepCodec {
     Slice first = in.bytes();
     Slice last = in.bytes();
     return new Span(first, last.isEmpty() ? first : last);
+  }
+
+  /** Whether {@link #writeSpans} and a bit for each part can describe an attempt. */
+  public static boolean fitsMask(List<Span> spans, int partCount) {
+    return spans.size() == partCount
+        && partCount <= Long.SIZE
+        && spans.stream().noneMatch(Span::endsBefore);
+  }
+
+  public static void writeBounds(List<Span> spans, ByteWriter out) {
+    out.varint(spans.size());
+    spans.forEach(span -> writeBound(span, out));
+  }
+
+  public static void writeBound(Span span, ByteWriter out) {
+    if (span.endsBefore()) {
+      new Stretch(span.first(), span.last()).encode(out.u8(1));
+    } else {
+      writeSpan(span, out.u8(0));
+    }
+  }
+
+  public static List<Span> readBounds(ByteReader in) {
+    return in.list(2 * SMALLEST_KEY_BYTES, StepCodec::readBound);
+  }
+
+  public static Span readBound(ByteReader in) {
+    return in.u8() == 0 ? readSpan(in) : new Span(in.bytes(), Stretch.readEnd(in), true);
   }
 
   public static void writeKeys(List<Slice> keys, ByteWriter out) {

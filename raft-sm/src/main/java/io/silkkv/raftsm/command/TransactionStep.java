@@ -12,18 +12,33 @@ public sealed interface TransactionStep {
   /** By which it finds its shard. */
   Slice key();
 
+  /** Whether only nodes of feature level 9 can apply it. */
+  default boolean needsOneKeySpace() {
+    return false;
+  }
+
   /**
    * Asks for a part's vote. A yes, {@code Prepared}, locks the command's keys and keeps its
    * mutations. Any other result leaves no trace, so an attempt proposes each part only until it has
    * one result that is not a refusal.
    *
-   * @param spans of all parts, in key order
+   * @param spans of all parts, in key order; or see {@link #rooted}
    * @param part index of this one
    * @param counters a bit for each of its increments, at its place among those of all parts
    * @param reads keys to lock against writers, beside those of the conditions
+   * @param partCount of the attempt
+   * @param places of the command's mutations and updates in the whole batch; null when the attempt
+   *     wants no versions
    */
   record Prepare(
-      Attempt attempt, List<Span> spans, int part, long counters, List<Slice> reads, Mode mode)
+      Attempt attempt,
+      List<Span> spans,
+      int part,
+      long counters,
+      List<Slice> reads,
+      Mode mode,
+      int partCount,
+      @Nullable List<Integer> places)
       implements TransactionStep {
     /** The rules by which a shard votes. The log carries them, so that all replicas agree. */
     public enum Mode {
@@ -42,9 +57,42 @@ public sealed interface TransactionStep {
     public Prepare {
       spans = List.copyOf(spans);
       reads = List.copyOf(reads);
-      if (spans.size() > Long.SIZE || part < 0 || part >= spans.size()) {
-        throw new IllegalArgumentException("there is no part " + part + " of " + spans.size());
+
+      places = places == null ? null : List.copyOf(places);
+      if (part < 0 || part >= partCount) {
+        throw new IllegalArgumentException("there is no part " + part + " of " + partCount);
+      } else if (spans.size() != partCount && (spans.size() != 2 || part == 0)) {
+        throw new IllegalArgumentException(spans.size() + " spans for " + partCount + " parts");
       }
+    }
+
+    /** One that knows all parts and wants no versions. */
+    public Prepare(
+        Attempt attempt, List<Span> spans, int part, long counters, List<Slice> reads, Mode mode) {
+      this(attempt, spans, part, counters, reads, mode, spans.size(), null);
+    }
+
+    /**
+     * The same for an attempt of which only part 0, the root, keeps all spans. Any other part keeps
+     * the root's and its own, so the bytes of an attempt are linear in the number of its parts.
+     */
+    public Prepare rooted() {
+      List<Span> kept = part == 0 ? spans : List.of(spans.get(0), span());
+      return new Prepare(attempt, kept, part, counters, reads, mode, partCount, places);
+    }
+
+    /** The same for an attempt that wants versions. Each of its parts must say so. */
+    public Prepare placed(List<Integer> inBatch) {
+      return new Prepare(attempt, spans, part, counters, reads, mode, partCount, inBatch);
+    }
+
+    public boolean knowsAllParts() {
+      return spans.size() == partCount;
+    }
+
+    @Override
+    public boolean needsOneKeySpace() {
+      return places != null || !StepCodec.fitsMask(spans, partCount);
     }
 
     /** Whether a yes commits the attempt. Such a prepare takes no lock. */
@@ -53,7 +101,7 @@ public sealed interface TransactionStep {
     }
 
     public Span span() {
-      return spans.get(part);
+      return spans.get(knowsAllParts() ? part : 1);
     }
 
     @Override
@@ -69,9 +117,14 @@ public sealed interface TransactionStep {
    */
   record Inquire(Attempt attempt, int part, Slice key) implements TransactionStep {
     public Inquire {
-      if (part < 0 || part >= Long.SIZE) {
+      if (part < 0) {
         throw new IllegalArgumentException("there is no part " + part);
       }
+    }
+
+    @Override
+    public boolean needsOneKeySpace() {
+      return part >= Long.SIZE;
     }
   }
 
@@ -80,13 +133,25 @@ public sealed interface TransactionStep {
    * saying yes.
    *
    * @param counters of all parts, for the session
+   * @param awaited whether a client waits for the versions
    */
-  record Commit(Attempt attempt, Slice key, List<Long> counters) implements TransactionStep {
+  record Commit(Attempt attempt, Slice key, List<Long> counters, boolean awaited)
+      implements TransactionStep {
     public Commit {
       counters = List.copyOf(counters);
     }
 
-    /** What the caller hears. Shards give different versions, so it has none. */
+    /** One that no client waits for. */
+    public Commit(Attempt attempt, Slice key, List<Long> counters) {
+      this(attempt, key, counters, false);
+    }
+
+    @Override
+    public boolean needsOneKeySpace() {
+      return awaited;
+    }
+
+    /** What a caller hears who wants no versions. */
     public CommandResult outcome() {
       return counters.isEmpty()
           ? new CommandResult.Applied(0)
@@ -109,6 +174,34 @@ public sealed interface TransactionStep {
           && !(outcome instanceof CommandResult.Rejected)) {
         throw new IllegalArgumentException("no reason to abort: " + outcome);
       }
+    }
+  }
+
+  /**
+   * Gives the deduplication records of committed calls the versions of all their shards, and drops
+   * their marks here. The other marks must stay until then, so that any node can gather the
+   * versions again. A call whose home key the shard has given away is left out.
+   */
+  record Settle(List<Call> calls) implements TransactionStep {
+
+    /** One call, by the attempt that was committed and the key that {@code Ended} has named. */
+    public record Call(Attempt attempt, Slice home, Versions versions) {}
+
+    public Settle {
+      calls = List.copyOf(calls);
+      if (calls.isEmpty()) {
+        throw new IllegalArgumentException("there is no call to settle");
+      }
+    }
+
+    @Override
+    public Slice key() {
+      return calls.stream().map(Call::home).min(Slice::compareTo).orElseThrow();
+    }
+
+    @Override
+    public boolean needsOneKeySpace() {
+      return true;
     }
   }
 

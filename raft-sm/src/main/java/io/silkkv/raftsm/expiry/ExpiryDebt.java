@@ -60,7 +60,12 @@ public final class ExpiryDebt {
         command.conditions().stream()
             .filter(
                 each ->
-                    each.match(absent -> false, present -> true, version -> true, value -> true))
+                    each.match(
+                        absent -> false,
+                        present -> true,
+                        version -> true,
+                        value -> true,
+                        range -> false))
             .map(Condition::key)
             .collect(Collectors.toSet());
     return command.updates().stream()

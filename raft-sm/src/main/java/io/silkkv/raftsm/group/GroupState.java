@@ -42,6 +42,7 @@ public final class GroupState implements AutoCloseable {
   private final Snapshots snapshots;
   private final Replays replays;
   private final ReadAhead readAhead;
+  private final Executor readers;
   private final Chore replaying;
   private final Chore snapshotting;
   private final AtomicLong installs = new AtomicLong();
@@ -106,6 +107,7 @@ public final class GroupState implements AutoCloseable {
     this.snapshots = new Snapshots(start, stores, setup);
     this.replays =
         new Replays(stores, earlyChildren, snapshots, log, this::settledIndex, listener, setup);
+    this.readers = setup.readers().pool();
     this.readAhead = new ReadAhead(stores, log, setup.readers());
     this.applier = replays.applier(roster, () -> snapshots.newest().roster(), false);
     this.replaying = new Chore(setup.replays());
@@ -443,5 +445,10 @@ public final class GroupState implements AutoCloseable {
       }
     }
     replays.close();
+  }
+
+  /** The threads that read files for the groups of this node. */
+  public Executor readers() {
+    return readers;
   }
 }

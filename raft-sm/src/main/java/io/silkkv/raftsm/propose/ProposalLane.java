@@ -182,13 +182,13 @@ final class ProposalLane implements AutoCloseable {
     } else {
       queue.add(command.sender, command);
     }
-    state.queued(command.encoded.length, command.finishes(), command.sinceNanos);
+    state.queued(command.encoded.length, command.lingers(), command.sinceNanos);
   }
 
   @GuardedBy("lock")
   private QueuedCommand dequeue() {
     QueuedCommand next = finishing.isEmpty() ? queue.remove() : finishing.remove();
-    state.dequeued(next.encoded.length, next.finishes());
+    state.dequeued(next.encoded.length, next.lingers());
     return next;
   }
 
@@ -234,7 +234,7 @@ final class ProposalLane implements AutoCloseable {
       dropped.addAll(finishing);
       finishing.clear();
       for (QueuedCommand command : dropped) {
-        state.dequeued(command.encoded.length, command.finishes());
+        state.dequeued(command.encoded.length, command.lingers());
       }
     }
     ProposalException why =
@@ -384,7 +384,7 @@ final class ProposalLane implements AutoCloseable {
       if (next.claim(backlog, now)) {
         batch.add(next);
         bytes += next.encoded.length;
-        callers += next.finishes() ? 0 : 1;
+        callers += next.lingers() ? 0 : 1;
         waits.add(now - next.sinceNanos, now);
       } else {
         ProposalException why = shed(next, now);

@@ -39,6 +39,10 @@ final class QueuedCommand {
     return command.command().finishes();
   }
 
+  boolean lingers() {
+    return command.command().lingers();
+  }
+
   @Nullable Caller caller() {
     return first;
   }

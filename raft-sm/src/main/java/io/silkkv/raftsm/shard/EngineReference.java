@@ -125,6 +125,11 @@ final class EngineReference implements StorageEngine {
   }
 
   @Override
+  public @Nullable Slice firstNewer(Slice start, Slice end, long sequence, long clock) {
+    return this.<@Nullable Slice>ask(engine -> engine.firstNewer(start, end, sequence, clock));
+  }
+
+  @Override
   public @Nullable KeyMetadata metadata(Slice key) {
     return this.<@Nullable KeyMetadata>ask(engine -> engine.metadata(key));
   }

@@ -4,7 +4,9 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.ingest.TableSummary;
 import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.Ingest;
+import io.silkkv.raftsm.command.Stretch;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.Update;
 import java.util.ArrayList;
@@ -24,10 +26,19 @@ public record Access(List<Keys> keys) {
    * @param end behind the last key of a range; null for one key
    */
   public record Keys(Slice first, @Nullable Slice end, boolean written) {
+    boolean isEmpty() {
+      return end != null && first.compareTo(end) >= 0;
+    }
+
+    /** Whether it has this key or a later one. */
+    boolean reaches(Slice key) {
+      return end == null ? first.compareTo(key) >= 0 : end.compareTo(key) > 0 && !isEmpty();
+    }
+
     /** What a map has for these keys. */
     <V> Collection<V> in(NavigableMap<Slice, V> map) {
       if (end != null) {
-        return first.compareTo(end) < 0 ? map.subMap(first, end).values() : List.of();
+        return isEmpty() ? List.of() : map.subMap(first, end).values();
       }
       V found = map.get(first);
       return found == null ? List.of() : List.of(found);
@@ -49,7 +60,7 @@ public record Access(List<Keys> keys) {
 
   public static Access of(Command command) {
     List<Keys> keys = new ArrayList<>();
-    command.conditions().forEach(condition -> keys.add(new Keys(condition.key(), null, false)));
+    command.conditions().forEach(condition -> keys.add(of(condition)));
     command.mutations().mutations().forEach(mutation -> keys.add(written(mutation)));
     for (Update update : command.updates()) {
       keys.add(
@@ -61,6 +72,14 @@ public record Access(List<Keys> keys) {
       keys.addAll(reading(prepare.reads()).keys());
     }
     return new Access(keys);
+  }
+
+  /** What a condition reads. */
+  public static Keys of(Condition condition) {
+    return new Keys(
+        condition.key(),
+        condition instanceof Condition.NoneNewer range ? range.end() : null,
+        false);
   }
 
   /** A table counts as all keys from its first to its last. */
@@ -84,14 +103,29 @@ public record Access(List<Keys> keys) {
         true);
   }
 
-  /** Tells which others would wait for locks on these keys, which must be single ones. */
+  /** Tells which others would wait for locks on these keys. */
   public Predicate<Access> wouldBlock() {
     NavigableMap<Slice, Boolean> written = new TreeMap<>();
-    keys.forEach(each -> written.merge(each.first(), each.written(), Boolean::logicalOr));
+    RangeTree<Boolean> tree = new RangeTree<>();
+    long number = 0;
+    for (Keys each : keys) {
+      Slice end = each.end();
+      if (end == null) {
+        written.merge(each.first(), each.written(), Boolean::logicalOr);
+      } else if (!each.isEmpty()) {
+        tree =
+            tree.with(
+                new RangeTree.Item<>(new Stretch(each.first(), end), ++number, each.written()));
+      }
+    }
+    RangeTree<Boolean> ranges = tree;
     return other ->
         other.keys.stream()
             .anyMatch(
-                each ->
-                    each.in(written).stream().anyMatch(exclusive -> exclusive || each.written()));
+                each -> {
+                  Predicate<Boolean> blocks = exclusive -> exclusive || each.written();
+                  return each.in(written).stream().anyMatch(blocks)
+                      || ranges.anyMeeting(each, blocks);
+                });
   }
 }

@@ -13,13 +13,17 @@ import io.silkkv.raftsm.command.ResultCodec;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.StepCodec;
+import io.silkkv.raftsm.command.Stretch;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
+import io.silkkv.raftsm.command.Versions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -30,66 +34,140 @@ import org.jspecify.annotations.Nullable;
  * is a mark, without keys. Its bytes:
  *
  * <pre>
- * intent = attempt  spans  parts:u64  flags:u8 (bit 0: committed, bit 1: session)  [session]
- *          reads:keys  count:varint  write*  counters  expires-at:varint
+ * intent = attempt  parts  flags:u8 (bit 0: committed, bit 1: session, bit 2: ranges,
+ *          bit 3: receipt)  [session]  reads:keys  count:varint  write*  counters
+ *          expires-at:varint  [count:varint stretch*]  [receipt]
  * </pre>
  *
- * <p>See {@link PreparedWrite}, {@link StepCodec}, {@link ResultCodec} and {@link EntryCodec} for
- * the other rules.
+ * <p>See {@link Parts}, {@link Receipt}, {@link PreparedWrite}, {@link StepCodec}, {@link
+ * ResultCodec} and {@link EntryCodec} for the other rules.
  *
- * @param spans of all parts of the attempt
- * @param parts a bit for each part that has voted yes and reaches into this shard
  * @param session in which a commit is recorded; only the home part has one
  * @param reads keys that are locked against writers
+ * @param ranges likewise
  * @param writes in order; their keys are locked against all
  * @param counters see {@link CommandResult.Prepared}
  * @param expiresAt the first end of a lifetime among the keys that were read; 0 for none
+ * @param receipt null unless the attempt wants versions
  */
 public record Intent(
     Attempt attempt,
-    List<Span> spans,
-    long parts,
+    Parts layout,
     boolean committed,
     @Nullable SessionStamp session,
     List<Slice> reads,
+    List<Stretch> ranges,
     List<PreparedWrite> writes,
     Map<Integer, Long> counters,
-    long expiresAt) {
+    long expiresAt,
+    @Nullable Receipt receipt) {
   /** What an intent, and each of its keys, take of the heap beside their bytes. */
-  private static final int ITEM_BYTES = 128;
+  static final int ITEM_BYTES = 128;
 
   private static final int COMMITTED = 1;
   private static final int SESSION = 2;
+  private static final int RANGES = 4;
+  private static final int RECEIPT = 8;
 
   public Intent {
-    spans = List.copyOf(spans);
+    ranges = List.copyOf(ranges);
     reads = List.copyOf(reads);
     writes = List.copyOf(writes);
     counters = Map.copyOf(counters);
   }
 
-  /** Whether a part has voted yes. */
-  public boolean has(int part) {
-    return (parts & (1L << part)) != 0;
+  /**
+   * One of up to 64 parts, without ranges and versions.
+   *
+   * @param parts a bit for each part that has voted yes
+   */
+  public Intent(
+      Attempt attempt,
+      List<Span> spans,
+      long parts,
+      boolean committed,
+      @Nullable SessionStamp session,
+      List<Slice> reads,
+      List<PreparedWrite> writes,
+      Map<Integer, Long> counters,
+      long expiresAt) {
+    this(
+        attempt,
+        Parts.of(spans, parts),
+        committed,
+        session,
+        reads,
+        List.of(),
+        writes,
+        counters,
+        expiresAt,
+        null);
   }
 
-  /** What stays after the commit. */
-  public Intent mark() {
-    return new Intent(attempt, spans, parts, true, null, List.of(), List.of(), counters, 0);
+  /** Of all parts, if it {@link #knowsAllParts}. The root's comes first in any case. */
+  public List<Span> spans() {
+    return layout.spans();
+  }
+
+  public int partCount() {
+    return layout.count();
+  }
+
+  /** If not, only the root's shard can find all votes. */
+  public boolean knowsAllParts() {
+    return layout.knowsAll();
+  }
+
+  /** The parts that have voted yes and reach into this shard, by their index. */
+  public Map<Integer, Span> parts() {
+    return layout.voted();
+  }
+
+  /** Whether a part has voted yes. */
+  public boolean has(int part) {
+    return parts().containsKey(part);
+  }
+
+  /**
+   * What stays after the commit.
+   *
+   * @param firstVersion of its writes, which take one sequence each
+   */
+  public Intent mark(long firstVersion) {
+    Receipt done = receipt == null ? null : receipt.plus(new Receipt(versions(firstVersion), null));
+    SessionStamp unsettled = done == null || done.home() == null ? null : session;
+    return new Intent(
+        attempt, layout, true, unsettled, List.of(), List.of(), List.of(), counters, 0, done);
+  }
+
+  private Versions versions(long first) {
+    SortedMap<Integer, Long> byPlace = new TreeMap<>();
+    for (int i = 0; i < writes.size(); i++) {
+      if (writes.get(i).place() >= 0) {
+        byPlace.put(writes.get(i).place(), first + i);
+      }
+    }
+    return Versions.of(byPlace);
+  }
+
+  private Intent with(List<PreparedWrite> others, long expiry) {
+    return new Intent(
+        attempt, layout, committed, session, reads, ranges, others, counters, expiry, receipt);
   }
 
   /** The same with bytes of its own: views would keep a whole log entry on the heap. */
   Intent copy() {
     return new Intent(
         attempt,
-        spans.stream().map(Span::copy).toList(),
-        parts,
+        layout.copy(),
         committed,
         session,
         reads.stream().map(Slice::copy).toList(),
+        ranges.stream().map(Stretch::copy).toList(),
         writes.stream().map(PreparedWrite::copy).toList(),
         counters,
-        expiresAt);
+        expiresAt,
+        receipt == null ? null : receipt.copy());
   }
 
   /**
@@ -104,6 +182,10 @@ public record Intent(
     Map<Slice, Slice> latest = new HashMap<>();
     List<PreparedWrite> lean = new ArrayList<>();
     for (PreparedWrite write : writes) {
+      if (write.kind() == PreparedWrite.Kind.DELETE_RANGE) {
+        lean.add(write);
+        continue;
+      }
       boolean repeats =
           write.value().length() > ITEM_BYTES
               && keys.contains(write.key())
@@ -111,7 +193,7 @@ public record Intent(
       lean.add(repeats ? write.asTouch() : write);
       latest.put(write.key(), write.value());
     }
-    return new Intent(attempt, spans, parts, committed, session, reads, lean, counters, expiresAt);
+    return with(lean, expiresAt);
   }
 
   /**
@@ -128,9 +210,11 @@ public record Intent(
             case PUT -> write.value();
             // A touched key is absent only in a shard that was recovered with a loss.
             case TOUCH -> valueOf(write.key(), latest, stored);
-            case DELETE -> null;
+            case DELETE, DELETE_RANGE -> null;
           };
-      if (value == null) {
+      if (write.kind() == PreparedWrite.Kind.DELETE_RANGE) {
+        mutations.add(new WriteBatch.DeleteRange(write.key(), write.value()));
+      } else if (value == null) {
         mutations.add(new WriteBatch.Delete(write.key()));
       } else {
         mutations.add(new WriteBatch.Put(write.key(), value, write.expiresAt()));
@@ -156,14 +240,15 @@ public record Intent(
     all.putAll(other.counters);
     return new Intent(
         attempt,
-        spans,
-        parts | other.parts,
+        layout.plus(other.layout),
         committed && other.committed,
         session == null ? other.session : session,
         Stream.concat(reads.stream(), other.reads.stream()).toList(),
+        Stream.concat(ranges.stream(), other.ranges.stream()).toList(),
         Stream.concat(writes.stream(), other.writes.stream()).toList(),
         all,
-        earlier(expiresAt, other.expiresAt));
+        earlier(expiresAt, other.expiresAt),
+        receipt == null || other.receipt == null ? receipt : receipt.plus(other.receipt));
   }
 
   /** Of two ends of lifetimes, where 0 is never. */
@@ -175,38 +260,29 @@ public record Intent(
   @Nullable Intent within(Slice start, @Nullable Slice end) {
     Predicate<Slice> beforeEnd = key -> end == null || key.compareTo(end) < 0;
     Predicate<Slice> inside = beforeEnd.and(key -> key.compareTo(start) >= 0);
-    long left = parts;
-    for (int part = 0; part < spans.size(); part++) {
-      Span span = spans.get(part);
-      if (span.last().compareTo(start) < 0 || !beforeEnd.test(span.first())) {
-        left &= ~(1L << part);
-      }
-    }
-    return left == 0
+    Parts left = layout.within(start, end);
+    return left.voted().isEmpty()
         ? null
         : new Intent(
             attempt,
-            spans,
             left,
             committed,
             session,
             reads.stream().filter(inside).toList(),
-            writes.stream().filter(write -> inside.test(write.key())).toList(),
+            ranges.stream()
+                .flatMap(range -> Stream.ofNullable(range.within(start, end)))
+                .map(Stretch::copy)
+                .toList(),
+            writes.stream().flatMap(write -> Stream.ofNullable(write.within(start, end))).toList(),
             counters,
-            expiresAt);
+            expiresAt,
+            receipt == null ? null : receipt.within(inside));
   }
 
   /** For a shard whose clock is so much ahead. */
   Intent shifted(long millis) {
-    return new Intent(
-        attempt,
-        spans,
-        parts,
-        committed,
-        session,
-        reads,
+    return with(
         writes.stream().map(write -> write.shifted(millis)).toList(),
-        counters,
         expiresAt == 0 ? 0 : expiresAt + millis);
   }
 
@@ -241,9 +317,10 @@ public record Intent(
    * Its size with all values, held or not. Votes depend on it, so it is the same on all replicas.
    */
   long bytes() {
-    long bytes = ITEM_BYTES * (1L + spans.size() + reads.size() + writes.size() + counters.size());
-    for (Span span : spans) {
-      bytes += span.first().length() + span.last().length();
+    long bytes = ITEM_BYTES * (1L + reads.size() + ranges.size() + writes.size() + counters.size());
+    bytes += layout.bytes() + (receipt == null ? 0 : receipt.bytes());
+    for (Stretch range : ranges) {
+      bytes += range.bytes();
     }
     for (Slice key : reads) {
       bytes += key.length();
@@ -254,9 +331,21 @@ public record Intent(
     return bytes;
   }
 
-  void encode(ByteWriter out) {
-    StepCodec.writeSpans(spans, StepCodec.write(attempt, out));
-    out.u64(parts).u8((committed ? COMMITTED : 0) | (session == null ? 0 : SESSION));
+  /** Whether only nodes of feature level 9 can read it. */
+  boolean needsOneKeySpace() {
+    return receipt != null
+        || !ranges.isEmpty()
+        || !layout.fitsMask()
+        || writes.stream().anyMatch(write -> write.kind() == PreparedWrite.Kind.DELETE_RANGE);
+  }
+
+  void encode(ByteWriter out, boolean oneKeySpace) {
+    layout.encode(StepCodec.write(attempt, out), oneKeySpace);
+    out.u8(
+        (committed ? COMMITTED : 0)
+            | (session == null ? 0 : SESSION)
+            | (ranges.isEmpty() ? 0 : RANGES)
+            | (receipt == null ? 0 : RECEIPT));
     if (session != null) {
       out.uuid(session.clientId()).varint(session.sequence()).varint(session.acknowledgedBelow());
     }
@@ -265,22 +354,35 @@ public record Intent(
     writes.forEach(write -> write.encode(out));
     ResultCodec.writeCounters(counters, out);
     out.varint(expiresAt);
+    if (!ranges.isEmpty()) {
+      out.varint(ranges.size());
+      ranges.forEach(range -> range.encode(out));
+    }
+    if (receipt != null) {
+      receipt.encode(out);
+    }
   }
 
-  static Intent decode(ByteReader in) {
+  static Intent decode(ByteReader in, boolean oneKeySpace) {
     Attempt attempt = StepCodec.readAttempt(in);
-    List<Span> spans = StepCodec.readSpans(in);
-    long parts = in.u64();
+    Parts layout = Parts.decode(in, oneKeySpace);
     int flags = in.u8();
+    SessionStamp session =
+        (flags & SESSION) == 0 ? null : new SessionStamp(in.uuid(), in.varint(), in.varint());
+    List<Slice> reads = StepCodec.readKeys(in);
+    List<PreparedWrite> writes = in.list(2, PreparedWrite::decode);
+    Map<Integer, Long> counters = ResultCodec.readCounters(in);
+    long expiresAt = in.varint();
     return new Intent(
         attempt,
-        spans,
-        parts,
+        layout,
         (flags & COMMITTED) != 0,
-        (flags & SESSION) == 0 ? null : new SessionStamp(in.uuid(), in.varint(), in.varint()),
-        StepCodec.readKeys(in),
-        in.list(2, PreparedWrite::decode),
-        ResultCodec.readCounters(in),
-        in.varint());
+        session,
+        reads,
+        (flags & RANGES) == 0 ? List.of() : in.list(2, Stretch::decode),
+        writes,
+        counters,
+        expiresAt,
+        (flags & RECEIPT) == 0 ? null : Receipt.decode(in));
   }
 }

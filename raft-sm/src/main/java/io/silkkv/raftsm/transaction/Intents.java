@@ -148,18 +148,23 @@ public final class Intents {
     locks.release();
   }
 
+  /** Whether only nodes of feature level 9 can read them. */
+  public boolean needsOneKeySpace() {
+    return intents.values().stream().anyMatch(Intent::needsOneKeySpace);
+  }
+
   /** Equal states give equal bytes. */
-  public void encode(ByteWriter out) {
+  public void encode(ByteWriter out, boolean oneKeySpace) {
     out.varint(intents.size());
-    intents.values().forEach(intent -> intent.encode(out));
+    intents.values().forEach(intent -> intent.encode(out, oneKeySpace));
     out.varint(lowestFloor).varint(floors.size());
     floors.forEach((coordinator, floor) -> out.u64(coordinator).varint(floor));
   }
 
   /** Adds what {@link #encode} wrote. */
-  public void decode(ByteReader in) {
+  public void decode(ByteReader in, boolean oneKeySpace) {
     try {
-      in.list(1, Intent::decode).forEach(this::add);
+      in.list(1, each -> Intent.decode(each, oneKeySpace)).forEach(this::add);
     } catch (IllegalArgumentException e) {
       throw in.corrupt(String.valueOf(e.getMessage()));
     }

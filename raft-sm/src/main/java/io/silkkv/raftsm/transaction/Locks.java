@@ -5,20 +5,25 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.Stretch;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks of a shard's intents: exclusive on what they write, shared on what they have read.
+ * The locks of a shard's intents: exclusive on what they write, shared on what they have read. Each
+ * is on a key or on a range.
  *
  * <p>A reader asks <em>before</em> it reads the engine, and waits for the locks that it found then.
  * For readers a lock ends only once the engine has its commit. So they never miss a commit that was
@@ -32,6 +37,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Locks {
   private final ConcurrentNavigableMap<Slice, List<Lock>> byKey = new ConcurrentSkipListMap<>();
+  private volatile RangeTree<Lock> byRange = new RangeTree<>();
+
+  /** How many locks on ranges there have been. */
+  private long rangeNumber;
+
+  private final AtomicInteger rangeCount = new AtomicInteger();
   private final Map<Attempt, Holder> holders = new HashMap<>();
 
   /** Those that the present entry has freed. */
@@ -45,12 +56,34 @@ public final class Locks {
   /**
    * A lock that is in the way.
    *
-   * @param spans of all parts of its attempt
+   * @param key the first one at which it is in the way
+   * @param end behind the last such key; null when there is only one
+   * @param spans see {@link Intent#spans}
    * @param released opens when it ends
    */
-  public record Held(Slice key, Attempt attempt, List<Span> spans, Latch released) {}
+  public record Held(
+      Slice key, @Nullable Slice end, Attempt attempt, List<Span> spans, Latch released) {
 
-  private record Lock(Slice key, Holder holder, boolean exclusive) {
+    /** The first key behind it. */
+    public Slice behind() {
+      return end == null ? Stretch.next(key) : end;
+    }
+  }
+
+  /**
+   * @param end null for one key
+   */
+  private record Lock(Slice key, @Nullable Slice end, Holder holder, boolean exclusive) {
+
+    /** As far as it meets the keys. */
+    Held against(Access.Keys keys) {
+      Slice first = key.compareTo(keys.first()) >= 0 ? key : keys.first();
+      Slice theirs = keys.end();
+      Slice behind =
+          end == null || theirs == null ? null : end.compareTo(theirs) <= 0 ? end : theirs;
+      return new Held(first, behind, holder.attempt, holder.spans, holder.released);
+    }
+
     boolean blocks(Access.Keys keys) {
       return exclusive || keys.written() || holder.lapsed;
     }
@@ -62,6 +95,7 @@ public final class Locks {
     private final List<Span> spans;
     private final Latch released = new Latch();
     private Set<Slice> keys = Set.of();
+    private List<RangeTree.Item<Lock>> ranges = List.of();
     private @Nullable SessionStamp session;
     private long expiresAt;
     private boolean free;
@@ -76,12 +110,12 @@ public final class Locks {
   Locks() {}
 
   public boolean isEmpty() {
-    return byKey.isEmpty();
+    return byKey.isEmpty() && byRange.isEmpty();
   }
 
-  /** How many keys are locked. */
+  /** How many keys and ranges are locked. */
   public int size() {
-    return byKey.size();
+    return byKey.size() + rangeCount.get();
   }
 
   /** Changes before the engine hides a key that an intent has read. Reads across that are void. */
@@ -95,23 +129,26 @@ public final class Locks {
   }
 
   /**
-   * The locks that are in the way now, one for each key and holder. Those of a range are in key
-   * order.
+   * The locks that are in the way now, one for each key or range and holder. Those against a range
+   * are in the order of their first keys.
    */
   public List<Held> heldAgainst(Access access) {
-    Set<Lock> found = new LinkedHashSet<>();
-    var unused =
-        anyInTheWay(
-            access,
-            lock -> {
-              found.add(lock);
-              return false;
-            });
-    return found.stream()
-        .map(
-            lock ->
-                new Held(lock.key, lock.holder.attempt, lock.holder.spans, lock.holder.released))
-        .toList();
+    Set<Lock> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    List<Held> found = new ArrayList<>();
+    for (Access.Keys keys : access.keys()) {
+      int from = found.size();
+      var unused =
+          anyInTheWay(
+              keys,
+              lock -> {
+                if (seen.add(lock)) {
+                  found.add(lock.against(keys));
+                }
+                return false;
+              });
+      found.subList(from, found.size()).sort(Comparator.comparing(Held::key));
+    }
+    return Collections.unmodifiableList(found);
   }
 
   /** For the thread that applies, which sees locks end at once. */
@@ -134,15 +171,24 @@ public final class Locks {
 
   private boolean anyInTheWay(Access access, Predicate<Lock> test) {
     for (Access.Keys keys : access.keys()) {
-      for (List<Lock> locks : keys.in(byKey)) {
-        for (Lock lock : locks) {
-          if (lock.blocks(keys) && test.test(lock)) {
-            return true;
-          }
-        }
+      if (anyInTheWay(keys, test)) {
+        return true;
       }
     }
     return false;
+  }
+
+  private boolean anyInTheWay(Access.Keys keys, Predicate<Lock> test) {
+    for (List<Lock> locks : keys.in(byKey)) {
+      for (Lock lock : locks) {
+        if (lock.blocks(keys) && test.test(lock)) {
+          return true;
+        }
+      }
+    }
+    RangeTree<Lock> ranges = byRange;
+    return !ranges.isEmpty()
+        && ranges.anyMeeting(keys, lock -> lock.blocks(keys) && test.test(lock));
   }
 
   /** Makes the locks of an attempt those of its intent. Those that stay are never missing. */
@@ -150,17 +196,46 @@ public final class Locks {
     Holder holder = holders.computeIfAbsent(intent.attempt(), attempt -> new Holder(intent));
     Map<Slice, Boolean> wanted = new HashMap<>();
     intent.reads().forEach(key -> wanted.put(key, false));
-    intent.writes().forEach(write -> wanted.put(write.key(), true));
+    List<RangeTree.Item<Lock>> ranges = new ArrayList<>();
+    intent.ranges().forEach(range -> ranges.add(lock(range, holder, false)));
+    for (PreparedWrite write : intent.writes()) {
+      Stretch range = write.range();
+      if (range == null) {
+        wanted.put(write.key(), true);
+      } else {
+        ranges.add(lock(range, holder, true));
+      }
+    }
+    replaceRanges(holder, ranges);
     for (Slice key : holder.keys) {
       if (!wanted.containsKey(key)) {
         replace(key, holder, null);
       }
     }
-    wanted.forEach((key, exclusive) -> replace(key, holder, new Lock(key, holder, exclusive)));
+    wanted.forEach(
+        (key, exclusive) -> replace(key, holder, new Lock(key, null, holder, exclusive)));
     holder.keys = wanted.keySet();
     holder.session = intent.session();
     holder.expiresAt = intent.expiresAt();
     nextLapse = Intent.earlier(nextLapse, holder.expiresAt);
+  }
+
+  private RangeTree.Item<Lock> lock(Stretch range, Holder holder, boolean exclusive) {
+    return new RangeTree.Item<>(
+        range, ++rangeNumber, new Lock(range.start(), range.end(), holder, exclusive));
+  }
+
+  private void replaceRanges(Holder holder, List<RangeTree.Item<Lock>> ranges) {
+    RangeTree<Lock> tree = byRange;
+    for (RangeTree.Item<Lock> old : holder.ranges) {
+      tree = tree.without(old);
+    }
+    for (RangeTree.Item<Lock> wanted : ranges) {
+      tree = tree.with(wanted);
+    }
+    byRange = tree;
+    rangeCount.addAndGet(ranges.size() - holder.ranges.size());
+    holder.ranges = ranges;
   }
 
   private void replace(Slice key, Holder holder, @Nullable Lock lock) {
@@ -188,6 +263,7 @@ public final class Locks {
   void release() {
     for (Holder holder : freed) {
       holder.keys.forEach(key -> replace(key, holder, null));
+      replaceRanges(holder, List.of());
       holder.released.open();
     }
     freed.clear();

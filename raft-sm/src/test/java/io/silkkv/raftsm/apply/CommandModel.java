@@ -114,12 +114,19 @@ public final class CommandModel {
     return known;
   }
 
-  private static boolean holds(Condition condition, VersionedValue found) {
+  private boolean holds(Condition condition, VersionedValue found) {
     return condition.match(
         absent -> found == null,
         present -> found != null,
         equals -> found != null && found.version() == equals.version(),
-        equals -> found != null && found.value().equals(equals.value()));
+        equals -> found != null && found.value().equals(equals.value()),
+        range ->
+            range.sequence() <= sequence
+                && data.subMap(range.key(), range.end()).entrySet().stream()
+                    .noneMatch(
+                        each ->
+                            live(each.getKey()) != null
+                                && each.getValue().version() > range.sequence()));
   }
 
   private CommandResult execute(Command command) {
@@ -127,7 +134,8 @@ public final class CommandModel {
       return new CommandResult.Deferred();
     }
     for (Condition condition : command.conditions()) {
-      VersionedValue found = live(condition.key());
+      VersionedValue found =
+          condition instanceof Condition.NoneNewer ? null : live(condition.key());
       boolean holds = holds(condition, found);
       if (!holds) {
         return new ConditionFailed(

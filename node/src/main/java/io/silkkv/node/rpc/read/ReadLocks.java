@@ -1,6 +1,5 @@
 package io.silkkv.node.rpc.read;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.silkkv.node.rpc.call.Bytes;
 import io.silkkv.node.rpc.call.PendingCall;
@@ -17,7 +16,9 @@ import io.silkkv.router.Shard;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.StreamCall;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,10 @@ public record ReadLocks(LockWaits waits, LockAges ages, CallWork work, Forwarder
   void readPage(PendingCall call, Shard shard, ReadSite site, Consumer<Shard> read) {
     ScanRequest scan = call.call().getScan();
     List<Held> found = inTheWay(call, shard, site);
-    List<Held> locks = scan.getReverse() ? Lists.reverse(found) : found;
+    List<Held> locks =
+        scan.getReverse()
+            ? found.stream().sorted(Comparator.comparing(Held::behind).reversed()).toList()
+            : found;
     for (int i = 0; i < locks.size(); i++) {
       Held lock = locks.get(i);
       Shard part = call.retries() > 0 || ages.lingers(lock) ? before(lock, scan, shard) : null;
@@ -56,12 +60,14 @@ public record ReadLocks(LockWaits waits, LockAges ages, CallWork work, Forwarder
   private static @Nullable Shard before(Held lock, ScanRequest scan, Shard shard) {
     ByteString key = Bytes.byteString(lock.key());
     if (scan.getReverse()) {
-      ByteString next = KeyOrder.next(key);
-      return KeyOrder.isBefore(next, ScanPages.end(scan, shard))
-          ? narrowed(shard, next, shard.end())
-          : null;
+      ByteString next = Bytes.byteString(lock.behind());
+      ByteString end =
+          Objects.requireNonNullElse(ScanPages.end(scan, shard), Limits.BEHIND_ALL_KEYS);
+      return KeyOrder.isBefore(next, end) ? narrowed(shard, next, shard.end()) : null;
     }
-    return key.equals(scan.getStart()) ? null : narrowed(shard, shard.start(), key);
+    return key.equals(scan.getStart()) || key.equals(shard.start())
+        ? null
+        : narrowed(shard, shard.start(), key);
   }
 
   private static Shard narrowed(Shard shard, ByteString start, @Nullable ByteString end) {

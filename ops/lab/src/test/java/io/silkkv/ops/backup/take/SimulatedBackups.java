@@ -13,6 +13,7 @@ import io.silkkv.node.sim.SimulatedCluster;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.restore.Ballot;
 import io.silkkv.raftsm.sim.Host;
+import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.ExportImageResponse;
@@ -98,10 +99,23 @@ public final class SimulatedBackups {
     votes.forEach(ballot::count);
     votes.stream()
         .flatMap(image -> ballot.committed(image).stream())
-        .forEach(
-            write -> values.put(write.getKey().toStringUtf8(), write.getValue().toStringUtf8()));
+        .forEach(write -> apply(write, values));
     cluster.world.note("a backup has " + values.size() + " keys");
     return values;
+  }
+
+  private static void apply(ImageVotes.Write write, Map<String, String> values) {
+    if (write.hasValue()) {
+      values.put(write.getKey().toStringUtf8(), write.getValue().toStringUtf8());
+    } else if (write.getEnd().isEmpty()) {
+      values.remove(write.getKey().toStringUtf8());
+    } else {
+      values
+          .keySet()
+          .removeIf(
+              key ->
+                  KeyOrder.inRange(ByteString.copyFromUtf8(key), write.getKey(), write.getEnd()));
+    }
   }
 
   private static Map<String, byte[]> copy(CutNode node, long shardId, ExportImageResponse image)

@@ -1,4 +1,5 @@
 package io.silkkv.client;
+import java.util.OptionalLong;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyOrder;
@@ -38,13 +39,16 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
    * @param view what the next page reads; null when it reads the state of its own moment
    * @param keys how many it covers, as entries or counted
    * @param leaseMillis how long the node keeps the view without a call
+   * @param sequence whatever is written later in its stretch gets a higher version; empty from a
+   *     node that cannot check that
    */
   record Page(
       List<KvEntry> entries,
       long keys,
       @Nullable Range next,
       @Nullable PinnedView view,
-      int leaseMillis) {}
+      int leaseMillis,
+      OptionalLong sequence) {}
 
   /** What is left to scan; a null end is no bound. */
   record Range(ByteString start, @Nullable ByteString end) {}
@@ -125,7 +129,8 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
         entries.size() + page.getCount(),
         page.getMore() ? after(page.getResumeKey()) : afterShard(),
         page.hasView() ? page.getView() : null,
-        page.getLeaseMillis());
+        page.getLeaseMillis(),
+        page.hasSequence() ? OptionalLong.of(page.getSequence()) : OptionalLong.empty());
   }
 
   /** A view shows its shard as it was, whatever became of the shard. */

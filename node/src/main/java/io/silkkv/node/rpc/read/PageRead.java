@@ -91,6 +91,11 @@ final class PageRead implements AutoCloseable {
     patienceNanos = Math.min(MOST_WAIT_NANOS, (callDeadlineNanos - steppedNanos) / WAIT_PART);
   }
 
+  /** Makes the page name the sequence of its state. */
+  void tellSequence(long sequence) {
+    page.setSequence(sequence);
+  }
+
   /** A step that takes longer than a whole stretch has waited for the rest of that time. */
   private void excuseWait(long now) {
     long excused = Math.max(0, Math.min(patienceNanos, now - steppedNanos - limits.stretchNanos()));

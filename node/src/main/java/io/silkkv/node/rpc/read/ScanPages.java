@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.node.request.RequestOptions;
 import io.silkkv.node.rpc.call.Bytes;
 import io.silkkv.node.rpc.call.RequestPathOptions;
@@ -22,12 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ScanPages(RequestPathOptions options, LongSupplier nanoTime) {
 
-  /** The first page of the request's range within {@code shard}, from the state as of now. */
-  PageRead begin(
-      StorageEngine engine, LongUnaryOperator millisLeft, ScanRequest request, Shard shard) {
-    ReadView view = engine.view();
-    return begin(view, view::close, millisLeft, request, shard);
-  }
+
 
   /**
    * A page from a view.

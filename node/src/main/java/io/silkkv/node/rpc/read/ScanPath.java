@@ -1,4 +1,7 @@
 package io.silkkv.node.rpc.read;
+import io.silkkv.router.FeatureLevel;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.engine.api.ReadView;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.EngineClosedException;
@@ -194,6 +197,21 @@ public final class ScanPath {
     return true;
   }
 
+  /** The page tells its sequence only if the shard can check a condition on it. */
+  private PageRead open(
+      PendingCall call,
+      Replica replica,
+      Shard shard,
+      ReadView view,
+      Runnable release,
+      LongUnaryOperator millisLeft) {
+    PageRead read = pages.begin(view, release, millisLeft, call.call().getScan(), shard);
+    if (FeatureLevel.isCurrent(locator.map()) && replica.engine().keepsVersions()) {
+      read.tellSequence(view.sequence());
+    }
+    return read;
+  }
+
   private static @Nullable PageRead refuse(PageRead read) {
     read.close();
     return null;
@@ -276,12 +294,9 @@ public final class ScanPath {
 
     @Override
     @Nullable PageRead begin() {
+      ReadView view = site.replica().engine().view();
       PageRead read =
-          pages.begin(
-              site.replica().engine(),
-              expiresAt -> site.millisLeft(call, expiresAt),
-              call.call().getScan(),
-              shard);
+          open(call, site.replica(), shard, view, view::close, end -> site.millisLeft(call, end));
       return mayShow(call, site, shard) ? read : refuse(read);
     }
 
@@ -329,8 +344,7 @@ public final class ScanPath {
 
     final PageRead begin(Pinned taken, LongUnaryOperator millisLeft) {
       pin = taken;
-      return pages.begin(
-          taken.view(), this::leave, millisLeft, call.call().getScan(), taken.shard());
+      return open(call, taken.replica(), taken.shard(), taken.view(), this::leave, millisLeft);
     }
 
     private void leave() {

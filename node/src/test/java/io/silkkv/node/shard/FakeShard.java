@@ -1,4 +1,5 @@
 package io.silkkv.node.shard;
+import io.silkkv.raftsm.transaction.RecentChanges;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
@@ -45,6 +46,7 @@ public final class FakeShard {
   public final long shardId;
   public final MemoryEngine engine = new MemoryEngine();
   public final Intents intents = new Intents();
+  private final RecentChanges written = new RecentChanges();
   public volatile IntentMemory intentMemory = new IntentMemory(Long.MAX_VALUE).newShard();
 
   /** Peer id of the leader that all replicas know; null is none. */
@@ -315,6 +317,11 @@ public final class FakeShard {
     @Override
     public CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender) {
       return proposals.apply(command);
+    }
+
+    @Override
+    public RecentChanges changes() {
+      return written;
     }
 
     @Override

@@ -1,4 +1,5 @@
 package io.silkkv.raftsm.replica;
+import io.silkkv.raftsm.transaction.RecentChanges;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
@@ -99,6 +100,9 @@ public interface Replica {
 
   /** To be asked before {@link #engine()} is read: the engine lacks what is locked. */
   Locks locks();
+
+  /** Tells which keys of a view of {@link #engine()} are still as it shows them. */
+  RecentChanges changes();
 
   /** What the shard keeps of transactions now; a view, which entries change meanwhile. */
   Collection<Intent> intents();

@@ -1,4 +1,5 @@
 package io.silkkv.raftsm.shard;
+import io.silkkv.raftsm.transaction.RecentChanges;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.EngineClosedException;
@@ -57,6 +58,7 @@ public final class ReplicaStore implements AutoCloseable {
   private final EarlyMerge earlyMerge;
 
   private final AtomicLong loggedBytes = new AtomicLong();
+  private final RecentChanges changes = new RecentChanges();
 
   /**
    * Newest index that readers may have seen. An engine that is behind it, because it just took the
@@ -189,6 +191,10 @@ public final class ReplicaStore implements AutoCloseable {
   /** To be asked before {@link #engine} is read. */
   public Locks locks() {
     return intents.locks();
+  }
+
+  public RecentChanges changes() {
+    return changes;
   }
 
   /** The heap that its intents take. */

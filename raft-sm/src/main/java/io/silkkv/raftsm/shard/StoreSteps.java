@@ -57,7 +57,9 @@ public final class StoreSteps {
       // Before the keys are deleted: readers look at it after they have read.
       store.endAt(split.at());
     }
+    store.changes().begin(now.engine().applied().sequence(), entry.commands());
     List<CommandResult> results = now.applier().apply(entry, step.term(), step.index());
+    store.changes().end(now.engine().applied().sequence());
     BiFunction<Long, Long, HistoryRecord> change =
         (after, upTo) ->
             split == null

@@ -1,4 +1,5 @@
 package io.silkkv.node.rpc.read;
+import io.silkkv.engine.api.ReadView;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -171,7 +172,8 @@ class ScanPagesModelTest {
   private ScanPage page(StorageEngine engine, ScanRequest request) {
     Shard shard =
         request.getReverse() ? map.findBefore(request.getEnd()) : map.find(request.getStart());
-    try (PageRead reading = pages.begin(engine, expiresAt -> 0, request, shard)) {
+    ReadView view = engine.view();
+    try (PageRead reading = pages.begin(view, view::close, expiresAt -> 0, request, shard)) {
       ScanPage page = reading.readOn();
       while (page == null) {
         page = reading.readOn();

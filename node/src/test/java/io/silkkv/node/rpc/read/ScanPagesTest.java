@@ -1,4 +1,5 @@
 package io.silkkv.node.rpc.read;
+import io.silkkv.engine.api.ReadView;
 
 import static io.silkkv.node.rpc.Requests.scan;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -62,7 +63,7 @@ class ScanPagesTest {
   @Test
   void aPageThatTakesTooLongIsSentAsItIs() {
     ScanPages slow = new ScanPages(TestCluster.options(), () -> clock.addAndGet(5_000_000));
-    ScanPage page = whole(slow.begin(engine, expiresAt -> 0, scan("", ""), shard));
+    ScanPage page = whole(begin(slow, scan("", "")));
 
     assertThat(page.getEntriesCount()).isBetween(1, 5);
     assertThat(page.getMore()).isTrue();
@@ -77,7 +78,7 @@ class ScanPagesTest {
       long total = 0;
       ScanPage page;
       do {
-        page = whole(slow.begin(engine, expiresAt -> 0, rest.build(), shard));
+        page = whole(begin(slow, rest.build()));
         assertThat(page.getEntriesCount()).isZero();
         assertThat(page.getCount()).isBetween(1L, 5L);
         total += page.getCount();
@@ -107,7 +108,7 @@ class ScanPagesTest {
 
   @Test
   void othersMayGoFirstAfterEachStretchAndTheStateStaysThatOfTheBeginning() {
-    try (PageRead page = pages.begin(engine, expiresAt -> 0, scan("", ""), shard)) {
+    try (PageRead page = begin(pages, scan("", ""))) {
       assertThat(page.readOn()).isNull();
       engine.put("k100100", "changed");
       int stretches = 1;
@@ -126,7 +127,7 @@ class ScanPagesTest {
   @Test
   void aStretchEndsWhenItsTimeIsOver() {
     ScanPages slow = new ScanPages(TestCluster.options(), () -> clock.addAndGet(400_000));
-    try (PageRead page = slow.begin(engine, expiresAt -> 0, scan("", ""), shard)) {
+    try (PageRead page = begin(slow, scan("", ""))) {
       assertThat(page.readOn()).isNull();
       int stretches = 1;
       while (page.readOn() == null) {
@@ -145,7 +146,7 @@ class ScanPagesTest {
   /** The page has 20 ms, and each look at the clock takes a tenth of a millisecond. */
   private int stretchesOfAPage(String... settings) {
     var slow = new ScanPages(Options.rpc(Configs.with(settings)), () -> clock.addAndGet(100_000));
-    try (PageRead page = slow.begin(engine, expiresAt -> 0, scan("", ""), shard)) {
+    try (PageRead page = begin(slow, scan("", ""))) {
       int stretches = 1;
       while (page.readOn() == null) {
         stretches++;
@@ -163,7 +164,7 @@ class ScanPagesTest {
 
   /** Each stretch is followed by a wait of 50 ms. */
   private int stretchesOfAPageThatWaits(long timeoutMillis) {
-    try (PageRead page = pages.begin(engine, expiresAt -> 0, scan("", ""), shard)) {
+    try (PageRead page = begin(pages, scan("", ""))) {
       page.waitWithin(clock.get() + timeoutMillis * 1_000_000);
       int stretches = 0;
       for (; page.readOn() == null; stretches++) {
@@ -174,7 +175,12 @@ class ScanPagesTest {
   }
 
   private ScanPage read(ScanRequest request) {
-    return whole(pages.begin(engine, expiresAt -> 0, request, shard));
+    return whole(begin(pages, request));
+  }
+
+  private PageRead begin(ScanPages reader, ScanRequest request) {
+    ReadView view = engine.view();
+    return reader.begin(view, view::close, expiresAt -> 0, request, shard);
   }
 
   private static ScanPage whole(PageRead reading) {

@@ -24,6 +24,7 @@ import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Locks;
 import io.silkkv.raftsm.transaction.PinnedShard;
+import io.silkkv.raftsm.transaction.RecentChanges;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Objects;
@@ -245,6 +246,11 @@ public final class ShardReplica implements Replica, AutoCloseable {
   @Override
   public @Nullable Slice end() {
     return store.end();
+  }
+
+  @Override
+  public RecentChanges changes() {
+    return store.changes();
   }
 
   /** See {@link GroupReplica#leads}. */

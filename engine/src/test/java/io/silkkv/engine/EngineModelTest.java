@@ -250,6 +250,19 @@ class EngineModelTest {
       values.add(state.get(each));
     }
     assertThat(fixture.engine.getAll(some)).isEqualTo(values);
+    some.stream()
+        .filter(end -> key.compareTo(end) < 0)
+        .forEach(end -> verifyNewer(state, key, end));
+  }
+
+  private void verifyNewer(NavigableMap<Slice, VersionedValue> state, Slice start, Slice end) {
+    long after = Math.max(0, model.last().sequence() - random.nextInt(1 << random.nextInt(12)));
+    assertThat(fixture.engine.firstNewer(start, end, after, 0))
+        .isEqualTo(
+            state.subMap(start, end).keySet().stream()
+                .filter(key -> state.get(key).version() > after)
+                .findFirst()
+                .orElse(null));
   }
 
   private void verifyAll() {

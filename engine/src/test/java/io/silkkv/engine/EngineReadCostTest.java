@@ -49,6 +49,21 @@ class EngineReadCostTest {
   }
 
   @Test
+  void aSearchForNewerKeysReadsNoOlderFileAndNoValue() {
+    fill(1);
+    Slice end = Slice.utf8("z");
+
+    fixture.put("y", "new");
+    assertThat(fixture.engine.firstNewer(Slice.EMPTY, end, KEYS, 0)).isEqualTo(Slice.utf8("y"));
+    assertThat(readBytes()).isZero();
+
+    assertThat(fixture.engine.firstNewer(Slice.EMPTY, end, 0, EXPIRES_AT + 1))
+        .as("the others have expired")
+        .isEqualTo(Slice.utf8("y"));
+    assertThat(readBytes()).isBetween(1L, DATA_BYTES / 50);
+  }
+
+  @Test
   void metadataAndKeysComeWithoutValues() {
     fill(1);
 

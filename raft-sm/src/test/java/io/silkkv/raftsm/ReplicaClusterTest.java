@@ -62,6 +62,31 @@ class ReplicaClusterTest {
   }
 
   @Test
+  void aRangeConditionFromBeforeAFlushIsJudgedAlikeByAllReplicas() throws Exception {
+    try (ReplicaCluster cluster =
+        new ReplicaCluster(directory, HostCluster.fast(), SMALL, List.of(2L)).startAll()) {
+      long read = ((CommandResult.Applied) cluster.put(2, "a", value(0, 1))).version();
+      cluster.put(2, "m", value(0, 1));
+      cluster.replica(cluster.awaitLeader(2), 2).flush().get();
+
+      for (String end : List.of("m", "n")) {
+        var range = new Condition.NoneNewer(Slice.EMPTY, Slice.utf8(end), read);
+        var put = new WriteBatch().put(Slice.utf8("z" + end), Slice.EMPTY);
+        assertThat(cluster.write(2, new Command(null, List.of(range), put)))
+            .isInstanceOf(
+                end.equals("m")
+                    ? CommandResult.Applied.class
+                    : CommandResult.ConditionFailed.class);
+      }
+
+      cluster.awaitAllApplied(2);
+      cluster
+          .names()
+          .forEach(name -> assertThat(cluster.content(name, 2)).containsOnlyKeys("a", "m", "zm"));
+    }
+  }
+
+  @Test
   void writesAreReplicatedReadableAndSurviveLeaderChangeAndRestart() throws Exception {
     try (ReplicaCluster cluster =
         new ReplicaCluster(directory, HostCluster.fast(), SMALL, List.of(1L, 2L)).startAll()) {

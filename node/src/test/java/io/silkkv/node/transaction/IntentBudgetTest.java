@@ -18,6 +18,7 @@ import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.raftsm.sim.TestCaller;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.IntentMemory;
+import io.silkkv.raftsm.transaction.Parts;
 import io.silkkv.raftsm.transaction.PreparedWrite;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
@@ -123,7 +124,17 @@ class IntentBudgetTest {
     List<PreparedWrite> writes =
         command.mutations().mutations().stream().map(PreparedWrite::of).toList();
     Intent intent =
-        new Intent(step.attempt(), step.spans(), 1, false, null, List.of(), writes, Map.of(), 0);
+        new Intent(
+            step.attempt(),
+            Parts.of(step),
+            false,
+            null,
+            List.of(),
+            List.of(),
+            writes,
+            Map.of(),
+            0,
+            null);
     shard.intents.put(intent);
     shard.intentMemory.add(intent.heapBytes());
     return new CommandResult.Prepared(Map.of());

@@ -161,7 +161,7 @@ public final class BackupReader implements AutoCloseable {
     }
     DeletedRanges deleted = new DeletedRanges();
     NavigableMap<Slice, Edit> edits =
-        VotedEdits.of(committed(image, downloads), shard.clockMillis(), deleted).keys();
+        VotedEdits.of(committed(image, downloads), shard.clockMillis(), deleted);
     Overlay overlay = new Overlay(new ArrayDeque<>(edits.subMap(from, to).values())::poll, sink);
     tables.into(
         (key, value, millisLeft) -> {

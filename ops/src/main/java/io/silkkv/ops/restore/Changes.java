@@ -69,7 +69,6 @@ final class Changes implements AutoCloseable {
         var view = shard.getView();
         for (Edit edit :
             VotedEdits.of(ballot.committed(view.getVotes()), view.getClockMillis(), deleted)
-                .keys()
                 .values()) {
           put(sorter, edit, VotedEdits.VERSION);
         }

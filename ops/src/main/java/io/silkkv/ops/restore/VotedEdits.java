@@ -6,12 +6,8 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/**
- * What the committed transactions of one shard leave of their writes.
- *
- * @param keys the last edit of each key that no later range delete covers
- */
-record VotedEdits(NavigableMap<Slice, Edit> keys) {
+/** What the committed transactions of one shard leave of their writes. */
+final class VotedEdits {
 
   /** Of their range deletes: above every change that a shard has applied. */
   private static final long RANGE_VERSION = Long.MAX_VALUE - 1;
@@ -19,12 +15,17 @@ record VotedEdits(NavigableMap<Slice, Edit> keys) {
   /** Of the keys, which come after their range deletes. */
   static final long VERSION = Long.MAX_VALUE;
 
+  private VotedEdits() {}
+
   /**
+   * The last edit of each key that no later range delete covers.
+   *
    * @param writes in order
    * @param clock of the shard at the cut
    * @param deleted gets the range deletes
    */
-  static VotedEdits of(List<ImageVotes.Write> writes, long clock, DeletedRanges deleted) {
+  static NavigableMap<Slice, Edit> of(
+      List<ImageVotes.Write> writes, long clock, DeletedRanges deleted) {
     NavigableMap<Slice, Edit> keys = new TreeMap<>();
     for (ImageVotes.Write write : writes) {
       Edit edit = Edit.of(write, clock);
@@ -36,6 +37,6 @@ record VotedEdits(NavigableMap<Slice, Edit> keys) {
         deleted.add(edit.key(), end, RANGE_VERSION);
       }
     }
-    return new VotedEdits(keys);
+    return keys;
   }
 }

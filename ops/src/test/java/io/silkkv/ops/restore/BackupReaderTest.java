@@ -202,6 +202,32 @@ class BackupReaderTest {
         .containsExactly("a=later for 4000 ms", "b=over for 1 ms", "d=new for 300 ms", "p=old");
   }
 
+  @Test
+  void aVotedRangeDeleteCountsInItsPlaceAmongTheWrites() throws Exception {
+    var range = delete("b").setEnd(bytes("m"));
+    var wide =
+        vote("wide", 66, -1L, put("d", "gone"), put("e", "gone"), range, put("e", "new"))
+            .addFurtherParts(64);
+    var open = vote("open", 65, -1L, delete("m").setEnd(bytes("z")));
+    var last = vote("wide", 66, 0).addFurtherParts(65);
+    var changes = ChangeSegment.newBuilder();
+    changes.addChangesBuilder().setVersion(5).setKey(bytes("f")).setValue(bytes("gone"));
+    var point = RestorePoint.newBuilder();
+    point
+        .addShardsBuilder()
+        .getViewBuilder()
+        .setSequence(5)
+        .getVotesBuilder()
+        .addVotes(wide)
+        .addVotes(open)
+        .addVotes(last);
+
+    Backup backup = backup(List.of(wide), List.of(open, last));
+
+    assertThat(read(backup, "", "")).containsExactly("a=old", "e=new", "n=old", "p=old");
+    assertThat(read(archive(backup, changes, point), "", "")).isEqualTo(read(backup, "", ""));
+  }
+
   /** A point ten seconds after its base. */
   private Source archive(Backup base, ChangeSegment.Builder changes, RestorePoint.Builder point) {
     try (ArchiveWriter writer = catalog.archive().begin()) {

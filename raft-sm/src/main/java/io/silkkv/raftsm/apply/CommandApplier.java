@@ -270,13 +270,11 @@ public final class CommandApplier {
           "a command compares versions of keys, which this replica does not keep: set"
               + " engine.key-versions to the same value on all nodes");
     }
-    List<Condition> conditions = command.conditions();
-    for (int i = 0; i < conditions.size(); i++) {
-      Condition condition = conditions.get(i);
-      if (!pending.holds(condition)) {
-        boolean hasVersion = engine.keepsVersions() && !(condition instanceof Condition.NoneNewer);
-        return new ConditionFailed(i, hasVersion ? pending.version(condition.key()) : 0);
-      }
+    int failed = pending.firstFailed(command);
+    if (failed < command.conditions().size()) {
+      Condition condition = command.conditions().get(failed);
+      boolean hasVersion = engine.keepsVersions() && !(condition instanceof Condition.NoneNewer);
+      return new ConditionFailed(failed, hasVersion ? pending.version(condition.key()) : 0);
     }
     if (!command.updates().isEmpty()) {
       UpdateResolver updates = new UpdateResolver(pending);

@@ -7,6 +7,7 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.api.WriteBatch.Mutation;
+import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.Update;
 import java.util.List;
@@ -51,7 +52,7 @@ final class PendingWrites {
   private long clock;
 
   /** Null until a range condition comes. */
-  private @Nullable RangeChecks ranges;
+  private @Nullable EntryRanges ranges;
 
   /** Of the values that were fetched from the engine; 0 in a draft. */
   private long fetchedBytes;
@@ -113,23 +114,35 @@ final class PendingWrites {
     return batch;
   }
 
-  boolean holds(Condition condition) {
+  /** The index of a command's first condition that fails; their number if none does. */
+  int firstFailed(Command command) {
+    List<Condition> conditions = command.conditions();
+    int failed = command.readsRanges() ? ranges().firstFailed(conditions) : conditions.size();
+    for (int i = 0; i < failed; i++) {
+      if (!holds(conditions.get(i))) {
+        return i;
+      }
+    }
+    return failed;
+  }
+
+  private EntryRanges ranges() {
+    if (before != null) {
+      // Conditions come before a draft's mutations.
+      return before.ranges();
+    } else if (ranges == null) {
+      ranges = new EntryRanges(engine, this);
+    }
+    return ranges;
+  }
+
+  private boolean holds(Condition condition) {
     return condition.match(
         absent -> !isLive(state(absent.key())),
         present -> isLive(state(present.key())),
         equals -> isLive(state(equals.key())) && version(equals.key()) == equals.version(),
         equals -> hasValue(equals.key(), equals.value()),
-        this::noneNewer);
-  }
-
-  private boolean noneNewer(Condition.NoneNewer condition) {
-    if (before != null) {
-      // Conditions come before a draft's mutations.
-      return before.noneNewer(condition);
-    } else if (ranges == null) {
-      ranges = new RangeChecks(engine, this);
-    }
-    return ranges.holds(condition);
+        judgedTogether -> true);
   }
 
   /** 0 when the key is absent. */

@@ -1,109 +1,99 @@
 package io.silkkv.raftsm.apply;
 
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.api.StorageEngine;
-import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.Condition.NoneNewer;
-import io.silkkv.raftsm.command.Stretch;
-import java.util.Iterator;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the range conditions of one log entry. However they overlap, those of one sequence search
- * no part of the engine twice. Confined to the thread that applies.
+ * Judges range conditions by the keys of an engine, and remembers what it has proven. However the
+ * conditions of a command overlap, it searches no key twice for them. Not thread-safe.
  */
 final class RangeChecks {
 
-  private final StorageEngine engine;
-  private final PendingWrites pending;
+  /** Finds the first live key of a range that is newer than a sequence. It finds ever fewer. */
+  interface Search {
+    @Nullable Slice firstNewer(Slice start, Slice end, long sequence);
+  }
 
-  /** The keys that the entry has put, unless they were found to be gone again. */
-  private final NavigableSet<Slice> put = new TreeSet<>();
+  private final Search search;
 
-  /** How many of the entry's mutations {@link #put} reflects. */
-  private int indexed;
-
-  /** Conditions that hold for the keys of the engine, by their starts. They do not overlap. */
+  /** Conditions that hold, by their starts. They do not overlap. */
   private final NavigableMap<Slice, NoneNewer> proven = new TreeMap<>();
 
-  RangeChecks(StorageEngine engine, PendingWrites pending) {
-    this.engine = engine;
-    this.pending = pending;
+  RangeChecks(Search search) {
+    this.search = search;
   }
 
-  boolean holds(NoneNewer condition) {
-    return condition.sequence() <= pending.sequence()
-        && holdsInEntry(condition)
-        && holdsInEngine(condition);
-  }
-
-  private boolean holdsInEntry(NoneNewer condition) {
-    List<WriteBatch.Mutation> mutations = pending.mutations();
-    for (; indexed < mutations.size(); indexed++) {
-      if (mutations.get(indexed) instanceof WriteBatch.Put each) {
-        put.add(each.key());
+  /**
+   * The index of the first range condition that fails; the number of conditions if none does.
+   *
+   * @param hopeless those that fail without a search
+   */
+  int firstFailed(List<Condition> conditions, Predicate<NoneNewer> hopeless) {
+    List<Map.Entry<Integer, NoneNewer>> ranges = new ArrayList<>();
+    for (int i = 0; i < conditions.size(); i++) {
+      if (conditions.get(i) instanceof NoneNewer range) {
+        ranges.add(Map.entry(i, range));
       }
     }
-    Iterator<Slice> keys = put.subSet(condition.key(), condition.end()).iterator();
-    while (keys.hasNext()) {
-      long version = pending.version(keys.next());
-      if (version > condition.sequence()) {
-        return false;
-      } else if (version == 0) {
-        keys.remove();
+    // What holds for one sequence holds for all later ones.
+    ranges.sort(Comparator.comparingLong(each -> each.getValue().sequence()));
+    int first = conditions.size();
+    for (Map.Entry<Integer, NoneNewer> each : ranges) {
+      if (each.getKey() < first && (hopeless.test(each.getValue()) || !holds(each.getValue()))) {
+        first = each.getKey();
       }
     }
-    return true;
+    return first;
   }
 
-  private boolean holdsInEngine(NoneNewer condition) {
+  private boolean holds(NoneNewer condition) {
     Slice at = condition.key();
-    while (at.compareTo(condition.end()) < 0) {
-      Map.Entry<Slice, NoneNewer> floor = proven.floorEntry(at);
-      NoneNewer known =
-          floor != null && at.compareTo(floor.getValue().end()) < 0 ? floor.getValue() : null;
-      if (known != null && known.sequence() <= condition.sequence()) {
-        at = known.end();
-        continue;
-      }
+    Slice newer = null;
+    while (newer == null && at.compareTo(condition.end()) < 0) {
+      NoneNewer known = provenAt(at);
       Slice next = known != null ? known.end() : proven.higherKey(at);
       Slice end = next != null && next.compareTo(condition.end()) < 0 ? next : condition.end();
-      Slice newer = firstNewer(at, end, condition.sequence());
-      if (at.compareTo(newer) < 0) {
-        if (known != null) {
-          forget(known, at, newer);
-        }
-        proven.put(at, new NoneNewer(at, newer, condition.sequence()));
+      if (known == null || known.sequence() > condition.sequence()) {
+        newer = search.firstNewer(at, end, condition.sequence());
       }
-      if (newer.compareTo(end) < 0) {
-        return false;
-      }
-      at = end;
+      at = newer == null ? end : newer;
     }
-    return true;
+    if (condition.key().compareTo(at) < 0) {
+      remember(new NoneNewer(condition.key(), at, condition.sequence()));
+    }
+    return newer == null;
   }
 
-  /** Cuts a piece out of what was proven for a later sequence. */
-  private void forget(NoneNewer known, Slice start, Slice end) {
-    if (known.key().compareTo(start) < 0) {
-      proven.put(known.key(), new NoneNewer(known.key(), start, known.sequence()));
-    }
-    if (end.compareTo(known.end()) < 0) {
-      proven.put(end, new NoneNewer(end, known.end(), known.sequence()));
-    }
+  private @Nullable NoneNewer provenAt(Slice key) {
+    Map.Entry<Slice, NoneNewer> floor = proven.floorEntry(key);
+    return floor != null && key.compareTo(floor.getValue().end()) < 0 ? floor.getValue() : null;
   }
 
-  /** The first newer key of the engine that the entry has left alive; else the end. */
-  private Slice firstNewer(Slice start, Slice end, long sequence) {
-    Slice key = engine.firstNewer(start, end, sequence, pending.clock());
-    while (key != null && pending.version(key) <= sequence) {
-      key = engine.firstNewer(Stretch.next(key), end, sequence, pending.clock());
+  /** It takes the place of the pieces that it was proven from, so no later one walks them again. */
+  private void remember(NoneNewer held) {
+    NoneNewer first = provenAt(held.key());
+    if (first != null
+        && first.sequence() <= held.sequence()
+        && first.end().compareTo(held.end()) >= 0) {
+      return;
     }
-    return key == null ? end : key;
+    NoneNewer last = provenAt(held.end());
+    if (first != null && first.key().compareTo(held.key()) < 0) {
+      proven.put(first.key(), new NoneNewer(first.key(), held.key(), first.sequence()));
+    }
+    if (last != null) {
+      proven.put(held.end(), new NoneNewer(held.end(), last.end(), last.sequence()));
+    }
+    proven.subMap(held.key(), held.end()).clear();
+    proven.put(held.key(), held);
   }
 }

@@ -18,7 +18,7 @@ import java.util.List;
 public final class RangePrecheck {
 
   /** A condition with at most so many later writes, all in memtables, is logged as it is. */
-  static final long RECENT_WRITES = 4096;
+  static final long RECENT_WRITES = 1024;
 
   private RangePrecheck() {}
 
@@ -42,14 +42,14 @@ public final class RangePrecheck {
       sequence = now.sequence();
       clock = now.clock();
     }
-    List<Condition> conditions = new ArrayList<>();
-    boolean failed = false;
-    for (Condition each : command.conditions()) {
-      if (!failed && each instanceof NoneNewer range && range.sequence() < sequence) {
-        failed = engine.firstNewer(range.key(), range.end(), range.sequence(), clock) != null;
-        conditions.add(failed ? range.failed() : range.heldAt(sequence));
-      } else {
-        conditions.add(each);
+    List<Condition> conditions = new ArrayList<>(command.conditions());
+    int failed =
+        new RangeChecks((start, end, after) -> engine.firstNewer(start, end, after, clock))
+            .firstFailed(conditions, range -> false);
+    for (int i = 0; i < conditions.size(); i++) {
+      if (conditions.get(i) instanceof NoneNewer range) {
+        conditions.set(
+            i, i >= failed ? range.failed() : range.heldAt(Math.max(sequence, range.sequence())));
       }
     }
     return command.when(conditions);

@@ -81,7 +81,7 @@ public sealed interface Condition {
 
   /**
    * No key from this one to before the end is live with a version above a sequence. It fails in a
-   * shard that has not reached the sequence: that is not the shard which was read.
+   * shard that had not reached the sequence before the entry: that is not the shard which was read.
    */
   record NoneNewer(Slice key, Slice end, long sequence) implements Condition {
 

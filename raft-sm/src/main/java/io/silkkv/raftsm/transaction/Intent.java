@@ -76,34 +76,6 @@ public record Intent(
     counters = Map.copyOf(counters);
   }
 
-  /**
-   * One of up to 64 parts, without ranges and versions.
-   *
-   * @param parts a bit for each part that has voted yes
-   */
-  public Intent(
-      Attempt attempt,
-      List<Span> spans,
-      long parts,
-      boolean committed,
-      @Nullable SessionStamp session,
-      List<Slice> reads,
-      List<PreparedWrite> writes,
-      Map<Integer, Long> counters,
-      long expiresAt) {
-    this(
-        attempt,
-        Parts.of(spans, parts),
-        committed,
-        session,
-        reads,
-        List.of(),
-        writes,
-        counters,
-        expiresAt,
-        null);
-  }
-
   /** Of all parts, if it {@link #knowsAllParts}. The root's comes first in any case. */
   public List<Span> spans() {
     return layout.spans();

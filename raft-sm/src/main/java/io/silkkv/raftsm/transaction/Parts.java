@@ -38,7 +38,7 @@ public record Parts(List<Span> spans, int count, Map<Integer, Span> voted) {
   }
 
   /** Of all spans, and a bit for each part that has voted. */
-  static Parts of(List<Span> spans, long mask) {
+  private static Parts of(List<Span> spans, long mask) {
     SortedMap<Integer, Span> voted = new TreeMap<>();
     for (int part = 0; part < Math.min(spans.size(), Long.SIZE); part++) {
       if ((mask & (1L << part)) != 0) {

@@ -35,6 +35,7 @@ public final class CommandModel {
   private final Map<UUID, Long> floors = new HashMap<>();
   private final @Nullable SessionTable table;
   private long sequence;
+  private long sequenceOfLastEntry;
   private long clock;
   private long run;
   private boolean timely;
@@ -70,6 +71,7 @@ public final class CommandModel {
       table.advance(term, entry.leaderMillis());
       table.limit(entry.sessionBytes());
     }
+    sequenceOfLastEntry = sequence;
     return entry.commands().stream().map(this::apply).toList();
   }
 
@@ -121,7 +123,7 @@ public final class CommandModel {
         equals -> found != null && found.version() == equals.version(),
         equals -> found != null && found.value().equals(equals.value()),
         range ->
-            range.sequence() <= sequence
+            range.sequence() <= sequenceOfLastEntry
                 && data.subMap(range.key(), range.end()).entrySet().stream()
                     .noneMatch(
                         each ->

@@ -64,6 +64,13 @@ public class FakeEngine implements StorageEngine {
     return data;
   }
 
+  /** Takes the keys of another engine, and goes on from the higher sequence. */
+  void absorb(FakeEngine other) {
+    data.putAll(other.data);
+    long sequence = Math.max(applied.sequence(), other.applied.sequence());
+    applied = new LogPosition(applied.term(), applied.index(), sequence);
+  }
+
   /** Makes everything that was rotated durable. */
   void finishFlushes() {
     for (Flush flush : flushes) {
@@ -133,6 +140,14 @@ public class FakeEngine implements StorageEngine {
   public VersionedValue get(Slice key) {
     requireOpen();
     return data.get(key);
+  }
+
+  @Override
+  public Slice firstNewer(Slice start, Slice end, long sequence, long clock) {
+    return data.subMap(start, end).keySet().stream()
+        .filter(key -> data.get(key).version() > sequence)
+        .findFirst()
+        .orElse(null);
   }
 
   @Override

@@ -10,10 +10,12 @@ import io.silkkv.raftsm.command.TransactionStep.Commit;
 import io.silkkv.raftsm.command.TransactionStep.Forget;
 import io.silkkv.raftsm.command.TransactionStep.Inquire;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
+import io.silkkv.raftsm.command.TransactionStep.Settle;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class StepCodecTest {
@@ -47,6 +49,65 @@ class StepCodecTest {
         new Abort(ATTEMPT, A, new CommandResult.ConditionFailed(3, 9)),
         "05" + ATTEMPT_HEX + "0161" + "020309");
     assertFormat(new Forget(List.of(ATTEMPT), A), "06" + "01" + ATTEMPT_HEX + "0161");
+  }
+
+  @Test
+  void theFormatsOfLevelNineDoNotChange() {
+    Span range = Span.before(B, Stretch.BEHIND_ALL_KEYS);
+    List<Span> spans = List.of(new Span(A, A), new Span(A, A), range);
+    assertFormat(
+        new Prepare(ATTEMPT, spans, 2, 0, List.of(), Prepare.Mode.BUDGETED)
+            .rooted()
+            .placed(List.of()),
+        "0907"
+            + ATTEMPT_HEX
+            + "02"
+            + "00016100"
+            + "01016200"
+            + "02"
+            + "0000000000000000"
+            + "00"
+            + "03"
+            + "0100");
+    assertFormat(new Inquire(ATTEMPT, 300, A), "0a" + ATTEMPT_HEX + "ac02" + "0161");
+    assertFormat(new Commit(ATTEMPT, A, List.of(), true), "0b" + ATTEMPT_HEX + "0161" + "00");
+    Versions versions = Versions.of(new TreeMap<>(Map.of(0, 7L, 1, 8L, 4, 9L)));
+    String runs = "06" + "000207" + "020109";
+    assertFormat(
+        new Settle(List.of(new Settle.Call(ATTEMPT, A, versions))),
+        "0c01" + ATTEMPT_HEX + "0161" + runs);
+    Map.<CommandResult, String>of(
+            new CommandResult.Written(9, List.of(), versions), "0c0900" + runs,
+            new CommandResult.Unsettled(ATTEMPT, List.of()), "0d" + ATTEMPT_HEX + "00",
+            new CommandResult.Ended(0, versions, A), "0e0003" + runs + "0161")
+        .forEach(StepCodecTest::assertFormat);
+  }
+
+  @Test
+  void whatLevelEightCannotApplyIsInAnEntryThatItRefuses() {
+    Command delete = Command.of(new WriteBatch().deleteRange(A, B));
+    Command touch = Command.updating(null, List.of(), List.of(new Update.Touch(A, 1)));
+    var part =
+        new Prepare(ATTEMPT, List.of(new Span(A, Z)), 0, 0, List.of(), Prepare.Mode.BUDGETED);
+
+    for (Command command :
+        List.of(
+            delete.as(part),
+            touch.reportingTouches(),
+            touch.as(part.placed(List.of(3))),
+            delete.when(List.of(new Condition.NoneNewer(A, Stretch.BEHIND_ALL_KEYS, 300))))) {
+      assertThat(Entries.encode(1, 0, List.of(command, touch))[0]).isEqualTo((byte) 10);
+      assertThat(EntryCodec.encodedBytes(command))
+          .isEqualTo(EntryCodec.encode(command).length)
+          .isLessThan(100);
+    }
+    assertThat(Entries.encode(1, 0, List.of(delete.reportingTouches(), touch.as(part)))[0])
+        .isEqualTo((byte) 8);
+  }
+
+  private static void assertFormat(CommandResult result, String hex) {
+    assertThat(HEX.formatHex(ResultCodec.encode(result))).isEqualTo(hex);
+    assertThat(ResultCodec.decode(HEX.parseHex(hex))).isEqualTo(result);
   }
 
   private static void assertFormat(TransactionStep step, String hex) {
@@ -113,10 +174,6 @@ class StepCodecTest {
             new CommandResult.Moved(), "0a",
             new CommandResult.SessionExpired(), "0b",
             new CommandResult.Rejected(1, CommandResult.Fault.OVERFLOW), "040102")
-        .forEach(
-            (result, hex) -> {
-              assertThat(HEX.formatHex(ResultCodec.encode(result))).isEqualTo(hex);
-              assertThat(ResultCodec.decode(HEX.parseHex(hex))).isEqualTo(result);
-            });
+        .forEach(StepCodecTest::assertFormat);
   }
 }

@@ -2,12 +2,18 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.StepCodec;
+import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.router.KeyText;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Mutation;
+import io.silkkv.v1.PartRequest;
 import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.ScanPage;
@@ -66,6 +72,32 @@ class StrandedLocksTest extends TransactionFixture {
     assertLockedOut(of(scan().setReverse(true).setEnd(down.getResumeKey())));
     assertLockedOut(of(scan().setPin(true).setLimit(3)));
     assertLockedOut(of(scan().setPin(true)));
+  }
+
+  @Test
+  void aLockedRangeStopsReadsAndWritesAtBothItsEnds() {
+    strand("f");
+    List<Span> spans = List.of(Span.before(Slice.utf8("b"), Slice.utf8("d")), span("z"));
+    var step = new Prepare(new Attempt(1, 1000, 1), spans, 0, 0, List.of(), Prepare.Mode.BUDGETED);
+    var range = Mutation.DeleteRange.newBuilder().setStart(bytes("b")).setEnd(bytes("d"));
+    call(
+        StreamCall.newBuilder()
+            .setPart(
+                PartRequest.newBuilder()
+                    .setStep(ByteString.copyFrom(StepCodec.encode(step)))
+                    .setWrite(write(Mutation.newBuilder().setDeleteRange(range)))));
+    world.run(Duration.ofSeconds(15));
+
+    assertThat(keysOf(page(scan()))).containsExactly("a");
+    assertThat(keysOf(page(scan().setReverse(true)))).containsExactly("e", "d");
+    for (StreamCall.Builder inside :
+        List.of(
+            of(scan().setStart(bytes("c"))),
+            of(scan().setStart(bytes("c")).setEnd(bytes("d")).setReverse(true)),
+            StreamCall.newBuilder().setWrite(write(put("c", "2")).setHeader(TWO_SECONDS)))) {
+      assertThat(call(inside).getError().getMessage()).contains("locked", DOWN);
+    }
+    assertThat(call(commit(write(put("d", "2")))).getWrite().getApplied()).isTrue();
   }
 
   @Test

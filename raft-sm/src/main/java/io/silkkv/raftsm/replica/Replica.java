@@ -13,6 +13,7 @@ import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Locks;
+import io.silkkv.raftsm.transaction.RecentChanges;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
@@ -99,6 +100,9 @@ public interface Replica {
 
   /** To be asked before {@link #engine()} is read: the engine lacks what is locked. */
   Locks locks();
+
+  /** Tells which keys of a view of {@link #engine()} are still as it shows them. */
+  RecentChanges changes();
 
   /** What the shard keeps of transactions now; a view, which entries change meanwhile. */
   Collection<Intent> intents();

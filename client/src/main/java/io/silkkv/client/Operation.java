@@ -17,15 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the application's thread; afterwards everything but the future belongs to one I/O thread at a
  * time.
  */
-abstract sealed class Operation<T>
-    permits GetOperation,
-        BatchGetOperation,
-        SnapshotGetOperation,
-        WriteOperation,
-        ScanPageOperation,
-        ReleaseViewOperation,
-        FenceOperation,
-        CloseSessionOperation {
+abstract class Operation<T> {
   private static final int TRACE_ID_CHARS = 64;
 
   private final CompletableFuture<T> future = new CompletableFuture<>();

@@ -1,13 +1,14 @@
 package io.silkkv.client;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * What became of a commit. It has no version, because each shard counts its own.
+ * What became of a commit. It says the same as a {@link WriteResult}.
  *
  * @param applied whether all conditions held, and so all changes were made
- * @param failedCondition when not applied, a condition that failed, counted from 0 in the order of
- *     the {@code if...} calls; else -1
+ * @param failedCondition when not applied, which condition failed first, counted from 0 in the
+ *     order of the {@code if...} calls; else -1
  * @param foundVersion when not applied, the version of that condition's key, 0 when it is absent
  * @param counters when applied, the new value of each increment, in their order
  */
@@ -16,7 +17,22 @@ public record CommitResult(
 
   /** Keeps its own list. */
   public CommitResult {
-    counters = List.copyOf(counters);
+    counters = Receipt.copyOf(counters);
+  }
+
+  /** See {@link WriteResult#version()}. Nodes of 0.5.0 give a commit none, so it is 0. */
+  public long version() {
+    return Receipt.lastVersion(counters);
+  }
+
+  /** See {@link WriteResult#version(byte[])}. */
+  public long version(byte[] key) {
+    return Receipt.version(counters, key);
+  }
+
+  /** The version that a key, given as UTF-8, has after the batch. */
+  public long version(String key) {
+    return version(key.getBytes(StandardCharsets.UTF_8));
   }
 
   static CommitResult of(WriteResult write) {

@@ -28,7 +28,7 @@ final class JoinedWrites {
   /** Whether a write makes exactly one change to one key, or is a touch of a present key. */
   static boolean suits(WriteOperation<?> write) {
     WriteRequest request = write.request();
-    if (write.isAwaited() || write.isCommit() || request.getMutationsCount() != 1) {
+    if (write.isAwaited() || request.getMutationsCount() != 1) {
       return false;
     }
     Mutation change = request.getMutations(0);
@@ -107,7 +107,8 @@ final class JoinedWrites {
   /** The changes of a batch have consecutive versions. */
   private StreamReply part(WriteResponse whole, int index) {
     long version = whole.getApplied() ? whole.getVersion() - (writes.size() - 1 - index) : 0;
-    WriteResponse.Builder part = whole.toBuilder().setVersion(version).clearCounters();
+    WriteResponse.Builder part =
+        whole.toBuilder().setVersion(version).clearCounters().clearVersions();
     if (increments(writes.get(index))) {
       part.addCounters(
           whole.getCounters(

@@ -1,18 +1,19 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.KeyOrder;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.WriteRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Changes that are made together or not at all, and the conditions under which they are made. For
- * {@link KvClient#write} all its keys must lie in one shard; {@link KvClient#commit} takes any. A
- * later change of a key wins over an earlier one. Arrays are copied. Not thread-safe; may be sent
- * more than once, each time as a new write.
+ * Changes that are made together or not at all, and the conditions under which they are made. Its
+ * keys may lie anywhere. A later change of a key wins over an earlier one. Arrays are copied. Not
+ * thread-safe; may be sent more than once, each time as a new write.
  */
 public final class KvBatch {
 
@@ -125,6 +126,54 @@ public final class KvBatch {
     return delete(utf8(key));
   }
 
+  /**
+   * Removes all keys from {@code start} (inclusive) to {@code end} (exclusive), at the moment of
+   * the batch's other changes.
+   *
+   * @throws KvException.InvalidRequest for an empty bound
+   */
+  public KvBatch deleteRange(byte[] start, byte[] end) {
+    return deleteRange(
+        Requests.bound("start", start, "the client's deleteBefore"),
+        Requests.bound("end", end, "the client's deleteFrom"));
+  }
+
+  /** Removes all keys of a range, given as UTF-8. */
+  public KvBatch deleteRange(String start, String end) {
+    return deleteRange(utf8(start), utf8(end));
+  }
+
+  /**
+   * @param start empty for no bound
+   * @param end null for no bound
+   */
+  KvBatch deleteRange(ByteString start, @Nullable ByteString end) {
+    request.addMutations(
+        Mutation.newBuilder()
+            .setDeleteRange(
+                Mutation.DeleteRange.newBuilder()
+                    .setStart(start)
+                    .setFromFirst(start.isEmpty())
+                    .setEnd(end == null ? ByteString.EMPTY : end)
+                    .setToLast(end == null)));
+    return this;
+  }
+
+  /**
+   * Removes all keys that start with a prefix.
+   *
+   * @throws KvException.InvalidRequest for an empty prefix
+   */
+  public KvBatch deletePrefix(byte[] prefix) {
+    ByteString start = Requests.bound("prefix", prefix, "the client's deleteAll");
+    return deleteRange(start, KeyOrder.endOfPrefix(start));
+  }
+
+  /** Removes all keys that start with a prefix, given as UTF-8. */
+  public KvBatch deletePrefix(String prefix) {
+    return deletePrefix(utf8(prefix));
+  }
+
   /** Only if the key is absent. */
   public KvBatch ifAbsent(byte[] key) {
     return condition(Condition.newBuilder().setKey(copy(key)).setAbsent(true));
@@ -165,12 +214,27 @@ public final class KvBatch {
     return ifValue(utf8(key), utf8(value));
   }
 
-  /**
-   * Only if nobody else has taken the lock since, and it has neither expired nor been released. For
-   * {@link KvClient#write}, the lock's key must lie in the batch's shard.
-   */
+  /** Only if nobody else has taken the lock since, and it has neither expired nor been released. */
   public KvBatch ifHeld(KvLock lock) {
     return lock.guard(this);
+  }
+
+  /** Only if no key of a span was written after a page with this sequence was read. */
+  KvBatch ifNoneNewer(KeySpan span, long sequence) {
+    return condition(
+        Condition.newBuilder()
+            .setKey(span.start())
+            .setNoneNewer(
+                Condition.NoneNewer.newBuilder().setEnd(span.wireEnd()).setSequence(sequence)));
+  }
+
+  /**
+   * The result need not have versions, and may name any condition that failed instead of the first.
+   * That saves a batch across shards a round of replication.
+   */
+  public KvBatch withoutVersions() {
+    request.setSkipVersions(true);
+    return this;
   }
 
   /** Number of changes so far. */
@@ -181,6 +245,10 @@ public final class KvBatch {
   /** Whether there is no change yet. */
   public boolean isEmpty() {
     return size() == 0;
+  }
+
+  Mutation lastChange() {
+    return request.getMutations(size() - 1);
   }
 
   /** The request without header and session. */

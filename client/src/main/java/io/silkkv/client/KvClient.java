@@ -183,9 +183,9 @@ public final class KvClient implements AutoCloseable {
   }
 
   /**
-   * Removes all keys of a range. What lies in one shard goes at one moment; the parts of several
-   * shards go one after the other, each within the client's deadline, so when this fails some parts
-   * may be gone and others not. Trying again does no harm.
+   * Removes all keys of a range, in ascending steps that lock nothing. It is not atomic: a reader
+   * may see a part of the range gone, and a failed call may leave the rest. Each step has the
+   * client's deadline. {@link KvBatch#deleteRange(byte[], byte[])} is atomic.
    *
    * @param start first key, inclusive
    * @param end last key, exclusive
@@ -201,7 +201,10 @@ public final class KvClient implements AutoCloseable {
     deleteRange(utf8(start), utf8(end));
   }
 
-  /** Removes all keys that start with a prefix, which must not be empty; see {@link #deleteAll}. */
+  /**
+   * Removes all keys that start with a prefix, which must not be empty, in steps like {@link
+   * #deleteRange(byte[], byte[])}.
+   */
   public void deletePrefix(byte[] prefix) {
     core.call(Requests.deletePrefix(prefix, deadline(), deadlineNanos));
   }
@@ -231,24 +234,20 @@ public final class KvClient implements AutoCloseable {
     deleteBefore(utf8(end));
   }
 
-  /** Removes every key of the cluster, shard by shard like {@link #deleteRange(byte[], byte[])}. */
+  /** Removes every key of the cluster, in steps like {@link #deleteRange(byte[], byte[])}. */
   public void deleteAll() {
     core.call(Requests.deleteAll(deadline(), deadlineNanos));
   }
 
   /**
-   * Makes all changes of a batch if all its conditions hold, else none. Its keys must lie in one
-   * shard; those of {@link #commit} need not.
+   * Makes all changes of a batch at one moment if all its conditions hold, else none, wherever its
+   * keys lie. It may have 5 MiB.
    */
   public WriteResult write(KvBatch batch) {
     return core.call(Requests.write(batch, deadline()));
   }
 
-  /**
-   * Makes all changes of a batch at one moment if all its conditions hold, else none, wherever its
-   * keys lie. It may have 10,000 keys and 5 MiB, in 64 shards. Within one shard, and up to 2 MiB,
-   * it costs what {@link #write} does.
-   */
+  /** Another name of {@link #write}. */
   public CommitResult commit(KvBatch batch) {
     return core.call(Requests.commit(batch, deadline()));
   }
@@ -271,7 +270,8 @@ public final class KvClient implements AutoCloseable {
   /**
    * Runs a function as if nothing else happened meanwhile, and commits its writes. After a conflict
    * the function runs again, so it must have no other effects. If it throws, nothing is written. It
-   * has the limits of {@link #commit}, where the keys that it reads count too.
+   * has the limits of {@link #write}, where the keys that it reads count too, and those of {@link
+   * KvTransaction#scan}.
    *
    * @return what the last run returned, which may be null
    * @throws KvException.DeadlineExceeded when conflicts lasted until the deadline, or a call of a

@@ -9,41 +9,37 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of the function of {@link KvClient#transact}. Its writes wait in the client, and are
- * committed if no key that it read has changed. It reads its own writes, with version 0, and a key
- * that it reads twice gives the same entry. Thread-safe; of no use once the function has ended.
+ * committed if no key has appeared, changed, expired or gone in what it read. It reads its own
+ * writes, with version 0, and what it reads twice gives the same entries. Thread-safe; of no use
+ * once the function has ended.
  */
 public final class KvTransaction {
-  private final KvClient client;
+  private final RunSource source;
 
   /** Keys as of one moment, with which the run before this one ended. */
   private final Map<ByteString, Optional<KvEntry>> snapshot;
 
-  // The limits of a commit bound these.
   @GuardedBy("this")
-  private final Map<ByteString, Optional<KvEntry>> reads = new LinkedHashMap<>();
+  private final RunReads reads = new RunReads();
 
   @GuardedBy("this")
-  private final Map<ByteString, Optional<KvEntry>> writes = new HashMap<>();
-
-  /** Values that lie over the other two maps: their TTL is that of the entry below. */
-  @GuardedBy("this")
-  private final Map<ByteString, byte[]> replaced = new HashMap<>();
+  private final RunWrites writes = new RunWrites();
 
   @GuardedBy("this")
   private final List<KvLock> locks = new ArrayList<>();
 
   @GuardedBy("this")
-  private final KvBatch batch = KvBatch.create();
+  private final KvBatch batch = KvBatch.create().withoutVersions();
 
   @GuardedBy("this")
   private final Map<ByteString, Optional<KvEntry>> nextSnapshot = new HashMap<>();
@@ -51,18 +47,15 @@ public final class KvTransaction {
   @GuardedBy("this")
   private boolean ended;
 
-  /**
-   * @param client whose reads are linearizable
-   */
-  KvTransaction(KvClient client, Map<ByteString, Optional<KvEntry>> snapshot) {
-    this.client = client;
+  KvTransaction(RunSource source, Map<ByteString, Optional<KvEntry>> snapshot) {
+    this.source = source;
     this.snapshot = snapshot;
   }
 
   /** The value of a key; empty when it is absent. */
   public Optional<KvEntry> get(byte[] key) {
-    ByteString copy = ByteString.copyFrom(key);
-    return replacing(copy).apply(isKnown(copy) ? known(copy) : read(copy, client.get(key)));
+    Wanted wanted = want(key);
+    return entry(wanted, wanted.lacking() ? source.get(key) : null);
   }
 
   /** The value of a key, given as UTF-8. */
@@ -72,11 +65,10 @@ public final class KvTransaction {
 
   /** {@link #get(byte[])} without blocking. */
   public CompletableFuture<Optional<KvEntry>> getAsync(byte[] key) {
-    ByteString copy = ByteString.copyFrom(key);
-    UnaryOperator<Optional<KvEntry>> own = replacing(copy);
-    return isKnown(copy)
-        ? CompletableFuture.completedFuture(own.apply(known(copy)))
-        : client.async().get(key).thenApply(found -> own.apply(read(copy, found)));
+    Wanted wanted = want(key);
+    return wanted.lacking()
+        ? source.getAsync(key).thenApply(found -> entry(wanted, found))
+        : CompletableFuture.completedFuture(wanted).thenApply(known -> entry(known, null));
   }
 
   /** {@link #get(String)} without blocking. */
@@ -86,19 +78,61 @@ public final class KvTransaction {
 
   /** The values of several keys in one round trip, one for each, in their order. */
   public List<Optional<KvEntry>> batchGet(List<byte[]> keys) {
-    List<ByteString> copies = keys.stream().map(ByteString::copyFrom).toList();
-    List<ByteString> missing = copies.stream().filter(key -> !isKnown(key)).distinct().toList();
-    List<Optional<KvEntry>> found = client.batchGet(arrays(missing));
-    for (int i = 0; i < missing.size(); i++) {
-      var unused = read(missing.get(i), found.get(i));
+    List<Wanted> wanted = keys.stream().map(this::want).toList();
+    List<ByteString> lacking =
+        wanted.stream().filter(Wanted::lacking).map(Wanted::key).distinct().toList();
+    List<Optional<KvEntry>> found = source.batchGet(arrays(lacking));
+    Map<ByteString, Optional<KvEntry>> fetched = new HashMap<>();
+    for (int i = 0; i < lacking.size(); i++) {
+      fetched.put(lacking.get(i), found.get(i));
     }
-    return copies.stream().map(key -> replacing(key).apply(known(key))).toList();
+    return wanted.stream().map(each -> entry(each, fetched.get(each.key()))).toList();
+  }
+
+  /**
+   * The entries of a range, in order. A scan that stops at its limit has read only up to its last
+   * key, and no scan reads a key that the run has put or deleted before.
+   *
+   * @throws KvException.InvalidRequest as soon as the run has read more than 10,000 keys, or its
+   *     scans more than 64 MiB
+   */
+  public List<KvEntry> scan(ScanOptions options) {
+    RunScan scan = begin(options);
+    ScanOptions lacking = advance(scan);
+    while (lacking != null) {
+      lacking = advance(scan, lacking, source.firstPage(lacking));
+    }
+    return scan.entries();
+  }
+
+  /** {@link #scan} without blocking. */
+  public CompletableFuture<List<KvEntry>> scanAsync(ScanOptions options) {
+    return CompletableFuture.completedFuture(options)
+        .thenApply(this::begin)
+        .thenCompose(scan -> finish(scan, advance(scan)));
+  }
+
+  private CompletableFuture<List<KvEntry>> finish(RunScan scan, @Nullable ScanOptions lacking) {
+    return lacking == null
+        ? CompletableFuture.completedFuture(scan.entries())
+        : source
+            .firstPageAsync(lacking)
+            .thenCompose(page -> finish(scan, advance(scan, lacking, page)));
+  }
+
+  /** How many entries {@link #scan} would give. It reads the same keys, within the same limits. */
+  public long count(ScanOptions options) {
+    return scan(options.keysOnly()).size();
+  }
+
+  /** {@link #count} without blocking. */
+  public CompletableFuture<Long> countAsync(ScanOptions options) {
+    return scanAsync(options.keysOnly()).thenApply(keys -> (long) keys.size());
   }
 
   /** Sets the value of a key. */
-  public synchronized void put(byte[] key, byte[] value) {
-    write(key, Optional.of(new KvEntry(key.clone(), value.clone(), 0)));
-    batch.put(key, value);
+  public void put(byte[] key, byte[] value) {
+    write(changes -> changes.put(key, value));
   }
 
   /** Sets the value of a key, both as UTF-8. */
@@ -107,9 +141,8 @@ public final class KvTransaction {
   }
 
   /** Sets the value of a key for a time, which counts from the commit. */
-  public synchronized void put(byte[] key, byte[] value, Duration ttl) {
-    write(key, Optional.of(new KvEntry(key.clone(), value.clone(), 0, KvBatch.millis(ttl))));
-    batch.put(key, value, ttl);
+  public void put(byte[] key, byte[] value, Duration ttl) {
+    write(changes -> changes.put(key, value, ttl));
   }
 
   /** Sets the value of a key for a time, both as UTF-8. */
@@ -121,10 +154,8 @@ public final class KvTransaction {
    * Sets the value of a key, which keeps its TTL. An absent or expired key gets none. A later get
    * of the key reads it, for the time left.
    */
-  public synchronized void putKeepingTtl(byte[] key, byte[] value) {
-    checkRunning();
-    replaced.put(ByteString.copyFrom(key), value.clone());
-    batch.putKeepingTtl(key, value);
+  public void putKeepingTtl(byte[] key, byte[] value) {
+    write(changes -> changes.putKeepingTtl(key, value));
   }
 
   /** Sets the value of a key, which keeps its TTL, both as UTF-8. */
@@ -132,15 +163,71 @@ public final class KvTransaction {
     putKeepingTtl(utf8(key), utf8(value));
   }
 
+  /** Gives a key a new TTL, which counts from the commit; nothing when it is absent. */
+  public void touch(byte[] key, Duration ttl) {
+    write(changes -> changes.touch(key, ttl));
+  }
+
+  /** Gives a key, given as UTF-8, a new TTL. */
+  public void touch(String key, Duration ttl) {
+    touch(utf8(key), ttl);
+  }
+
+  /**
+   * Adds to a counter at the commit; see {@link KvClient#increment(byte[], long)}. That does not
+   * read the key, so it causes no conflict. A later get gives the sum, and does read it. A run has
+   * up to 64 increments.
+   */
+  public void increment(byte[] key, long delta) {
+    write(changes -> changes.increment(key, delta));
+  }
+
+  /** Adds to a counter whose key is given as UTF-8. */
+  public void increment(String key, long delta) {
+    increment(utf8(key), delta);
+  }
+
+  /** Adds to a counter, which gets a TTL if this creates it. */
+  public void increment(byte[] key, long delta, Duration ttlIfNew) {
+    write(changes -> changes.increment(key, delta, ttlIfNew));
+  }
+
+  /** Adds to a counter whose key is given as UTF-8, and which gets a TTL if this creates it. */
+  public void increment(String key, long delta, Duration ttlIfNew) {
+    increment(utf8(key), delta, ttlIfNew);
+  }
+
   /** Removes a key; fine when it is absent. */
-  public synchronized void delete(byte[] key) {
-    write(key, Optional.empty());
-    batch.delete(key);
+  public void delete(byte[] key) {
+    write(changes -> changes.delete(key));
   }
 
   /** Removes a key, given as UTF-8. */
   public void delete(String key) {
     delete(utf8(key));
+  }
+
+  /**
+   * Removes the keys that are in a range at the commit, however many, without reading them; see
+   * {@link KvBatch#deleteRange(byte[], byte[])}.
+   */
+  public void deleteRange(byte[] start, byte[] end) {
+    write(changes -> changes.deleteRange(start, end));
+  }
+
+  /** Removes all keys of a range, given as UTF-8. */
+  public void deleteRange(String start, String end) {
+    deleteRange(utf8(start), utf8(end));
+  }
+
+  /** Removes all keys that start with a prefix, which must not be empty. */
+  public void deletePrefix(byte[] prefix) {
+    write(changes -> changes.deletePrefix(prefix));
+  }
+
+  /** Removes all keys that start with a prefix, given as UTF-8. */
+  public void deletePrefix(String prefix) {
+    deletePrefix(utf8(prefix));
   }
 
   /** Makes the transaction fail with {@link KvException.LockLost} unless it still has the lock. */
@@ -150,43 +237,65 @@ public final class KvTransaction {
     batch.ifHeld(lock);
   }
 
-  private synchronized boolean isKnown(ByteString key) {
-    checkRunning();
-    return writes.containsKey(key) || reads.containsKey(key) || snapshot.containsKey(key);
-  }
+  /**
+   * A key that the function asks for.
+   *
+   * @param change the run's writes to it before that
+   * @param lacking whether it must be fetched
+   */
+  private record Wanted(ByteString key, RunWrites.Change change, boolean lacking) {}
 
-  private synchronized Optional<KvEntry> known(ByteString key) {
-    return writes.containsKey(key)
-        ? writes.get(key)
-        : read(key, snapshot.getOrDefault(key, Optional.empty()));
-  }
-
-  /** What the puts that keep a TTL have so far made of a key's entry. */
-  private synchronized UnaryOperator<Optional<KvEntry>> replacing(ByteString key) {
-    byte[] value = replaced.get(key);
-    if (value == null) {
-      return UnaryOperator.identity();
-    }
-    return below ->
-        Optional.of(
-            new KvEntry(
-                key.toByteArray(),
-                value,
-                0,
-                below.flatMap(KvEntry::timeLeft).map(Duration::toMillis).orElse(0L)));
-  }
-
-  /** The first answer counts. One that the function did not wait for had no effect on it. */
-  private synchronized Optional<KvEntry> read(ByteString key, Optional<KvEntry> found) {
-    return ended ? found : reads.computeIfAbsent(key, unused -> found);
-  }
-
-  @GuardedBy("this")
-  private void write(byte[] key, Optional<KvEntry> entry) {
+  private synchronized Wanted want(byte[] key) {
     checkRunning();
     ByteString copy = ByteString.copyFrom(key);
-    writes.put(copy, entry);
-    replaced.remove(copy);
+    RunWrites.Change change = writes.of(copy);
+    Optional<KvEntry> earlier = snapshot.get(copy);
+    if (earlier != null && !change.overwrites() && !reads.has(copy)) {
+      reads.add(copy, earlier);
+    }
+    return new Wanted(copy, change, !change.overwrites() && !reads.has(copy));
+  }
+
+  /**
+   * @param fetched null if the key was not lacking
+   */
+  @SuppressWarnings("NullableOptional") // an empty one is an answer: the key is absent
+  private synchronized Optional<KvEntry> entry(Wanted wanted, @Nullable Optional<KvEntry> fetched) {
+    if (wanted.change().overwrites()) {
+      return wanted.change().apply(Optional.empty(), true);
+    }
+    if (ended && fetched != null) {
+      // The function did not wait for it, so it had no effect on the run.
+      return wanted.change().apply(fetched, true);
+    }
+    checkRunning();
+    if (fetched != null) {
+      reads.add(wanted.key(), fetched);
+    }
+    return wanted.change().apply(reads.read(wanted.key(), true), true);
+  }
+
+  private synchronized RunScan begin(ScanOptions options) {
+    checkRunning();
+    return new RunScan(options, reads, writes);
+  }
+
+  private synchronized @Nullable ScanOptions advance(RunScan scan) {
+    checkRunning();
+    return scan.advance();
+  }
+
+  private synchronized @Nullable ScanOptions advance(
+      RunScan scan, ScanOptions asked, ScanPageOperation.Page page) {
+    checkRunning();
+    scan.add(asked, page);
+    return scan.advance();
+  }
+
+  private synchronized void write(Consumer<KvBatch> change) {
+    checkRunning();
+    change.accept(batch);
+    writes.add(batch.lastChange());
   }
 
   @GuardedBy("this")
@@ -202,11 +311,7 @@ public final class KvTransaction {
    */
   synchronized KvBatch end() {
     ended = true;
-    reads.forEach(
-        (key, found) ->
-            found.ifPresentOrElse(
-                entry -> batch.ifVersion(key.toByteArray(), entry.version()),
-                () -> batch.ifAbsent(key.toByteArray())));
+    reads.guard(batch);
     return batch;
   }
 
@@ -218,18 +323,34 @@ public final class KvTransaction {
     return result.applied();
   }
 
+  /**
+   * Whether only its conditions can confirm a run that commits nothing. Otherwise a snapshot of
+   * {@link #unconfirmed} does.
+   */
+  synchronized boolean needsCheck() {
+    return reads.hasScanned() && !source.isOneMoment() && !isConfirmed();
+  }
+
   /** The keys of which a run that commits nothing needs a snapshot; none when its reads are one. */
   synchronized List<byte[]> unconfirmed() {
-    if ((locks.isEmpty() && reads.size() <= 1) || isWithinSnapshot()) {
+    if (isConfirmed()) {
       return List.of();
     }
-    return Stream.concat(locks.stream().map(KvLock::key), arrays(reads.keySet()).stream()).toList();
+    return Stream.concat(locks.stream().map(KvLock::key), arrays(toCompare().keySet()).stream())
+        .toList();
   }
 
   @GuardedBy("this")
-  private boolean isWithinSnapshot() {
-    return snapshot.keySet().containsAll(reads.keySet())
-        && locks.stream().allMatch(lock -> isHeld(lock, snapshot));
+  private boolean isConfirmed() {
+    return (locks.isEmpty() && reads.isOneMoment())
+        || (!reads.hasScanned()
+            && snapshot.keySet().containsAll(reads.keysRead().keySet())
+            && locks.stream().allMatch(lock -> isHeld(lock, snapshot)));
+  }
+
+  @GuardedBy("this")
+  private Map<ByteString, Optional<KvEntry>> toCompare() {
+    return source.isOneMoment() ? Map.of() : reads.keysRead();
   }
 
   private static boolean isHeld(KvLock lock, Map<ByteString, Optional<KvEntry>> entries) {
@@ -252,7 +373,7 @@ public final class KvTransaction {
       }
     }
     boolean same = true;
-    for (Map.Entry<ByteString, Optional<KvEntry>> read : reads.entrySet()) {
+    for (Map.Entry<ByteString, Optional<KvEntry>> read : toCompare().entrySet()) {
       Optional<KvEntry> entry = entries.next();
       nextSnapshot.put(read.getKey(), entry);
       same &= isUnchanged(read.getValue(), entry);
@@ -275,7 +396,7 @@ public final class KvTransaction {
 
   /** The next run. It reads from this one's snapshot, so writers cannot starve a reader. */
   synchronized KvTransaction again() {
-    return new KvTransaction(client, Map.copyOf(nextSnapshot));
+    return new KvTransaction(source, Map.copyOf(nextSnapshot));
   }
 
   private static List<byte[]> arrays(Collection<ByteString> keys) {

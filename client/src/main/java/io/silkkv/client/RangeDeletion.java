@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.Mutation;
 import io.silkkv.v1.WriteRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -47,15 +46,7 @@ final class RangeDeletion {
    * @param end null for no bound
    */
   static WriteRequest request(ByteString start, @Nullable ByteString end) {
-    Mutation.DeleteRange.Builder range =
-        Mutation.DeleteRange.newBuilder()
-            .setStart(start)
-            .setFromFirst(start.isEmpty())
-            .setEnd(end == null ? ByteString.EMPTY : end)
-            .setToLast(end == null);
-    return WriteRequest.newBuilder()
-        .addMutations(Mutation.newBuilder().setDeleteRange(range))
-        .build();
+    return KvBatch.create().deleteRange(start, end).toRequest();
   }
 
   /** Leaves the part behind that was asked for; false when it was the last. */

@@ -259,7 +259,7 @@ final class Renewals {
     underWay.addAll(members);
     long sent = core.now();
     var unused =
-        core.submitAhead(urgent(Requests.write(batch, sent + trustedNanos)))
+        core.submitAhead(urgent(Requests.write(batch, reply -> reply, sent + trustedNanos)))
             .whenComplete(
                 (result, failure) -> {
                   members.forEach(underWay::remove);
@@ -274,7 +274,7 @@ final class Renewals {
 
   /** What is neither renewed nor repeated here is due again at the next look. */
   private void ended(
-      List<EphemeralKey> members, long sent, WriteResult result, @Nullable Throwable failure) {
+      List<EphemeralKey> members, long sent, WriteResponse result, @Nullable Throwable failure) {
     if (failure != null) {
       lastFailure = "; last failure: " + failure.getMessage();
       boolean refused =
@@ -283,18 +283,28 @@ final class Renewals {
       if (refused && members.size() > 1) {
         renewHalves(members);
       }
-    } else if (result.applied()) {
+    } else if (result.getApplied()) {
       lastFailure = "";
-      // The changes of a batch have consecutive versions.
+
       for (int i = 0; i < members.size(); i++) {
-        members.get(i).renewed(sent, result.version() - (members.size() - 1 - i));
+        members.get(i).renewed(sent, version(result, i, members.size()));
       }
     } else {
-      int changed = result.failedCondition() % members.size();
+      int changed = result.getFailedCondition() % members.size();
       members.get(changed).lose("its key was deleted or overwritten");
       renew(members.subList(0, changed));
       renewHalves(members.subList(changed + 1, members.size()));
     }
+  }
+
+  /**
+   * After a split the keys lie in two shards, which count apart. A node that lists no versions
+   * takes only keys of one shard, whose versions are consecutive.
+   */
+  private static long version(WriteResponse renewal, int index, int keys) {
+    return renewal.getVersionsCount() == keys
+        ? renewal.getVersions(index)
+        : renewal.getVersion() - (keys - 1 - index);
   }
 
   /** However many keys are at fault, the others are through after ten rounds. */

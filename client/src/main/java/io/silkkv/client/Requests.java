@@ -97,7 +97,7 @@ final class Requests {
   }
 
   /** Refuses an empty bound, which is what a variable holds that nobody has set. */
-  private static ByteString bound(String field, byte[] key, String calls) {
+  static ByteString bound(String field, byte[] key, String calls) {
     if (key.length == 0) {
       throw new KvException.InvalidRequest(
           ErrorReason.INVALID_ARGUMENT,
@@ -118,28 +118,47 @@ final class Requests {
   }
 
   static WriteOperation<WriteResult> write(KvBatch batch, long deadlineNanos) {
-    return write(batch, Requests::result, deadlineNanos);
+    WriteRequest request = checked(batch);
+    return new WriteOperation<>(request, reply -> WriteResult.of(request, reply), deadlineNanos);
   }
 
   static <T> WriteOperation<T> write(
       KvBatch batch, Function<WriteResponse, T> outcome, long deadlineNanos) {
-    WriteRequest request = batch.toRequest();
-    refuse(LIMITS.check(request));
-    return new WriteOperation<>(request, outcome, deadlineNanos);
+    return new WriteOperation<>(checked(batch), outcome, deadlineNanos);
   }
 
   static WriteOperation<CommitResult> commit(KvBatch batch, long deadlineNanos) {
+    WriteRequest request = checked(batch);
+    return new WriteOperation<>(
+            request, reply -> CommitResult.of(WriteResult.of(request, reply)), deadlineNanos)
+        .asCommit();
+  }
+
+  private static WriteRequest checked(KvBatch batch) {
     if (batch.isEmpty()) {
       throw new KvException.InvalidRequest(
           ErrorReason.INVALID_ARGUMENT,
-          "a commit needs at least one change: to test keys at one moment, use snapshotGet",
+          "the batch has no mutations: give it at least one change, or test keys at one moment"
+              + " with snapshotGet",
           "mutations",
           false);
     }
     WriteRequest request = batch.toRequest();
-    refuse(LIMITS.checkCommit(request));
-    return WriteOperation.commit(
-        request, response -> CommitResult.of(result(response)), deadlineNanos);
+    refuse(LIMITS.check(request));
+    return request;
+  }
+
+  /** Tests the conditions of a batch, and leaves its changes out. */
+  static CheckOperation conditions(KvBatch batch, long deadlineNanos) {
+    WriteRequest request = batch.toRequest().toBuilder().clearMutations().build();
+    refuse(LIMITS.check(request));
+    return new CheckOperation(request, deadlineNanos);
+  }
+
+  /** The first page of a scan, from the leader. */
+  static ScanPageOperation firstPage(ScanOptions options, long deadlineNanos) {
+    var range = new ScanPageOperation.Range(options.start(), options.end());
+    return new ScanPageOperation(options, range, options.limit(), null, deadlineNanos);
   }
 
   static SnapshotGetOperation snapshotGet(List<byte[]> keys, long deadlineNanos) {
@@ -176,12 +195,6 @@ final class Requests {
   static void check(byte[] key, @Nullable Duration ttl) {
     refuse(LIMITS.checkKey("key", ByteString.copyFrom(key)));
     refuse(ttl == null ? null : Limits.checkTtl("ttl", KvBatch.millis(ttl)));
-  }
-
-  private static WriteResult result(WriteResponse response) {
-    return response.getApplied()
-        ? WriteResult.applied(response.getVersion(), response.getCountersList())
-        : WriteResult.conditionFailed(response.getFailedCondition(), response.getFoundVersion());
   }
 
   /** Refuses bounds that no key can reach. */

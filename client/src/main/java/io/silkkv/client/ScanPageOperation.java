@@ -1,5 +1,4 @@
 package io.silkkv.client;
-import java.util.OptionalLong;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyOrder;
@@ -14,6 +13,7 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**

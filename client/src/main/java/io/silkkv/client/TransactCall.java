@@ -16,12 +16,20 @@ import org.jspecify.annotations.Nullable;
  */
 abstract sealed class TransactCall<T> extends CompoundCall<T> {
   final KvClient client;
+  final RunSource newest;
+  private final long callNanos;
   private final long deadlineNanos;
 
   private TransactCall(ClientCore core, long deadlineNanos) {
     super(core, "transact");
     this.client = new KvClient(core, deadlineNanos, ReadMode.LEADER);
+    this.newest = new RunSource.Newest(core, client, deadlineNanos);
+    this.callNanos = deadlineNanos;
     this.deadlineNanos = core.deadlineAfter(deadlineNanos);
+  }
+
+  final CheckOperation check(KvBatch batch) {
+    return Requests.conditions(batch, core.deadlineAfter(callNanos));
   }
 
   /** Completes on the I/O thread when the next run may begin. */
@@ -53,7 +61,7 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
 
     @Override
     void begin() {
-      for (var run = new KvTransaction(client, Map.of()); !settles(run); run = run.again()) {
+      for (var run = new KvTransaction(newest, Map.of()); !settles(run); run = run.again()) {
         // An interrupt ends the next call of the run.
         pause().join();
       }
@@ -64,19 +72,21 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
       try {
         result = function.apply(run);
       } catch (RuntimeException thrown) {
-        var unused = run.end();
-        if (thrown instanceof KvException || isConfirmed(run)) {
+        KvBatch batch = run.end();
+        if (thrown instanceof KvException || isConfirmed(run, batch)) {
           throw thrown;
         }
         return false;
       }
       KvBatch batch = run.end();
-      return (batch.isEmpty() ? isConfirmed(run) : run.isSettledBy(client.commit(batch)))
+      return (batch.isEmpty() ? isConfirmed(run, batch) : run.isSettledBy(client.commit(batch)))
           && outcome.complete(result);
     }
 
-    private boolean isConfirmed(KvTransaction run) {
-      return run.isConfirmedBy(client.snapshotGet(run.unconfirmed()));
+    private boolean isConfirmed(KvTransaction run, KvBatch batch) {
+      return run.needsCheck()
+          ? run.isSettledBy(core.call(check(batch)))
+          : run.isConfirmedBy(client.snapshotGet(run.unconfirmed()));
     }
   }
 
@@ -96,7 +106,7 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
 
     @Override
     void begin() {
-      attempt(new KvTransaction(client, Map.of()));
+      attempt(new KvTransaction(newest, Map.of()));
     }
 
     private void attempt(KvTransaction run) {
@@ -130,7 +140,7 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
       }
       CompletableFuture<Boolean> held =
           thrown != null || batch.isEmpty()
-              ? client.async().snapshotGet(run.unconfirmed()).thenApply(run::isConfirmedBy)
+              ? confirm(run, batch)
               : client.async().commit(batch).thenApply(run::isSettledBy);
       return held.thenApply(
           yes ->
@@ -138,6 +148,12 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
                   && (thrown == null
                       ? outcome.complete(result)
                       : outcome.completeExceptionally(thrown)));
+    }
+
+    private CompletableFuture<Boolean> confirm(KvTransaction run, KvBatch batch) {
+      return run.needsCheck()
+          ? core.callAsync(check(batch), core.options().waitForRoom()).thenApply(run::isSettledBy)
+          : client.async().snapshotGet(run.unconfirmed()).thenApply(run::isConfirmedBy);
     }
 
     private void goOn(KvTransaction run) {

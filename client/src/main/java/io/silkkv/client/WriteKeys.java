@@ -1,64 +1,71 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Routing;
+import io.silkkv.v1.Condition;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.WriteRequest;
 import java.util.HashSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/** The keys that a write changes, or has conditions on. */
-sealed interface WriteKeys {
-  /**
-   * The keys of a batch.
-   *
-   * @param changed those that it does not only test
-   */
-  record Listed(Set<ByteString> keys, Set<ByteString> changed) implements WriteKeys {}
+/**
+ * The keys that a write changes, or has conditions on. Never changed once it is made.
+ *
+ * @param keys those that it names
+ * @param changed those of them that it does not only test
+ * @param ranges those that it deletes or tests
+ * @param deleted those of them that it does not only test
+ */
+record WriteKeys(Set<ByteString> keys, Set<ByteString> changed, KeySpans ranges, KeySpans deleted) {
+  private static final KeySpans NO_RANGES = new KeySpans();
 
-  /** The keys of a range deletion; a null end is no bound. */
-  record Range(ByteString start, @Nullable ByteString end) implements WriteKeys {
-    boolean contains(ByteString key) {
-      return KeyOrder.compare(key, start) >= 0 && KeyOrder.isBefore(key, end);
-    }
-
-    boolean overlaps(WriteKeys other) {
-      return other instanceof Range range
-          ? KeyOrder.isBefore(range.start, end) && KeyOrder.isBefore(start, range.end)
-          : ((Listed) other).keys().stream().anyMatch(this::contains);
-    }
-  }
-
-  /** This client sends a range deletion only as a write of its own. */
   static WriteKeys of(WriteRequest request) {
     Mutation first = request.getMutations(0);
-    if (first.hasDeleteRange()) {
-      ByteString end = first.getDeleteRange().getEnd();
-      return new Range(Routing.key(first), end.isEmpty() ? null : end);
-    }
-    if (request.getMutationsCount() == 1 && request.getConditionsCount() == 0) {
+    if (request.getMutationsCount() + request.getConditionsCount() == 1
+        && !first.hasDeleteRange()) {
       Set<ByteString> key = Set.of(Routing.key(first));
-      return new Listed(key, key);
+      return new WriteKeys(key, key, NO_RANGES, NO_RANGES);
     }
-    Set<ByteString> changed = new HashSet<>();
-    request.getMutationsList().forEach(mutation -> changed.add(Routing.key(mutation)));
-    Set<ByteString> keys = new HashSet<>(changed);
-    request.getConditionsList().forEach(condition -> keys.add(condition.getKey()));
-    return new Listed(keys, changed);
+    var all = new WriteKeys(new HashSet<>(), new HashSet<>(), new KeySpans(), new KeySpans());
+    for (Mutation mutation : request.getMutationsList()) {
+      if (mutation.hasDeleteRange()) {
+        all.ranges.add(KeySpan.of(mutation.getDeleteRange()));
+        all.deleted.add(KeySpan.of(mutation.getDeleteRange()));
+      } else {
+        all.keys.add(Routing.key(mutation));
+        all.changed.add(Routing.key(mutation));
+      }
+    }
+    for (Condition condition : request.getConditionsList()) {
+      if (condition.hasNoneNewer()) {
+        all.ranges.add(KeySpan.of(condition.getKey(), condition.getNoneNewer().getEnd()));
+      } else {
+        all.keys.add(condition.getKey());
+      }
+    }
+    return all;
   }
 
-  /** Whether the write may change one of its keys, and does not only test it. */
-  default boolean changes(ByteString key) {
-    return !(this instanceof Listed listed) || listed.changed().contains(key);
+  /** Whether the write may change a key, and does not only test it. */
+  boolean changes(ByteString key) {
+    return changed.contains(key) || deleted.contains(key);
+  }
+
+  /** Whether its ranges have a key of another write that one of the two may change. */
+  boolean rangesMeet(WriteKeys other) {
+    for (ByteString key : other.keys) {
+      if ((other.changed.contains(key) ? ranges : deleted).contains(key)) {
+        return true;
+      }
+    }
+    return other.deleted.overlaps(ranges) || other.ranges.overlaps(deleted);
   }
 
   /** About what remembering them takes of the heap. */
-  default long bytes() {
-    int overhead = 200;
-    return this instanceof Listed listed
-        ? listed.keys().stream().mapToLong(key -> key.size() + overhead).sum()
-        : 2L * ((Range) this).start().size() + overhead;
+  long bytes() {
+    long overhead = 200;
+    return keys.stream().mapToLong(key -> key.size() + overhead).sum()
+        + ranges.bytes()
+        + overhead * ranges.size();
   }
 }

@@ -19,8 +19,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An atomic batch; all its attempts carry the same session number. That of a commit belongs to the
- * shard of its first change, its home, whichever other shards it reaches.
+ * An atomic batch; all its attempts carry the same session number. That belongs to the shard of its
+ * first change, its home, whichever other shards it reaches. So a split that spreads its keys
+ * between two attempts does not make it a new write.
  */
 final class WriteOperation<T> extends Operation<T> {
   private static final Set<Reason> CONTENTION =
@@ -40,7 +41,7 @@ final class WriteOperation<T> extends Operation<T> {
 
   private WriteRequest request;
   private boolean commit;
-  private boolean inOneShard = true;
+
   private boolean renewed;
   private boolean answered;
   private boolean partlyApplied;
@@ -73,34 +74,21 @@ final class WriteOperation<T> extends Operation<T> {
     this.outcome = outcome;
   }
 
-  /** A batch whose keys may lie in several shards. */
-  static <T> WriteOperation<T> commit(
-      WriteRequest request, Function<WriteResponse, T> outcome, long deadlineNanos) {
-    var operation = new WriteOperation<>(request, outcome, deadlineNanos);
-    operation.commit = true;
-    return operation;
+  /**
+   * Before the start: it goes by the name of a commit. Listeners see that name, and nodes of 0.5.0
+   * take keys of several shards only under it.
+   */
+  WriteOperation<T> asCommit() {
+    commit = true;
+    return this;
   }
 
   @Override
   Shard target(ShardMap map) {
-    if (commit) {
-      return map.find(Routing.homeKey(request));
-    }
     if (range != null) {
       request = range.in(map);
     }
-    if (Routing.route(map, request) instanceof Routing.WriteRoute.InShard route) {
-      inOneShard = true;
-      return route.shard();
-    }
-    // The node refuses it by the current map, not by one that may be old.
-    inOneShard = false;
-    return map.find(Routing.key(request.getMutations(0)));
-  }
-
-  @Override
-  boolean namesShard() {
-    return inOneShard;
+    return map.find(Routing.homeKey(request));
   }
 
   @Override
@@ -187,10 +175,6 @@ final class WriteOperation<T> extends Operation<T> {
   boolean metContention() {
     ErrorDetail last = lastFailure();
     return last != null && CONTENTION.contains(last.getReason());
-  }
-
-  boolean isCommit() {
-    return commit;
   }
 
   WriteRequest request() {

@@ -115,11 +115,10 @@ final class WriteOrder {
     write.started(calls.now());
     Turn turn = new Turn(++lastNumber, write);
     turns.put(write, turn);
-    if (turn.keys instanceof WriteKeys.Listed listed) {
-      for (ByteString key : listed.keys()) {
-        byKey.computeIfAbsent(key, unused -> new ArrayDeque<>(2)).addLast(turn);
-      }
-    } else {
+    for (ByteString key : turn.keys.keys()) {
+      byKey.computeIfAbsent(key, unused -> new ArrayDeque<>(2)).addLast(turn);
+    }
+    if (!turn.keys.ranges().isEmpty()) {
       ranges.add(turn);
     }
     // It is the newest write, so there is none to join it.
@@ -194,7 +193,7 @@ final class WriteOrder {
 
   private @Nullable Turn rangeHoldingUp(Turn turn) {
     for (Turn other : ranges) {
-      if (other.holdsUp(turn) && ((WriteKeys.Range) other.keys).overlaps(turn.keys)) {
+      if (other.holdsUp(turn) && other.keys.rangesMeet(turn.keys)) {
         return other;
       }
     }
@@ -203,9 +202,12 @@ final class WriteOrder {
 
   /** Of a range, only the keys that other writes have. */
   private Set<ByteString> queued(WriteKeys keys) {
-    return keys instanceof WriteKeys.Range range
-        ? byKey.keySet().stream().filter(range::contains).collect(Collectors.toSet())
-        : ((WriteKeys.Listed) keys).keys();
+    if (keys.ranges().isEmpty()) {
+      return keys.keys();
+    }
+    return byKey.keySet().stream()
+        .filter(key -> keys.keys().contains(key) || keys.ranges().contains(key))
+        .collect(Collectors.toSet());
   }
 
   private Deque<Turn> queue(ByteString key) {
@@ -288,12 +290,11 @@ final class WriteOrder {
     if (doubts.remove(turn)) {
       doubtBytes -= turn.keys.bytes();
     }
-    if (turn.keys instanceof WriteKeys.Listed listed) {
-      for (ByteString key : listed.keys()) {
-        byKey.computeIfPresent(
-            key, (same, queue) -> queue.remove(turn) && queue.isEmpty() ? null : queue);
-      }
-    } else {
+    for (ByteString key : turn.keys.keys()) {
+      byKey.computeIfPresent(
+          key, (same, queue) -> queue.remove(turn) && queue.isEmpty() ? null : queue);
+    }
+    if (!turn.keys.ranges().isEmpty()) {
       ranges.remove(turn);
     }
     wake(turn);

@@ -71,6 +71,7 @@ final class FakeCluster implements AutoCloseable {
   private int applied;
   private int pageEntries = 10;
   private boolean forwarding;
+  private boolean lastRelease;
   private volatile Script script = (node, call) -> null;
   private volatile Script closeScript = (node, call) -> null;
 
@@ -171,6 +172,11 @@ final class FakeCluster implements AutoCloseable {
 
   synchronized void forwarding(boolean on) {
     forwarding = on;
+  }
+
+  /** From now on it answers as nodes of 0.5.0 do. */
+  synchronized void runLastRelease() {
+    lastRelease = true;
   }
 
   synchronized void pageEntries(int most) {
@@ -295,8 +301,7 @@ final class FakeCluster implements AutoCloseable {
               ? closeSession(node, call.getWrite())
               : write(node, call.getWrite());
       case SCAN -> scan(node, call.getScan());
-      case READ_INDEX, RELEASE_VIEW, PART, CALL_NOT_SET ->
-          error(KvErrors.badField(Reason.INVALID_ARGUMENT, "call", "empty call"));
+      default -> error(KvErrors.badField(Reason.INVALID_ARGUMENT, "call", "empty call"));
     };
   }
 
@@ -351,8 +356,8 @@ final class FakeCluster implements AutoCloseable {
     if (refusal != null) {
       return error(refusal);
     }
-    if (Routing.route(map, write) instanceof Routing.WriteRoute.Refused refused) {
-      return error(refused.error());
+    if (lastRelease && !Routing.isIn(map.find(first), write)) {
+      return error(KvErrors.badField(Reason.CROSS_SHARD_BATCH, "mutations", "use commit"));
     }
     return once(write);
   }
@@ -360,7 +365,11 @@ final class FakeCluster implements AutoCloseable {
   private StreamReply.Builder commit(FakeNode node, WriteRequest commit) {
     ByteString home = Routing.homeKey(commit);
     ErrorDetail refusal = refusal(node, commit.getHeader(), home, KeyOrder.next(home));
-    return refusal != null ? error(refusal) : once(commit);
+    if (refusal != null) {
+      return error(refusal);
+    }
+    StreamReply.Builder reply = once(commit);
+    return lastRelease ? reply.setWrite(reply.getWrite().toBuilder().clearVersion()) : reply;
   }
 
   private StreamReply.Builder snapshotGet(FakeNode node, BatchGetRequest request) {
@@ -375,7 +384,8 @@ final class FakeCluster implements AutoCloseable {
   private StreamReply.Builder once(WriteRequest write) {
     Session session = write.getSession();
     String id = session.getClientId().toStringUtf8() + "#" + session.getSequence();
-    WriteResponse outcome = outcomes.computeIfAbsent(id, unused -> apply(write));
+    WriteResponse outcome =
+        write.hasSession() ? outcomes.computeIfAbsent(id, unused -> apply(write)) : apply(write);
     return StreamReply.newBuilder().setWrite(outcome);
   }
 
@@ -389,41 +399,65 @@ final class FakeCluster implements AutoCloseable {
             .build();
       }
     }
-    applied++;
+    applied += write.getMutationsCount() > 0 ? 1 : 0;
+    WriteResponse.Builder response = WriteResponse.newBuilder().setApplied(true);
     for (Mutation mutation : write.getMutationsList()) {
-      if (mutation.hasPut()) {
-        data.put(mutation.getPut().getKey(), entry(mutation.getPut().getValue()));
-      } else if (mutation.hasExpiringPut()) {
-        Mutation.ExpiringPut put = mutation.getExpiringPut();
-        data.put(put.getKey(), expiring(put.getValue(), put.getTtlMillis()));
-      } else if (mutation.hasTouch()) {
-        data.computeIfPresent(
-            mutation.getTouch().getKey(),
-            (key, old) -> expiring(old.getValue(), mutation.getTouch().getTtlMillis()));
-      } else if (mutation.hasDeleteRange()) {
-        version++;
-        ByteString start = mutation.getDeleteRange().getStart();
-        ByteString end = mutation.getDeleteRange().getEnd();
-        data.keySet()
-            .removeIf(
-                key ->
-                    KeyOrder.compare(key, start) >= 0
-                        && (end.isEmpty() || KeyOrder.compare(key, end) < 0));
-      } else {
-        version++;
-        data.remove(mutation.getDelete().getKey());
-      }
+      // The versions of two shards have nothing to do with each other.
+      version += map.find(Routing.homeKey(write)).contains(Routing.key(mutation)) ? 0 : 100;
+      apply(mutation, response);
     }
-    return WriteResponse.newBuilder().setApplied(true).setVersion(version).build();
+    for (Mutation each : lastRelease ? List.<Mutation>of() : write.getMutationsList()) {
+      response.addVersions(each.hasDeleteRange() ? 0 : get(Routing.key(each)).getVersion());
+    }
+    return response.setVersion(version).build();
   }
 
-  private static boolean holds(Condition condition, GetResponse found) {
+  private void apply(Mutation mutation, WriteResponse.Builder response) {
+    ByteString key = Routing.key(mutation);
+    GetResponse old = get(key);
+    switch (mutation.getKindCase()) {
+      case PUT -> data.put(key, entry(mutation.getPut().getValue()));
+      case EXPIRING_PUT -> {
+        Mutation.ExpiringPut put = mutation.getExpiringPut();
+        data.put(key, expiring(put.getValue(), put.getTtlMillis()));
+      }
+      case PUT_KEEPING_TTL ->
+          data.put(key, expiring(mutation.getPutKeepingTtl().getValue(), old.getMillisLeft()));
+      case TOUCH ->
+          data.computeIfPresent(
+              key, (same, found) -> expiring(found.getValue(), mutation.getTouch().getTtlMillis()));
+      case INCREMENT -> {
+        Mutation.Increment add = mutation.getIncrement();
+        long sum =
+            add.getDelta() + (old.getFound() ? Long.parseLong(old.getValue().toStringUtf8()) : 0);
+        long millis = old.getFound() ? old.getMillisLeft() : add.getTtlMillis();
+        data.put(key, expiring(ByteString.copyFromUtf8(Long.toString(sum)), millis));
+        response.addCounters(sum);
+      }
+      case DELETE_RANGE -> {
+        version++;
+        data.keySet()
+            .removeIf(each -> KeyOrder.inRange(each, key, mutation.getDeleteRange().getEnd()));
+      }
+      default -> {
+        version++;
+        data.remove(key);
+      }
+    }
+  }
+
+  private boolean holds(Condition condition, GetResponse found) {
     return switch (condition.getKindCase()) {
       case ABSENT -> !found.getFound();
       case PRESENT -> found.getFound();
       case VERSION_EQUALS -> found.getFound() && found.getVersion() == condition.getVersionEquals();
       case VALUE_EQUALS -> found.getFound() && found.getValue().equals(condition.getValueEquals());
-      case NONE_NEWER, KIND_NOT_SET -> false;
+      case NONE_NEWER ->
+          data.tailMap(condition.getKey()).entrySet().stream()
+              .filter(each -> KeyOrder.isBefore(each.getKey(), condition.getNoneNewer().getEnd()))
+              .allMatch(
+                  each -> each.getValue().getVersion() <= condition.getNoneNewer().getSequence());
+      case KIND_NOT_SET -> false;
     };
   }
 
@@ -441,13 +475,19 @@ final class FakeCluster implements AutoCloseable {
     }
     long most = scan.getLimit() == 0 ? pageEntries : Math.min(pageEntries, scan.getLimit());
     ScanPage.Builder page = ScanPage.newBuilder();
+    if (!lastRelease) {
+      page.setSequence(version);
+    }
     for (Map.Entry<ByteString, GetResponse> found : range.entrySet()) {
       if (page.getEntriesCount() == most) {
         page.setMore(scan.getLimit() == 0 || most < scan.getLimit());
         break;
       }
       Entry.Builder entry =
-          Entry.newBuilder().setKey(found.getKey()).setVersion(found.getValue().getVersion());
+          Entry.newBuilder()
+              .setKey(found.getKey())
+              .setVersion(found.getValue().getVersion())
+              .setMillisLeft(found.getValue().getMillisLeft());
       page.addEntries(scan.getKeysOnly() ? entry : entry.setValue(found.getValue().getValue()));
       page.setResumeKey(scan.getReverse() ? found.getKey() : KeyOrder.next(found.getKey()));
     }

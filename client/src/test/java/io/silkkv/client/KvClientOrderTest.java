@@ -100,6 +100,12 @@ class KvClientOrderTest {
             .write(KvBatch.create().ifPresent(key).put(key + "2", value))
             .thenAccept(result -> assertThat(result.applied()).isEqualTo(holds));
       }
+      case 5 -> {
+        String other = String.valueOf((char) ('a' + random.nextInt(6)));
+        model.put(other, value);
+        model.subMap(key, key + "3").clear();
+        return client.async().write(KvBatch.create().put(other, value).deleteRange(key, key + "3"));
+      }
       case 4 -> {
         model.put(key, value);
         return CompletableFuture.completedFuture(client.put(key, value));

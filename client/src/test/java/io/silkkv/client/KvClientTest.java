@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.router.KvErrors;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -117,16 +120,70 @@ class KvClientTest {
   }
 
   @Test
-  void aWriteOverTwoShardsIsRefused() {
-    assertThatThrownBy(() -> client.write(KvBatch.create().put("a", "1").put("z", "1")))
-        .isInstanceOfSatisfying(
-            KvException.InvalidRequest.class,
-            refused -> {
-              assertThat(refused.reason()).isEqualTo(ErrorReason.CROSS_SHARD_BATCH);
-              assertThat(refused.maybeApplied()).isFalse();
-            })
-        .hasMessageContaining("send one write per shard");
-    assertThat(client.get("a")).isEmpty();
+  void bothNamesOfABatchReachAnyShardsAndTellTheNewVersions() {
+    client.put("h/old", "0");
+    KvBatch batch = KvBatch.create().deletePrefix("h/").put("a", "1").increment("z", 2).delete("b");
+
+    WriteResult written = client.write(batch);
+    assertThat(written.version("a")).isEqualTo(client.get("a").orElseThrow().version());
+    assertThat(written.version("z")).isEqualTo(client.get("z").orElseThrow().version());
+    assertThat(written.version("b")).isZero();
+    assertThat(written.version("h/old")).isZero();
+    assertThat(client.get("h/old")).isEmpty();
+    assertThat(written).isEqualTo(new WriteResult(true, written.version(), -1, 0, List.of(2L)));
+    assertThatThrownBy(() -> written.version("c")).hasMessageContaining("does not change \"c\"");
+
+    CommitResult committed = client.commit(batch.put("h/new", "3"));
+    assertThat(committed.version("h/new"))
+        .isEqualTo(committed.version())
+        .isEqualTo(client.get("h/new").orElseThrow().version());
+    assertThat(committed).isEqualTo(new CommitResult(true, -1, 0, List.of(4L)));
+
+    WriteResult bare = client.write(batch.withoutVersions());
+    assertThat(bare.version()).isZero();
+    assertThatThrownBy(() -> bare.version("a")).hasMessageContaining("withoutVersions");
+    assertThat(client.write(batch.ifAbsent("a")).version("a")).isZero();
+  }
+
+  @Test
+  void aWriteIsAppliedOnceThoughASplitSpreadsItsKeysBeforeItsRetry() {
+    cluster.script(
+        (node, call) -> {
+          cluster.script((n, c) -> null);
+          cluster.execute(node, call);
+          cluster.split("b");
+          return FakeCluster.error(KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "lost"));
+        });
+
+    WriteResult result = client.write(KvBatch.create().increment("c", 1).increment("a", 1));
+
+    assertThat(result.counters()).containsExactly(1L, 1L);
+    assertThat(result.version("c")).isEqualTo(client.get("c").orElseThrow().version());
+    assertThat(cluster.applied()).isEqualTo(1);
+  }
+
+  @Test
+  void nodesOfTheLastReleaseDoWhatTheyDidAndTheRestAsksForTheUpgrade() {
+    cluster.runLastRelease();
+
+    WriteResult written = client.write(KvBatch.create().put("a", "1").put("b", "1"));
+    assertThat(written.version()).isEqualTo(client.get("b").orElseThrow().version());
+    CommitResult committed = client.commit(KvBatch.create().put("a", "2").put("z", "2"));
+    assertThat(committed.applied()).isTrue();
+
+    assertThatThrownBy(() -> written.version("a")).hasMessageContaining("finish the upgrade");
+    assertThatThrownBy(() -> committed.version("a")).hasMessageContaining("finish the upgrade");
+    assertThatThrownBy(() -> client.transact(tx -> tx.count(ScanOptions.all())))
+        .hasMessageContaining("finish its upgrade");
+  }
+
+  @Test
+  void aBatchRefusesAnEmptyBound() {
+    KvBatch batch = KvBatch.create();
+    assertRefused(ErrorReason.INVALID_ARGUMENT, "prefix", () -> batch.deletePrefix(""));
+    assertRefused(ErrorReason.INVALID_ARGUMENT, "start", () -> batch.deleteRange("", "b"));
+    assertRefused(ErrorReason.INVALID_ARGUMENT, "end", () -> batch.deleteRange("a", ""));
+    assertThat(batch.isEmpty()).isTrue();
   }
 
   @Test
@@ -138,7 +195,7 @@ class KvClientTest {
         () -> client.put(bytes("k"), new byte[(2 << 20) + 1]));
     byte[] mebibyte = new byte[1 << 20];
     KvBatch large = KvBatch.create();
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < 5; i++) {
       large.put(bytes("k" + i), mebibyte);
     }
     assertRefused(ErrorReason.BATCH_TOO_LARGE, "mutations", () -> client.write(large));

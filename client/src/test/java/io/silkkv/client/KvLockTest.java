@@ -343,6 +343,23 @@ class KvLockTest {
     assertThatThrownBy(() -> lease.put("a", "up")).isInstanceOf(KvException.Closed.class);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaseKeepsItsKeysWhenASplitPartsThem(boolean lastRelease) {
+    if (lastRelease) {
+      cluster.runLastRelease();
+    }
+    KvLease lease = client.lease(TTL);
+    List<EphemeralKey> keys =
+        Stream.of("a", "b", "c", "d").map(key -> lease.put(key, "up")).toList();
+    cluster.split("c");
+
+    passAThird(keys);
+    passAThird(keys);
+
+    assertThat(keys).allMatch(EphemeralKey::isHeld);
+  }
+
   @Test
   void lostKeysAndASplitLeaveTheOtherKeysOfALease() {
     KvLease lease = client.lease(TTL);

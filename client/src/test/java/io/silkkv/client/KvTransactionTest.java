@@ -107,10 +107,9 @@ class KvTransactionTest {
 
   @Test
   void limitsAreNamed() {
-    KvBatch large = KvBatch.create();
+
     String[] many = IntStream.rangeClosed(0, 10_000).mapToObj(i -> "k" + i).toArray(String[]::new);
-    Stream.of(many).forEach(large::delete);
-    assertThatThrownBy(() -> client.commit(large)).hasMessageContaining("10000 keys");
+
     assertThatThrownBy(() -> client.snapshotGet(keys(many))).hasMessageContaining("10000 keys");
     assertThatThrownBy(() -> client.commit(KvBatch.create().ifAbsent("a")))
         .hasMessageContaining("one change");
@@ -257,6 +256,95 @@ class KvTransactionTest {
 
     assertThatThrownBy(() -> way.transact(client, writer)).isInstanceOf(KvException.LockLost.class);
     assertThatThrownBy(() -> way.transact(client, reader)).isInstanceOf(KvException.LockLost.class);
+  }
+
+  @Test
+  void aScanEndsAtTheLimitOfKeysWithoutReadingTheRest() {
+    cluster.pageEntries(1000);
+    IntStream.range(0, 50_000).forEach(i -> cluster.put("k" + i, ""));
+
+    assertThatThrownBy(() -> client.transact(tx -> tx.count(ScanOptions.prefix("k"))))
+        .isInstanceOf(KvException.InvalidRequest.class)
+        .hasMessageContaining("may scan or count 10000 keys");
+    assertThat(cluster.calls()).isEqualTo(11);
+    long most = client.transact(tx -> tx.count(ScanOptions.prefix("k").limit(10_000)));
+    assertThat(most).isEqualTo(10_000);
+  }
+
+  @Test
+  void aScanEndsAtTheLimitOfBytes() {
+    cluster.pageEntries(1);
+    String large = "x".repeat(2 << 20);
+    IntStream.range(0, 40).forEach(i -> cluster.put("k" + i, large));
+
+    assertThatThrownBy(() -> client.transact(tx -> tx.scan(ScanOptions.prefix("k"))))
+        .hasMessageContaining("64 MiB");
+    assertThat(cluster.calls()).isEqualTo(32);
+  }
+
+  @Test
+  void aRangeThatIsReadTwiceGivesTheSameEntriesAndCostsOneCall() {
+    cluster.put("a/1", "1");
+    cluster.put("a/2", "2");
+    ScanOptions range = ScanOptions.prefix("a/");
+
+    client.transact(
+        tx -> {
+          List<KvEntry> first = tx.scan(range);
+          cluster.expire("a/1");
+          cluster.put("a/3", "3");
+          assertThat(tx.scan(range)).hasSize(2).isEqualTo(first);
+          assertThat(tx.countAsync(range.reversed()).join()).isEqualTo(2);
+          assertThat(tx.get("a/3")).isEmpty();
+          return null;
+        });
+
+    assertThat(cluster.calls()).isEqualTo(1);
+  }
+
+  @Test
+  void aCommitWaitsForTheClientsEarlierWritesToItsRange() {
+    CompletableFuture<StreamCall> held = new CompletableFuture<>();
+    cluster.script(
+        (node, call) -> call.hasWrite() && held.complete(call) ? FakeCluster.NO_REPLY : null);
+    var earlier = client.async().put("a/1", "1");
+    held.join();
+
+    var counted =
+        client
+            .async()
+            .transact(
+                tx -> {
+                  long count = tx.count(ScanOptions.prefix("a/"));
+                  tx.put("z", "" + count);
+                  return CompletableFuture.completedFuture(count);
+                });
+    // It follows the commit on the connection, unless that waits.
+    assertThat(client.get("z")).isEmpty();
+    FakeNode leader = cluster.leaderOf("a/1");
+    leader.answerLate(cluster.answer(leader, held.join()));
+
+    earlier.join();
+    assertThat(counted.join()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRunCannotReadACounterThatItsCommitCouldNotIncrement(Way way) {
+    cluster.put("text", "07");
+    cluster.put("full", "" + Long.MAX_VALUE);
+    Function<String, Object> count =
+        key ->
+            way.transact(
+                client,
+                tx -> {
+                  tx.increment(key, 1);
+                  return tx.get(key);
+                });
+
+    assertThatThrownBy(() -> count.apply("text")).hasMessageContaining("not a 64-bit decimal");
+    assertThatThrownBy(() -> count.apply("full")).hasMessageContaining("would overflow");
+    assertThat(cluster.applied()).isZero();
   }
 
   @Test

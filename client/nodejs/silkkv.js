@@ -58,13 +58,13 @@ export class SilkKv {
     return (await this.write({ mutations: [put(key, value)] })).version;
   }
 
-  /** A WriteRequest whose keys lie in one shard. After an error it may have been applied, but not twice. */
+  /** A WriteRequest, which is atomic wherever its keys lie. After an error it may have been applied, but not twice. */
   write(request) {
     return this.#call('Write', { ...request, session: this.#nextSession() });
   }
 
   /**
-   * Sets keys in any shards to the values that `change` computes from their present ones.
+   * Sets keys to the values that `change` computes from their present ones.
    * If another client changes one of them meanwhile, `change` runs again.
    */
   async transact(keys, change) {
@@ -74,7 +74,7 @@ export class SilkKv {
       const changed = await change(values.map(({ found, value }) => (found ? value : undefined)));
       const { applied } = await this.#call('Commit', {
         session: this.#nextSession(),
-        // No version matches an absent key, not even 0.
+        skipVersions: true,
         conditions: values.map(({ found, version }, i) =>
           ({ key: bytes(keys[i]), ...(found ? { versionEquals: version } : { absent: true }) })),
         mutations: keys.map((key, i) => put(key, changed[i])),

@@ -167,9 +167,10 @@ final class Attempt {
       return readApart ? read(keys, true) : CompletableFuture.completedFuture(Optional.of(replies));
     }
     conditional = draft.hasRead();
+    long ageMillis = TimeUnit.NANOSECONDS.toMillis(context.around().nanos() - draftedNanos);
     return context
         .client()
-        .commit(draft.batch(TimeUnit.NANOSECONDS.toMillis(context.around().nanos() - draftedNanos)))
+        .commit(draft.batch(ageMillis).withoutVersions())
         .thenApply(
             result -> {
               if (!result.applied()) {

@@ -182,7 +182,7 @@ final class Turns {
     around.metrics().turn();
     var unused =
         client
-            .commit(batch)
+            .commit(batch.withoutVersions())
             .whenComplete(
                 (result, failure) -> {
                   if (failure == null) {

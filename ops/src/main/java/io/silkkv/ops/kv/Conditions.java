@@ -49,7 +49,7 @@ final class Conditions {
       return absent || present || version != null || value != null || held;
     }
 
-    /** Sends a batch on these conditions; returns its version, which a commit does not have. */
+    /** Sends a batch on these conditions; returns its version, if the cluster tells it. */
     OptionalLong send(
         KvClient client, KvBatch batch, DataArgument key, boolean hex, Console console) {
       if (absent && (present || version != null || value != null)) {
@@ -72,8 +72,9 @@ final class Conditions {
       }
       if (held) {
         conditions.held(console.environment());
-        var unused = conditions.commit(client);
-        return OptionalLong.empty();
+        // Nodes of 0.5.0 take a lock in another shard only in a commit, and give that no version.
+        long given = conditions.commit(client).version();
+        return given == 0 ? OptionalLong.empty() : OptionalLong.of(given);
       }
       WriteResult result = client.write(batch);
       if (!result.applied()) {
@@ -119,13 +120,13 @@ final class Conditions {
     failures.add("the lock should still be held");
   }
 
-  /** Commits the batch, and returns the results of its increments. */
-  List<Long> commit(KvClient client) {
+  /** Commits the batch, and fails unless it is applied. */
+  CommitResult commit(KvClient client) {
     CommitResult result = client.commit(batch);
     if (!result.applied()) {
       throw failed(result.failedCondition(), result.foundVersion());
     }
-    return result.counters();
+    return result;
   }
 
   private OpsException failed(int condition, long foundVersion) {

@@ -25,12 +25,11 @@ import picocli.CommandLine.Parameters;
 /** One transaction, whose steps are the command's words. */
 @Command(
     name = "txn",
-    description =
-        "Changes keys of any shards together or not at all, or reads them as of one moment.",
+    description = "Changes keys together or not at all, or reads them as of one moment.",
     footer = {
       "",
       "Changes:    put KEY VALUE, put-for KEY VALUE TIME, touch KEY TIME,",
-      "            incr KEY DELTA, del KEY",
+      "            incr KEY DELTA, del KEY, del-prefix TEXT, del-range START END",
       "Conditions: if-absent KEY, if-present KEY, if-version KEY N,",
       "            if-value KEY VALUE, if-held (within 'silkkv lock')",
       "Reads:      get KEY, beside no other kind of step",
@@ -108,6 +107,8 @@ final class KvTxnCommand implements Callable<Integer> {
         counters.add(key);
       }
       case "del" -> batch.delete(notation.bytes(next.apply("KEY")));
+      case "del-prefix" -> batch.deletePrefix(bound(step, "TEXT", next));
+      case "del-range" -> batch.deleteRange(bound(step, "START", next), bound(step, "END", next));
       case "if-absent" -> conditions.absent(next.apply("KEY"), notation.hex());
       case "if-present" -> conditions.present(next.apply("KEY"), notation.hex());
       case "if-version" -> conditions.version(next.apply("KEY"), next.apply("N"), notation.hex());
@@ -123,6 +124,17 @@ final class KvTxnCommand implements Callable<Integer> {
     }
   }
 
+  /** An empty word may be a shell variable that was not set. */
+  private byte[] bound(String step, String what, Function<String, DataArgument> next) {
+    byte[] key = notation.bytes(next.apply(what));
+    if (key.length == 0) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "the " + what + " of " + step + " is empty: to delete without a bound, use 'kv del'");
+    }
+    return key;
+  }
+
   private static long delta(DataArgument delta) {
     try {
       return Long.parseLong(delta.typed());
@@ -135,7 +147,7 @@ final class KvTxnCommand implements Callable<Integer> {
   }
 
   private int commit(KvClient client) throws IOException {
-    List<Long> sums = conditions.commit(client);
+    List<Long> sums = conditions.commit(client).counters();
     for (int i = 0; i < sums.size(); i++) {
       print(counters.get(i), sums.get(i).toString().getBytes(StandardCharsets.US_ASCII));
     }

@@ -216,6 +216,10 @@ class LocksIT {
     txn("del y if-value 2 -v if-absent z").ends(1, "z should be absent");
     txn("del y incr 2 1").ends(2, "number");
     txn("get 2 get y get z").ends(0, "2\t-v\ny\tput\nz\t-3\n");
+    txn("put 3 old del-range 2 z put x new").ends(0, "");
+    txn("get 2 get 3 get x get y get z").ends(1, "x\tnew\nz\t-3\n");
+    txn("del-prefix x if-present y").ends(1, "y should be present");
+    txn("del-prefix  put x 1").ends(2, "the TEXT of del-prefix is empty");
     txn("get none get z").ends(1, "not found: none");
     txn("get 2 del y").ends(2, "beside no other kind");
     txn("del y put 2").ends(2, "put, lacks its VALUE");

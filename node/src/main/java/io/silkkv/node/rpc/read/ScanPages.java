@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ScanPages(RequestPathOptions options, LongSupplier nanoTime) {
 
-
-
   /**
    * A page from a view.
    *

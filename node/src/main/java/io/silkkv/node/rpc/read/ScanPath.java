@@ -1,10 +1,8 @@
 package io.silkkv.node.rpc.read;
-import io.silkkv.router.FeatureLevel;
-import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.engine.api.ReadView;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.ReadView;
 import io.silkkv.node.request.QueuedRequest.Next;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.rpc.call.Failures;
@@ -14,6 +12,8 @@ import io.silkkv.node.rpc.route.ShardLocator;
 import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.view.PinnedViews;
 import io.silkkv.node.view.PinnedViews.Pinned;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Shard;

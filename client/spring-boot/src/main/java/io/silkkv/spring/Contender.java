@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * key    = lock's key, NUL, "next"
  * value  = ticket; a lower one replaces a higher one
- * ticket = 16 hex digits of the newest version at the first poll, " ", a random UUID
+ * ticket = 16 hex digits of the lock's version when it was first seen held, " ", a random UUID
  * </pre>
  */
 final class Contender {
@@ -113,17 +113,16 @@ final class Contender {
     Optional<KvEntry> lock = found.get(0);
     Optional<KvEntry> reservation = found.get(1).filter(entry -> entry.timeLeft().isPresent());
     noteHolder(lock.map(KvEntry::valueText));
-    if (ticket == null) {
-      long version =
-          found.stream().flatMap(Optional::stream).mapToLong(KvEntry::version).max().orElse(0);
-      ticket = HexFormat.of().toHexDigits(version) + " " + UUID.randomUUID();
+    if (ticket == null && lock.isPresent()) {
+      // Not the reservation's version: in another shard it would not compare with the lock's.
+      ticket = HexFormat.of().toHexDigits(lock.get().version()) + " " + UUID.randomUUID();
     }
-    next = reservation.map(KvEntry::valueText).equals(Optional.of(ticket));
+    next = reservation.filter(entry -> entry.valueText().equals(ticket)).isPresent();
     // A key without a TTL holds data and never becomes free. The try reports that.
     if (lock.flatMap(KvEntry::timeLeft).isEmpty() && (next || reservation.isEmpty())) {
       return true;
     }
-    if (overtaken && waitedNanos() >= PATIENCE_NANOS) {
+    if (ticket != null && overtaken && waitedNanos() >= PATIENCE_NANOS) {
       reserve(ticket, reservation);
     }
     return false;

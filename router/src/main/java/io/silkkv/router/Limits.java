@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keyBytes largest key, from 1 byte to 16 KiB
  * @param valueBytes largest value, from 1 byte to 2 MiB
- * @param batchBytes one write: its keys and values, those of its conditions, and {@link
- *     #ITEM_BYTES} for each mutation and condition; or the keys of one batch get. From 1 byte to 2
- *     MiB + 64 KiB
+ * @param batchBytes the keys of one batch get, and a write that is sure to fit into one log entry;
+ *     from 1 byte to 2 MiB + 64 KiB. Below 2 MiB it takes the place of {@link #TRANSACTION_BYTES}
  */
 public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   /** The most that the limit of a key may be. */
@@ -51,20 +50,20 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   /** Increments of one write: the shard remembers the result of each for a retry. */
   public static final int MAX_INCREMENTS = 64;
 
-  /** Shards of one commit or snapshot get. */
-  public static final int TRANSACTION_SHARDS = 64;
-
-  /** Different keys of one commit or snapshot get. */
+  /** Different keys of one snapshot get, or that a batch with range conditions tests. */
   public static final int TRANSACTION_KEYS = 10_000;
 
+  /** Range conditions of one batch. */
+  public static final int TRANSACTION_RANGES = 4096;
+
   /**
-   * Of one commit, counted like {@link #batchBytes}. If that is lowered below 2 MiB, it limits
-   * commits too.
+   * Of one batch: its keys and values, those of its conditions, and {@link #ITEM_BYTES} for each
+   * mutation and condition.
    */
   public static final int TRANSACTION_BYTES = 5 << 20;
 
-  /** Mutations and conditions of one commit. Each takes far more heap than {@link #ITEM_BYTES}. */
-  private static final int TRANSACTION_ITEMS = 65_536;
+  /** Mutations and conditions of one batch. Each takes far more heap than {@link #ITEM_BYTES}. */
+  public static final int TRANSACTION_ITEMS = 131_072;
 
   /** What a cluster accepts unless it is told less. */
   public static final Limits DEFAULT = new Limits(MAX_KEY_BYTES, MAX_VALUE_BYTES, MAX_BATCH_BYTES);
@@ -155,56 +154,70 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
     return checkBatch("keys", bytes, batchBytes);
   }
 
-  /** Checks a write: its session, and the form and the sizes of conditions and mutations. */
+  /** Checks a batch: its session, and the form and the sizes of conditions and mutations. */
   public @Nullable ErrorDetail check(WriteRequest request) {
-    if (request.getMutationsCount() == 0) {
-      return KvErrors.badField(
-          Reason.INVALID_ARGUMENT,
-          "mutations",
-          "mutations is empty: a write needs at least one put or delete");
-    }
-    return checkItems(request, batchBytes);
-  }
-
-  /** Checks a commit. How many shards it has, only a map can tell. */
-  public @Nullable ErrorDetail checkCommit(WriteRequest request) {
     int items = request.getMutationsCount() + request.getConditionsCount();
-    if (request.hasCloseSession()) {
-      return KvErrors.badField(
-          Reason.INVALID_ARGUMENT,
-          "close_session",
-          "a commit cannot close a session: send a write");
-    }
     if (items == 0) {
       return KvErrors.badField(
           Reason.INVALID_ARGUMENT,
           "mutations",
-          "the commit is empty: give it a mutation or a condition");
+          "the batch is empty: give it a mutation or a condition");
     }
     if (items > TRANSACTION_ITEMS) {
-      return KvErrors.badField(
-          Reason.BATCH_TOO_LARGE,
-          "mutations",
-          "the commit has "
-              + items
-              + " mutations and conditions, the limit is "
-              + TRANSACTION_ITEMS
-              + ": split it");
+      return tooMany("mutations", items, "mutations and conditions", TRANSACTION_ITEMS);
+    }
+    ErrorDetail fault = checkItems(request);
+    if (fault == null) {
+      int limit = batchBytes < MAX_VALUE_BYTES ? batchBytes : TRANSACTION_BYTES;
+      fault = checkBatch("mutations", bytes(request), limit);
+    }
+    return fault != null || items <= TRANSACTION_RANGES ? fault : checkRangeReads(request);
+  }
+
+  /** Another name of {@link #check(WriteRequest)}. */
+  public @Nullable ErrorDetail checkCommit(WriteRequest request) {
+    return check(request);
+  }
+
+  /** What a batch counts against its limit. */
+  public static long bytes(WriteRequest request) {
+    long bytes = 0;
+    for (int i = 0; i < request.getConditionsCount(); i++) {
+      Condition condition = request.getConditions(i);
+      bytes += ITEM_BYTES + (long) condition.getKey().size() + condition.getValueEquals().size();
+      bytes += condition.getNoneNewer().getEnd().size();
     }
     for (int i = 0; i < request.getMutationsCount(); i++) {
-      if (request.getMutations(i).hasDeleteRange()) {
-        String field = "mutations[" + i + "].delete_range";
-        return KvErrors.badField(
-            Reason.INVALID_ARGUMENT,
-            field,
-            field + " is not allowed in a commit: delete single keys, or send a write");
-      }
+      bytes += ITEM_BYTES + size(request.getMutations(i));
     }
-    ErrorDetail fault =
-        checkItems(request, batchBytes < MAX_VALUE_BYTES ? batchBytes : TRANSACTION_BYTES);
-    return fault != null || items <= TRANSACTION_KEYS
-        ? fault
-        : checkKeyCount("mutations", Routing.keys(request));
+    return bytes;
+  }
+
+  /** A shard checks them while it applies its log, and the other shards of its group wait. */
+  private static @Nullable ErrorDetail checkRangeReads(WriteRequest request) {
+    List<Condition> conditions = request.getConditionsList();
+    long ranges = conditions.stream().filter(Condition::hasNoneNewer).count();
+    if (ranges > TRANSACTION_RANGES) {
+      return tooMany("conditions", ranges, "range conditions", TRANSACTION_RANGES);
+    }
+    return ranges == 0
+        ? null
+        : checkKeyCount(
+            "conditions",
+            conditions.stream().filter(each -> !each.hasNoneNewer()).map(Condition::getKey));
+  }
+
+  private static ErrorDetail tooMany(String field, long count, String what, int limit) {
+    return KvErrors.badField(
+        Reason.BATCH_TOO_LARGE,
+        field,
+        "the batch has "
+            + count
+            + " "
+            + what
+            + ", the limit is "
+            + limit
+            + ": split it into smaller batches");
   }
 
   /** Checks a snapshot get; no key at all is fine. */
@@ -219,68 +232,60 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
         : KvErrors.badField(
             Reason.BATCH_TOO_LARGE,
             field,
-            "a transaction may have "
+            "a transaction may read "
                 + TRANSACTION_KEYS
-                + " keys, and this one has more: split it");
+                + " keys, and this one reads more: split it");
   }
 
-  private @Nullable ErrorDetail checkItems(WriteRequest request, int limit) {
+  private @Nullable ErrorDetail checkItems(WriteRequest request) {
     ErrorDetail fault = request.hasSession() ? checkSession(request.getSession()) : null;
-    long bytes = 0;
     for (int i = 0; fault == null && i < request.getConditionsCount(); i++) {
-      Condition condition = request.getConditions(i);
-      fault = check("conditions[" + i + "]", condition);
-      bytes += ITEM_BYTES + (long) condition.getKey().size() + condition.getValueEquals().size();
+      fault = check("conditions[" + i + "]", request.getConditions(i));
     }
     int increments = 0;
     for (int i = 0; fault == null && i < request.getMutationsCount(); i++) {
       Mutation mutation = request.getMutations(i);
       fault = check("mutations[" + i + "]", mutation);
-      bytes += ITEM_BYTES + size(mutation);
       increments += mutation.hasIncrement() ? 1 : 0;
     }
-    if (fault == null && increments > MAX_INCREMENTS) {
-      return KvErrors.badField(
-          Reason.BATCH_TOO_LARGE,
-          "mutations",
-          "mutations has "
-              + increments
-              + " increments, the limit is "
-              + MAX_INCREMENTS
-              + ": split it into smaller batches");
-    }
-    return fault != null ? fault : checkBatch("mutations", bytes, limit);
+    return fault == null && increments > MAX_INCREMENTS
+        ? tooMany("mutations", increments, "increments", MAX_INCREMENTS)
+        : fault;
   }
 
   /** Checks the bounds of a scan; an empty range is fine and has no entries. */
   public @Nullable ErrorDetail check(ScanRequest request) {
-    // A bound may be a key and one byte more: the smallest key after a key of full length.
-    if (request.getStart().size() > keyBytes + 1) {
-      return tooLarge(
-          Reason.KEY_TOO_LARGE, "start", request.getStart().size(), keyBytes + 1, "shorten it");
-    }
-    if (request.getEnd().size() > keyBytes + 1) {
-      return tooLarge(
-          Reason.KEY_TOO_LARGE, "end", request.getEnd().size(), keyBytes + 1, "shorten it");
-    }
-    return null;
+    ErrorDetail fault = checkBound("start", request.getStart());
+    return fault != null ? fault : checkBound("end", request.getEnd());
+  }
+
+  /** A bound may be a key and one byte more: the smallest key after a key of full length. */
+  private @Nullable ErrorDetail checkBound(String field, ByteString bound) {
+    return bound.size() > keyBytes + 1
+        ? tooLarge(Reason.KEY_TOO_LARGE, field, bound.size(), keyBytes + 1, "shorten it")
+        : null;
   }
 
   private @Nullable ErrorDetail check(String field, Condition condition) {
-    ErrorDetail fault = checkKey(field + ".key", condition.getKey());
+    ErrorDetail fault =
+        condition.hasNoneNewer()
+            ? checkBound(field + ".key", condition.getKey())
+            : checkKey(field + ".key", condition.getKey());
     if (fault != null) {
       return fault;
     }
     return switch (condition.getKindCase()) {
       case ABSENT, PRESENT, VERSION_EQUALS -> null;
       case VALUE_EQUALS -> checkValue(field + ".value_equals", condition.getValueEquals());
-      case NONE_NEWER, KIND_NOT_SET ->
+      case NONE_NEWER ->
+          checkEnd(field + ".none_newer", condition.getKey(), condition.getNoneNewer().getEnd());
+      case KIND_NOT_SET ->
           KvErrors.badField(
               Reason.INVALID_ARGUMENT,
               field,
               field
-                  + " says nothing about its key: set absent, present, version_equals or"
-                  + " value_equals");
+                  + " says nothing about its key: set absent, present, version_equals,"
+                  + " value_equals or none_newer");
     };
   }
 
@@ -333,12 +338,17 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
     if (range.getEnd().isEmpty() ? !range.getToLast() && !endlessPrefix : range.getToLast()) {
       return badBound(field + ".end", range.getToLast(), "to_last", "up to the last key");
     }
-    if (!range.getEnd().isEmpty() && KeyOrder.compare(range.getStart(), range.getEnd()) >= 0) {
-      return KvErrors.badField(
-          Reason.INVALID_ARGUMENT, field + ".end", field + " ends before it starts");
-    }
-    return check(
-        ScanRequest.newBuilder().setStart(range.getStart()).setEnd(range.getEnd()).build());
+    ErrorDetail fault = checkBound(field + ".start", range.getStart());
+    return fault != null ? fault : checkEnd(field, range.getStart(), range.getEnd());
+  }
+
+  private @Nullable ErrorDetail checkEnd(String field, ByteString start, ByteString end) {
+    return KeyOrder.isBefore(start, end)
+        ? checkBound(field + ".end", end)
+        : KvErrors.badField(
+            Reason.INVALID_ARGUMENT,
+            field + ".end",
+            field + " ends before it starts: give an end behind its first key");
   }
 
   private static ErrorDetail badBound(String field, boolean flagged, String flag, String reach) {

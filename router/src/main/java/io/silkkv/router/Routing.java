@@ -69,7 +69,7 @@ public final class Routing {
     Shard shard = map.find(first);
     for (int i = 0; i < request.getMutationsCount(); i++) {
       Mutation mutation = request.getMutations(i);
-      if (!isIn(shard, mutation)) {
+      if (!isIn(shard, key(mutation), end(mutation))) {
         ByteString key = key(mutation);
         ByteString next = shard.end();
         // A range that starts in the shard reaches at least the first key behind it.
@@ -162,32 +162,49 @@ public final class Routing {
     };
   }
 
-  /** The key by which a commit is routed. Its shard keeps the commit's session. */
-  public static ByteString homeKey(WriteRequest commit) {
-    return commit.getMutationsCount() > 0
-        ? key(commit.getMutations(0))
-        : commit.getConditions(0).getKey();
+  /** The end of the range that a mutation deletes, empty if it has none; null for one key. */
+  public static @Nullable ByteString end(Mutation mutation) {
+    return mutation.hasDeleteRange() ? mutation.getDeleteRange().getEnd() : null;
   }
 
-  /** The keys that a write changes or tests, as often as it names them. */
+  /** The end of the range that a condition tests, empty if it has none; null for one key. */
+  public static @Nullable ByteString end(Condition condition) {
+    return condition.hasNoneNewer() ? condition.getNoneNewer().getEnd() : null;
+  }
+
+  /** The key by which a batch is routed. Its shard keeps the batch's session. */
+  public static ByteString homeKey(WriteRequest batch) {
+    return batch.getMutationsCount() > 0
+        ? key(batch.getMutations(0))
+        : batch.getConditions(0).getKey();
+  }
+
+  /** The keys that a write changes or tests, as often as it names them; of a range the first. */
   public static Stream<ByteString> keys(WriteRequest write) {
     return Stream.concat(
         write.getMutationsList().stream().map(Routing::key),
         write.getConditionsList().stream().map(Condition::getKey));
   }
 
-  /** Whether all that a mutation changes lies in a shard. */
-  private static boolean isIn(Shard shard, Mutation mutation) {
-    if (!shard.contains(key(mutation))) {
-      return false;
+  /** Whether all that a batch changes and tests lies in a shard. */
+  public static boolean isIn(Shard shard, WriteRequest batch) {
+    for (int i = 0; i < batch.getMutationsCount(); i++) {
+      if (!isIn(shard, key(batch.getMutations(i)), end(batch.getMutations(i)))) {
+        return false;
+      }
     }
-    ByteString end = shard.end();
-    ByteString rangeEnd = mutation.getDeleteRange().getEnd();
-    return switch (mutation.getKindCase()) {
-      case PUT, DELETE, EXPIRING_PUT, PUT_KEEPING_TTL, TOUCH, INCREMENT, KIND_NOT_SET -> true;
-      case DELETE_RANGE ->
-          end == null || (!rangeEnd.isEmpty() && KeyOrder.compare(rangeEnd, end) <= 0);
-    };
+    for (int i = 0; i < batch.getConditionsCount(); i++) {
+      if (!isIn(shard, batch.getConditions(i).getKey(), end(batch.getConditions(i)))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean isIn(Shard shard, ByteString key, @Nullable ByteString end) {
+    ByteString bound = shard.end();
+    return shard.contains(key)
+        && (end == null || bound == null || (!end.isEmpty() && KeyOrder.compare(end, bound) <= 0));
   }
 
   private static ErrorDetail outdated(
@@ -225,15 +242,6 @@ public final class Routing {
                 + KeyText.show(key)
                 + " in shard "
                 + map.find(key).shardId()
-                + ": send one write per shard, or use commit"
-                + advice(map.policy().keepTogether(), first, key)));
-  }
-
-  private static String advice(KeepTogether rule, ByteString first, ByteString key) {
-    return "; "
-        + rule.describe()
-        + (rule.joins(first, key)
-            ? ", but this cut was made by hand or before that rule (silkkv shard merge undoes it)"
-            : "");
+                + ": send one write per shard, or use commit"));
   }
 }

@@ -109,7 +109,10 @@ record User(
   }
 
   private @Nullable String toTest(Condition condition) {
-    String lacking = toRead(condition.getKey());
+    String lacking =
+        condition.hasNoneNewer()
+            ? toScan(condition.getKey(), condition.getNoneNewer().getEnd())
+            : toRead(condition.getKey());
     return lacking == null ? null : lacking + ", because a condition reads it";
   }
 

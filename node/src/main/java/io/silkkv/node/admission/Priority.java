@@ -34,13 +34,14 @@ public enum Priority {
     if (call.hasPart()) {
       return finishesTransaction(call) || call.getPart().getHoldsLocks() ? CONTROL : STEP;
     }
+    WriteRequest write = call.hasCommit() ? call.getCommit() : call.getWrite();
     if (header.getShardId() == ShardMap.META_SHARD_ID
         || call.hasReadIndex()
         || call.hasReleaseView()
-        || call.getWrite().hasCloseSession()) {
+        || write.hasCloseSession()) {
       return CONTROL;
     }
-    if (isRenewal(call.getWrite())) {
+    if (isRenewal(write)) {
       return RENEWAL;
     }
     return header.getBackground() ? BACKGROUND : FOREGROUND;

@@ -76,7 +76,7 @@ public record SlowCall(
     return switch (call.getCallCase()) {
       case GET -> List.of(call.getGet().getKey());
       case BATCH_GET -> call.getBatchGet().getKeysList();
-      case WRITE -> call.getWrite().getMutationsList().stream().map(Routing::key).toList();
+      case WRITE -> Routing.keys(call.getWrite()).distinct().toList();
       case SCAN -> List.of(call.getScan().getStart());
       case COMMIT -> Routing.keys(call.getCommit()).distinct().toList();
       case SNAPSHOT_GET -> call.getSnapshotGet().getKeysList();

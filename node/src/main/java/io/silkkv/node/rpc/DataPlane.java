@@ -206,13 +206,12 @@ public final class DataPlane implements AutoCloseable {
       Executor loops) {
     Limits limits = options.limits();
     WriteProposer plain = new WriteProposer(locator, forwarder, work, locks, loads.hotKeys());
-    WritePath writes = new WritePath(limits, locator, replicas, forwarder, work, loads, plain);
+    WritePath writes = new WritePath(replicas, forwarder, work, loads, plain);
     WriteProposer step =
         new StepProposer(locator, forwarder, work, locks, loads.hotKeys(), transactions.budget());
-    WritePath steps = new WritePath(limits, locator, replicas, forwarder, work, loads, step);
+    WritePath steps = new WritePath(replicas, forwarder, work, loads, step);
     return new RequestPath.Branches(
         new GetPath(limits, locator, reads, work, warmer.recent(), loops),
-        writes,
         new ScanPath(
             limits, locator, reads, work, new ScanPages(options, nanoTime), views, forwarder),
         new TransactionPath(limits, locator, writes, steps, work, transactions, inner));

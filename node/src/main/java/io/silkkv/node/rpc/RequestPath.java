@@ -10,7 +10,6 @@ import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.node.rpc.count.CallWaits;
 import io.silkkv.node.rpc.read.GetPath;
 import io.silkkv.node.rpc.read.ScanPath;
-import io.silkkv.node.rpc.write.WritePath;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Shard;
@@ -38,7 +37,7 @@ final class RequestPath {
   private volatile boolean shuttingDown;
 
   /** Where the kinds of calls go. */
-  record Branches(GetPath gets, WritePath writes, ScanPath scans, TransactionPath transactions) {}
+  record Branches(GetPath gets, ScanPath scans, TransactionPath transactions) {}
 
   RequestPath(
       String nodeId,
@@ -136,11 +135,11 @@ final class RequestPath {
     switch (call.call().getCallCase()) {
       case GET -> branches.gets().get(call);
       case BATCH_GET -> branches.gets().batchGet(call);
-      case WRITE -> branches.writes().write(call);
+      case WRITE, COMMIT -> branches.transactions().write(call);
       case SCAN -> branches.scans().page(call);
       case RELEASE_VIEW -> branches.scans().release(call);
       case READ_INDEX -> branches.gets().readIndex(call);
-      case COMMIT -> branches.transactions().commit(call);
+
       case SNAPSHOT_GET -> branches.transactions().snapshotGet(call);
       case PART -> branches.transactions().part(call);
       case CALL_NOT_SET ->

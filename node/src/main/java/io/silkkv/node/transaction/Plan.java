@@ -165,7 +165,7 @@ record Plan(
 
   /** Why no part may be prepared; null when all is well. */
   @Nullable ErrorDetail refusal() {
-    if (parts.size() > Limits.TRANSACTION_SHARDS) {
+    if (parts.size() > Long.SIZE) {
       return KvErrors.badField(
           Reason.BATCH_TOO_LARGE,
           "mutations",

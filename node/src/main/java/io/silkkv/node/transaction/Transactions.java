@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.WriteRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -73,9 +76,15 @@ public final class Transactions {
         "transactions", Finisher.PERIOD, new Finisher(this, replicas, loop.nanoTime())::step);
   }
 
-  /** Whether a commit is so large that it needs two phases even within one shard. */
+  /** Whether a batch is so large that it needs two phases even within one shard. */
   public static boolean needsSeveralEntries(ShardMap map, WriteRequest request) {
     return !Plan.cuts(map, request).isEmpty();
+  }
+
+  /** Refuses what some node of the cluster may not understand yet. */
+  public static ErrorDetail needsUpgrade(String what) {
+    return KvErrors.refused(
+        Reason.UNSUPPORTED, what + " needs all nodes on this release: finish the upgrade");
   }
 
   /**

@@ -94,7 +94,7 @@ public final class StepProposer extends WriteProposer {
    *
    * @param end see {@code PartResponse}; null for none
    */
-  static void reply(PendingCall call, CommandResult result, @Nullable ByteString end) {
+  public static void reply(PendingCall call, CommandResult result, @Nullable ByteString end) {
     call.answer(
         StreamReply.newBuilder()
             .setPart(

@@ -14,6 +14,7 @@ import io.silkkv.node.transaction.Transactions;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.raftsm.command.TransactionStep;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
@@ -21,21 +22,21 @@ import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
+import io.silkkv.v1.Condition;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits, snapshot gets, and the steps that their coordinators send. The leader of the first key's
+ * Batches, snapshot gets, and the steps that their coordinators send. The leader of the first key's
  * shard coordinates: where one group has all the keys, no step then leaves the node. Thread-safe.
  *
- * @param writes for a commit within one shard, which is an ordinary write
+ * @param writes for a batch that fits one shard and one log entry
  * @param steps ends in a {@link StepProposer}
  */
 public record TransactionPath(
@@ -48,23 +49,47 @@ public record TransactionPath(
     TransactionCalls calls) {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionPath.class);
 
-  public void commit(PendingCall call) {
+  /** Serves both {@code Write} and {@code Commit}. */
+  public void write(PendingCall call) {
     WriteRequest request = call.write();
-    ShardMap map = locator.map();
-    if (refuses(call, Commands.checkCommit(request, limits))) {
+    if (refuses(call, Commands.check(request, limits))) {
       return;
     }
-    ByteString homeKey = Routing.homeKey(request);
+    ShardMap map = locator.map();
+    ByteString homeKey =
+        request.hasCloseSession() ? request.getCloseSession().getKey() : Routing.homeKey(request);
     Shard home = map.find(homeKey);
     if (!locator.fits(call, map, home, homeKey)) {
       return;
     }
-    long shards = shards(map, Routing.keys(request));
-    if (shards == 1 && !Transactions.needsSeveralEntries(map, request)) {
+    boolean oneCommand =
+        Routing.isIn(home, request) && !Transactions.needsSeveralEntries(map, request);
+    ErrorDetail tooEarly = FeatureLevel.isCurrent(map) ? null : duringUpgrade(call, oneCommand);
+    if (tooEarly != null) {
+      locator.refreshSoon();
+      locator.notServed(call, home.shardId(), tooEarly);
+    } else if (oneCommand) {
       writes.write(call, home);
-    } else if (coordinates(call, home, shards)) {
+    } else if (coordinates(call, home)) {
       answer(call, home, transactions.commit(calls.partsOf(call), map, request));
     }
+  }
+
+  /**
+   * Why a batch must wait until all nodes run this release; null when it need not. Until then two
+   * phases give no versions, and only callers of {@code Commit} do without them.
+   */
+  private static @Nullable ErrorDetail duringUpgrade(PendingCall call, boolean oneCommand) {
+    if (call.write().getConditionsList().stream().anyMatch(Condition::hasNoneNewer)) {
+      return Transactions.needsUpgrade("a range condition");
+    }
+    return oneCommand || call.call().hasCommit()
+        ? null
+        : KvErrors.badField(
+            Reason.CROSS_SHARD_BATCH,
+            "mutations",
+            "a write must fit one shard and one log entry until all nodes run this release:"
+                + " finish the upgrade, or use commit");
   }
 
   public void snapshotGet(PendingCall call) {
@@ -78,8 +103,7 @@ public record TransactionPath(
       return;
     }
     Shard home = map.find(request.getKeys(0));
-    if (locator.fits(call, map, home, request.getKeys(0))
-        && coordinates(call, home, shards(map, request.getKeysList().stream()))) {
+    if (locator.fits(call, map, home, request.getKeys(0)) && coordinates(call, home)) {
       answer(call, home, transactions.snapshotGet(calls.partsOf(call), map, request.getKeysList()));
     }
   }
@@ -94,9 +118,7 @@ public record TransactionPath(
     }
     WriteRequest write = call.write();
     ShardMap map = locator.map();
-    boolean empty =
-        write.getMutationsCount() + write.getConditionsCount() == 0 && !write.hasCloseSession();
-    if (refuses(call, empty ? null : Commands.checkCommit(write, limits))) {
+    if (refuses(call, checkPart(write))) {
       return;
     }
     Shard shard = map.find(Bytes.byteString(step.key()));
@@ -118,24 +140,18 @@ public record TransactionPath(
     return call.isAnswered();
   }
 
-  private static long shards(ShardMap map, Stream<ByteString> keys) {
-    return keys.map(key -> map.find(key).shardId()).distinct().count();
+  /** The coordinator has applied the node's limits, and a shard's bounds may exceed those. */
+  private static @Nullable ErrorDetail checkPart(WriteRequest write) {
+    if (write.hasCloseSession()) {
+      return Failures.badField("close_session", "a step cannot close a session: send a write");
+    }
+    return write.getMutationsCount() + write.getConditionsCount() == 0
+        ? null
+        : Commands.check(write, Limits.DEFAULT);
   }
 
   /** Whether this node does; if not, the call is forwarded or answered. */
-  private boolean coordinates(PendingCall call, Shard home, long shards) {
-    if (shards > Limits.TRANSACTION_SHARDS) {
-      call.fail(
-          KvErrors.badField(
-              Reason.BATCH_TOO_LARGE,
-              call.isWrite() ? "mutations" : "keys",
-              "the keys lie in "
-                  + shards
-                  + " shards, the limit of a transaction is "
-                  + Limits.TRANSACTION_SHARDS
-                  + ": split it"));
-      return false;
-    }
+  private boolean coordinates(PendingCall call, Shard home) {
     return writes.leaderHere(call, home) != null && work.admit(call);
   }
 

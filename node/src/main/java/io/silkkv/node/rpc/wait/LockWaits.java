@@ -108,7 +108,7 @@ public record LockWaits(LockQueue queue, CallWork work, Consumer<PendingCall> ro
   }
 
   /** A part that has not left its coordinator shares the arrival of the whole call. */
-  private static long beganNanos(PendingCall call) {
+  public static long beganNanos(PendingCall call) {
     return call.arrivalNanos()
         - (call.header().getHops() == 0 ? 0 : call.call().getPart().getAgeNanos());
   }

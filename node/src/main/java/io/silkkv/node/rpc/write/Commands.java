@@ -5,7 +5,6 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.rpc.call.Bytes;
 import io.silkkv.node.rpc.call.Failures;
-import io.silkkv.node.rpc.call.StreamCalls;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.SessionClose;
@@ -17,7 +16,6 @@ import io.silkkv.v1.CloseSession;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Session;
-import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.WriteRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,21 +31,11 @@ public final class Commands {
   private Commands() {}
 
   /** Why a request cannot become a command; null when all is well. */
-  static @Nullable ErrorDetail check(WriteRequest request, Limits limits) {
+  public static @Nullable ErrorDetail check(WriteRequest request, Limits limits) {
     if (request.hasCloseSession()) {
       return checkClose(request);
     }
-    return checkConditions(request, limits.check(request));
-  }
-
-  /** Why a commit, or a part of one, cannot become a command; null when all is well. */
-  public static @Nullable ErrorDetail checkCommit(WriteRequest request, Limits limits) {
-    return checkConditions(request, limits.checkCommit(request));
-  }
-
-  private static @Nullable ErrorDetail checkConditions(
-      WriteRequest request, @Nullable ErrorDetail earlier) {
-    ErrorDetail fault = earlier;
+    ErrorDetail fault = limits.check(request);
     for (int i = 0; fault == null && i < request.getConditionsCount(); i++) {
       fault = check(i, request.getConditions(i));
     }
@@ -59,7 +47,7 @@ public final class Commands {
    * value at the default. The wire's numbers are unsigned.
    */
   private static @Nullable ErrorDetail check(int index, io.silkkv.v1.Condition condition) {
-    long version = condition.getVersionEquals();
+
     return switch (condition.getKindCase()) {
       case ABSENT ->
           condition.getAbsent()
@@ -69,15 +57,18 @@ public final class Commands {
           condition.getPresent()
               ? null
               : badCondition(index, "present", "false: set either present or absent to true");
-      case VERSION_EQUALS ->
-          version >= 0
-              ? null
-              : badCondition(
-                  index,
-                  "version_equals",
-                  Long.toUnsignedString(version) + ": no version is larger than 2^63-1");
-      case VALUE_EQUALS, NONE_NEWER, KIND_NOT_SET -> null;
+      case VERSION_EQUALS -> checkVersion(index, "version_equals", condition.getVersionEquals());
+      case NONE_NEWER ->
+          checkVersion(index, "none_newer.sequence", condition.getNoneNewer().getSequence());
+      case VALUE_EQUALS, KIND_NOT_SET -> null;
     };
+  }
+
+  private static @Nullable ErrorDetail checkVersion(int index, String kind, long version) {
+    return version >= 0
+        ? null
+        : badCondition(
+            index, kind, Long.toUnsignedString(version) + ": no version is larger than 2^63-1");
   }
 
   private static ErrorDetail badCondition(int index, String kind, String what) {
@@ -124,16 +115,13 @@ public final class Commands {
     return false;
   }
 
-  /** Of a write or commit that has passed its checks. */
-  public static Command of(StreamCall call) {
-    WriteRequest request = StreamCalls.write(call);
-
+  /** Of a whole batch. One that changes nothing needs no session: it may simply run again. */
+  static Command ofBatch(WriteRequest request) {
     return of(
-        call.hasCommit() && request.getMutationsCount() == 0
-            ? request.toBuilder().clearSession().build()
-            : request);
+        request.getMutationsCount() == 0 ? request.toBuilder().clearSession().build() : request);
   }
 
+  /** Of a request that has passed its checks. */
   public static Command of(WriteRequest request) {
     if (request.hasCloseSession()) {
       CloseSession close = request.getCloseSession();

@@ -8,72 +8,27 @@ import io.silkkv.node.rpc.call.CallRefusedException;
 import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.node.rpc.route.Forwarder;
-import io.silkkv.node.rpc.route.ShardLocator;
 import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.KvErrors;
-import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
-import io.silkkv.router.ShardMap;
-import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.WriteRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a write, finds its shard's leader, and admits it. A write that is large, or whose
- * conditions need a file, passes a worker first. Then a {@link WriteProposer} takes it.
+ * Takes a write within one shard to that shard's leader, and admits it. A write that is large, or
+ * whose conditions need a file, passes a worker first. Then a {@link WriteProposer} takes it.
  * Thread-safe.
  */
 public record WritePath(
-    Limits limits,
-    ShardLocator locator,
     ReplicaDirectory replicas,
     Forwarder forwarder,
     CallWork work,
     ShardLoads loads,
     WriteProposer proposer) {
-
-  public void write(PendingCall call) {
-    WriteRequest request = call.call().getWrite();
-    ErrorDetail fault = Commands.check(request, limits);
-    if (fault != null) {
-      call.fail(fault);
-      return;
-    }
-    if (request.hasCloseSession()) {
-      closeSession(call, request.getCloseSession().getKey());
-      return;
-    }
-    ShardMap map = locator.map();
-    ByteString firstKey = Routing.key(request.getMutations(0));
-    Shard first = map.find(firstKey);
-    if (!locator.fits(call, map, first, firstKey)) {
-      return;
-    }
-    Routing.WriteRoute route = Routing.route(map, request);
-    if (route instanceof Routing.WriteRoute.Refused refused) {
-      if (map.merge(first.shardId()) == null) {
-        call.fail(refused.error());
-      } else {
-        // The boundary that it crosses may be gone already.
-        locator.refreshSoon();
-        locator.notServed(call, first.shardId(), refused.error());
-      }
-    } else if (route instanceof Routing.WriteRoute.InShard inShard) {
-      write(call, inShard.shard());
-    }
-  }
-
-  private void closeSession(PendingCall call, ByteString key) {
-
-    Shard shard = locator.shardOf(call, key);
-    if (shard != null) {
-      write(call, shard);
-    }
-  }
 
   /** The replica, if it leads. Otherwise null, and the call is forwarded. */
   public @Nullable Replica leaderHere(PendingCall call, Shard shard) {
@@ -85,7 +40,7 @@ public record WritePath(
     return replica;
   }
 
-  /** For a write, commit or step that has passed its checks, and whose keys are in the shard. */
+  /** For a write or step that has passed its checks, and whose keys are in the shard. */
   public void write(PendingCall call, Shard shard) {
     Replica replica = leaderHere(call, shard);
     if (replica == null) {

@@ -63,7 +63,7 @@ public class WriteProposer {
 
   /** Makes the command of a held call, and proposes it now or in its turn. */
   protected void begin(PendingCall call, Shard shard, Replica replica) {
-    Command command = meantFor(replica, Commands.of(call.call()));
+    Command command = meantFor(replica, Commands.ofBatch(call.write()));
     // A retry has mostly met a lock before. Another entry would only say so again.
     if (call.retries() > 0 && !replica.locks().isEmpty()) {
       inTurn(call, shard, replica, command);
@@ -181,7 +181,7 @@ public class WriteProposer {
 
   /** Whether a close missed the session's copy in a new shard that the map does not show yet. */
   private static boolean missedSplit(PendingCall call, Shard shard, Replica replica) {
-    Slice end = call.call().getWrite().hasCloseSession() ? replica.end() : null;
+    Slice end = call.write().hasCloseSession() ? replica.end() : null;
     return end != null && shard.contains(ByteString.copyFrom(end.toByteArray()));
   }
 

@@ -17,8 +17,26 @@ public interface Codec<T> {
           text -> text.getBytes(StandardCharsets.UTF_8),
           bytes -> new String(bytes, StandardCharsets.UTF_8));
 
-  /** Decimal text, as {@link KvClient#increment(byte[], long)} stores counters. */
+  /**
+   * Decimal text, as {@link KvClient#increment(byte[], long)} stores counters. It sorts 10 before
+   * 9, so for keys take {@link #ORDERED_LONG}.
+   */
   Codec<Long> LONG = UTF8.map(Object::toString, Long::valueOf);
+
+  /** Keys that sort by their parts. {@link #map} turns it into the codec of a record. */
+  Codec<Key> KEY = of(Key::bytes, Key::parse);
+
+  /** Numbers that sort as numbers: the {@link Key} of one integer. */
+  Codec<Long> ORDERED_LONG =
+      KEY.map(
+          Key::of,
+          key -> {
+            if (key.parts().size() > 1) {
+              throw new IllegalArgumentException(
+                  "the key has more parts than one number: read it with Codec.KEY");
+            }
+            return key.number(0);
+          });
 
   /** The stored form of a value. */
   byte[] encode(T value);

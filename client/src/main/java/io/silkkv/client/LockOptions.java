@@ -36,6 +36,11 @@ public final class LockOptions {
     return key(key.getBytes(StandardCharsets.UTF_8));
   }
 
+  /** The lock that lives in a key. */
+  public static LockOptions key(Key key) {
+    return key(key.bytes());
+  }
+
   /**
    * How long the lock outlasts a dead holder, from 100 ms to one day; default 15 s. A holder loses
    * it if the shard is unavailable for about half of that, and an election may take 3 s.

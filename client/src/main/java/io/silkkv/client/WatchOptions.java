@@ -41,6 +41,11 @@ public final class WatchOptions {
     return key(key.getBytes(StandardCharsets.UTF_8));
   }
 
+  /** One key. */
+  public static WatchOptions key(Key key) {
+    return key(key.bytes());
+  }
+
   /** The keys that start with a prefix; an empty prefix means all keys. */
   public static WatchOptions prefix(byte[] prefix) {
     return of(prefix, true);
@@ -49,6 +54,11 @@ public final class WatchOptions {
   /** The keys that start with a prefix, given as UTF-8. */
   public static WatchOptions prefix(String prefix) {
     return prefix(prefix.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The keys that have these parts first. */
+  public static WatchOptions prefix(Key prefix) {
+    return prefix(prefix.bytes());
   }
 
   /** Goes on behind a token of a watch of the same keys, also in the middle of its scan. */

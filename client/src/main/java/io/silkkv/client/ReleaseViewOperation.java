@@ -9,7 +9,7 @@ import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 
-/** Tells a node that no page of a scan will come back for its view. */
+/** Tells a node that no read will come back for a view. */
 final class ReleaseViewOperation extends Operation<Boolean> {
   private final PinnedView view;
   private final ByteString key;

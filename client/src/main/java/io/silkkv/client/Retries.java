@@ -1,4 +1,5 @@
 package io.silkkv.client;
+import io.silkkv.router.KvErrors;
 
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Applied;
@@ -77,7 +78,11 @@ final class Retries {
         }
         loader.refresh();
         operation.avoid(attempt.nodeId());
-        retry(operation, failure);
+        if (operation instanceof ViewOperation<?>) {
+          calls.refuse(operation, KvErrors.refused(Reason.VIEW_EXPIRED, failure.getMessage()));
+        } else {
+          retry(operation, failure);
+        }
       }
       case SECOND_OPINION -> {
         if (2 * operation.deniedBy(attempt.nodeId()) > attempt.shard().replicas().size()) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One page of a scan: entries of one shard at one moment. Each attempt asks for the part of the
  * range that lies in the shard where the scan stands by the map of that moment, so a scan goes on
- * over splits and changes of leaders.
+ * over splits and changes of leaders. A snapshot is of the whole range, so it is asked for as that.
  */
 final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
   private final ScanOptions options;
@@ -79,8 +79,10 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
   @Override
   Shard target(ShardMap map) {
     Shard shard = options.isReverse() ? map.findBefore(end) : map.find(start);
-    askedStart = KeyOrder.compare(shard.start(), start) > 0 ? shard.start() : start;
-    askedEnd = KeyOrder.smallerEnd(shard.end(), end);
+    if (view == null && !options.isSnapshot()) {
+      askedStart = KeyOrder.compare(shard.start(), start) > 0 ? shard.start() : start;
+      askedEnd = KeyOrder.smallerEnd(shard.end(), end);
+    }
     return shard;
   }
 
@@ -115,6 +117,9 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
   @Override
   Page decode(StreamReply reply) {
     ScanPage page = reply.getScan();
+    if (options.isSnapshot() && page.getMore() && !page.hasView()) {
+      future().completeExceptionally(ViewOperation.needsUpgrade("a snapshot scan across shards"));
+    }
     List<KvEntry> entries = new ArrayList<>(page.getEntriesCount());
     for (Entry entry : page.getEntriesList()) {
       entries.add(
@@ -133,7 +138,7 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
         page.hasSequence() ? OptionalLong.of(page.getSequence()) : OptionalLong.empty());
   }
 
-  /** A view shows its shard as it was, whatever became of the shard. */
+  /** A view shows its keys as they were, whatever became of their shards. */
   @Override
   boolean namesShard() {
     return view == null;

@@ -78,8 +78,8 @@ record User(
       case SCAN -> toScan(call.getScan().getStart(), call.getScan().getEnd());
       case COMMIT -> toWrite(call.getCommit());
       case SNAPSHOT_GET -> first(call.getSnapshotGet().getKeysList(), this::toRead);
-      case READ_INDEX, PART -> lacks(Right.NODE);
-      case RELEASE_VIEW, CALL_NOT_SET -> null;
+      case READ_INDEX, PART, PIN -> lacks(Right.NODE);
+      case OPEN_VIEW, RELEASE_VIEW, CALL_NOT_SET -> null;
     };
   }
 

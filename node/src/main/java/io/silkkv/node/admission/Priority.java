@@ -1,4 +1,5 @@
 package io.silkkv.node.admission;
+import io.silkkv.v1.PinRequest;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.raftsm.command.StepCodec;
@@ -15,7 +16,7 @@ public enum Priority {
   CONTROL,
   /** Extends the TTL of locks or ephemeral keys, which are lost if it comes late. */
   RENEWAL,
-  /** A step of a transaction that holds no lock yet. Its coordinator has admitted the commit. */
+  /** A step of a transaction or view that holds nothing yet. Its coordinator has admitted it. */
   STEP,
   /** Any other call of a client. */
   FOREGROUND,
@@ -35,6 +36,10 @@ public enum Priority {
       return finishesTransaction(call) || call.getPart().getHoldsLocks() ? CONTROL : STEP;
     }
     WriteRequest write = call.hasCommit() ? call.getCommit() : call.getWrite();
+    if (call.hasPin()) {
+      PinRequest pin = call.getPin();
+      return pin.hasTake() && !pin.getTake().hasHold() ? STEP : CONTROL;
+    }
     if (header.getShardId() == ShardMap.META_SHARD_ID
         || call.hasReadIndex()
         || call.hasReleaseView()

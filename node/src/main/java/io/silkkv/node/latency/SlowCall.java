@@ -81,7 +81,7 @@ public record SlowCall(
       case COMMIT -> Routing.keys(call.getCommit()).distinct().toList();
       case SNAPSHOT_GET -> call.getSnapshotGet().getKeysList();
       case PART -> Routing.keys(call.getPart().getWrite()).distinct().toList();
-      case READ_INDEX, RELEASE_VIEW, CALL_NOT_SET -> List.of();
+      case READ_INDEX, OPEN_VIEW, PIN, RELEASE_VIEW, CALL_NOT_SET -> List.of();
     };
   }
 

@@ -40,7 +40,7 @@ record CallGuard(@Nullable Caller caller, PinnedViews views) {
 
   private @Nullable ErrorDetail foreignView(Caller asking, StreamCall call, RequestHeader header) {
     long view =
-        (call.hasScan() ? call.getScan().getView() : call.getReleaseView().getView()).getId();
+        StreamCalls.view(call).getId();
     if (view == 0) {
       return null;
     }
@@ -76,15 +76,9 @@ record CallGuard(@Nullable Caller caller, PinnedViews views) {
     return switch (call.getCallCase()) {
       case WRITE -> call.toBuilder().setWrite(bind(call.getWrite(), user)).build();
       case COMMIT -> call.toBuilder().setCommit(bind(call.getCommit(), user)).build();
-      case SCAN ->
-          call.toBuilder()
-              .setScan(call.getScan().toBuilder().setHeader(header(call, user)))
-              .build();
-      case RELEASE_VIEW ->
-          call.toBuilder()
-              .setReleaseView(call.getReleaseView().toBuilder().setHeader(header(call, user)))
-              .build();
-      case GET, BATCH_GET, SNAPSHOT_GET, PART, READ_INDEX, CALL_NOT_SET -> call;
+      case SCAN, OPEN_VIEW, RELEASE_VIEW -> naming(call, user);
+      case BATCH_GET -> call.getBatchGet().hasView() ? naming(call, user) : call;
+      case GET, SNAPSHOT_GET, PART, PIN, READ_INDEX, CALL_NOT_SET -> call;
     };
   }
 
@@ -103,7 +97,8 @@ record CallGuard(@Nullable Caller caller, PinnedViews views) {
     return bound;
   }
 
-  private static RequestHeader.Builder header(StreamCall call, String user) {
-    return StreamCalls.header(call).toBuilder().setUser(user);
+  private static StreamCall naming(StreamCall call, String user) {
+    RequestHeader header = StreamCalls.header(call).toBuilder().setUser(user).build();
+    return StreamCalls.withHeader(call, header).build();
   }
 }

@@ -1,4 +1,10 @@
 package io.silkkv.node.rpc;
+import io.silkkv.node.rpc.view.WriteHolds;
+import io.silkkv.node.rpc.view.PinCalls;
+import io.silkkv.node.rpc.view.ViewPath;
+import io.silkkv.node.rpc.read.PinPath;
+import io.silkkv.node.rpc.read.PinnedGets;
+import io.silkkv.node.runtime.EventLoops;
 
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
@@ -70,7 +76,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -114,6 +119,7 @@ public final class DataPlane implements AutoCloseable {
   private final FollowerReadTotals readTotals;
   private final ShardLoads loads = new ShardLoads();
   private final PinnedViews views;
+ private final WriteHolds holds;
   private final MetaStore meta;
   private final MapWriter mapWriter;
   private final ControlLoop loop;
@@ -184,11 +190,11 @@ public final class DataPlane implements AutoCloseable {
     this.readTotals = new FollowerReadTotals(replicas);
     this.views =
         new PinnedViews(options.views(), nanoTime, new SplittableRandom(nanoTime.getAsLong()));
-    this.background =
-        new BackgroundCalls(
+    this.holds = new WriteHolds(work, this::dispatch);
+ this.background = new BackgroundCalls(
             foreground, inFlight, channels.threads().loops(), nanoTime, this::begin);
     RequestPath.Branches branches =
-        branches(options, locator, work, locks, inner, channels.threads().loops());
+        branches(options, locator, work, locks, inner, channels.threads());
     this.path = new RequestPath(nodeId, maps, leaders, nanoTime, counters, branches, background);
     this.mapWriter = new MapWriter(meta, maps, loop.lane());
     this.services =
@@ -202,19 +208,21 @@ public final class DataPlane implements AutoCloseable {
       ShardLocator locator,
       CallWork work,
       LockWaits locks,
-      TransactionCalls inner,
-      Executor loops) {
+      TransactionCalls inner, EventLoops threads) {
     Limits limits = options.limits();
     WriteProposer plain = new WriteProposer(locator, forwarder, work, locks, loads.hotKeys());
     WritePath writes = new WritePath(replicas, forwarder, work, loads, plain);
     WriteProposer step =
         new StepProposer(locator, forwarder, work, locks, loads.hotKeys(), transactions.budget());
     WritePath steps = new WritePath(replicas, forwarder, work, loads, step);
-    return new RequestPath.Branches(
-        new GetPath(limits, locator, reads, work, warmer.recent(), loops),
+    PinCalls pinCalls = new PinCalls(this::dispatch, locator::map, threads, loop);
+ ViewPath wide = new ViewPath(views, pinCalls, forwarder, work);
+ return new RequestPath.Branches(
+        new GetPath(limits, locator, reads, work, warmer.recent(), threads.loops()),
         new ScanPath(
-            limits, locator, reads, work, new ScanPages(options, nanoTime), views, forwarder),
-        new TransactionPath(limits, locator, writes, steps, work, transactions, inner));
+            limits, reads, work, new ScanPages(options, nanoTime), views, wide, forwarder),
+        new TransactionPath(limits, locator, writes, steps, work, transactions, inner),
+ new PinnedGets(limits, views, wide, forwarder, work), wide, new PinPath(reads, work, locks, views, holds, forwarder), holds);
   }
 
   private MapBootstrap bootstrap(
@@ -309,6 +317,7 @@ public final class DataPlane implements AutoCloseable {
           inFlight.expire(nanoTime.getAsLong());
           forwarder.tick();
           views.tick();
+ holds.tick();
           background.foreground().tick(nanoTime.getAsLong());
           overload().tick(nanoTime.getAsLong());
         };
@@ -371,7 +380,7 @@ public final class DataPlane implements AutoCloseable {
     return lockQueue;
   }
 
-  /** Views that are pinned for scans. */
+  /** Views that are kept for snapshot scans and functions. */
   public ViewFigures views() {
     return views.figures();
   }

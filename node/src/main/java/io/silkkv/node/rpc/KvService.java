@@ -1,4 +1,8 @@
 package io.silkkv.node.rpc;
+import io.silkkv.v1.ReleaseViewResponse;
+import io.silkkv.v1.ReleaseViewRequest;
+import io.silkkv.v1.OpenViewResponse;
+import io.silkkv.v1.OpenViewRequest;
 
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -76,6 +80,16 @@ final class KvService extends KvGrpc.KvImplBase {
   @Override
   public void snapshotGet(BatchGetRequest request, StreamObserver<BatchGetResponse> out) {
     unary(StreamCall.newBuilder().setSnapshotGet(request).build(), out, StreamReply::getBatchGet);
+  }
+
+  @Override
+  public void openView(OpenViewRequest request, StreamObserver<OpenViewResponse> out) {
+    unary(StreamCall.newBuilder().setOpenView(request).build(), out, StreamReply::getOpenView);
+  }
+
+  @Override
+  public void releaseView(ReleaseViewRequest request, StreamObserver<ReleaseViewResponse> out) {
+    unary(StreamCall.newBuilder().setReleaseView(request).build(), out, StreamReply::getReleaseView);
   }
 
   @Override

@@ -1,4 +1,9 @@
 package io.silkkv.node.rpc;
+import io.silkkv.node.rpc.call.StreamCalls;
+import io.silkkv.node.rpc.view.WriteHolds;
+import io.silkkv.node.rpc.view.ViewPath;
+import io.silkkv.node.rpc.read.PinPath;
+import io.silkkv.node.rpc.read.PinnedGets;
 
 import io.silkkv.node.admission.Admission.Load;
 import io.silkkv.node.admission.Overload;
@@ -37,7 +42,7 @@ final class RequestPath {
   private volatile boolean shuttingDown;
 
   /** Where the kinds of calls go. */
-  record Branches(GetPath gets, ScanPath scans, TransactionPath transactions) {}
+  record Branches(GetPath gets, ScanPath scans, TransactionPath transactions, PinnedGets pinnedGets, ViewPath views, PinPath pins, WriteHolds holds) {}
 
   RequestPath(
       String nodeId,
@@ -75,7 +80,7 @@ final class RequestPath {
     waits.arrived(call, now);
     if (shuttingDown) {
       call.fail(
-          call.call().getScan().getView().getNodeId().equals(nodeId)
+          !call.call().hasOpenView() && StreamCalls.view(call.call()).getNodeId().equals(nodeId)
               ? Failures.viewLost(nodeId)
               : Failures.shuttingDown(nodeId));
     } else if (!maps.usable()) {
@@ -132,15 +137,25 @@ final class RequestPath {
   }
 
   private void serve(PendingCall call) {
+ if (!branches.holds().lets(call)) {
+ return;
+ }
     switch (call.call().getCallCase()) {
       case GET -> branches.gets().get(call);
-      case BATCH_GET -> branches.gets().batchGet(call);
+      case BATCH_GET -> {
+        if (call.call().getBatchGet().hasView()) {
+          branches.pinnedGets().batchGet(call);
+        } else {
+          branches.gets().batchGet(call);
+        }
+      }
       case WRITE, COMMIT -> branches.transactions().write(call);
       case SCAN -> branches.scans().page(call);
       case RELEASE_VIEW -> branches.scans().release(call);
-      case READ_INDEX -> branches.gets().readIndex(call);
-
-      case SNAPSHOT_GET -> branches.transactions().snapshotGet(call);
+      case OPEN_VIEW -> branches.views().open(call);
+case PIN -> branches.pins().step(call);
+case READ_INDEX -> branches.gets().readIndex(call);
+case SNAPSHOT_GET -> branches.transactions().snapshotGet(call);
       case PART -> branches.transactions().part(call);
       case CALL_NOT_SET ->
           call.fail(

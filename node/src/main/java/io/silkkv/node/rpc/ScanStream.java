@@ -1,4 +1,5 @@
 package io.silkkv.node.rpc;
+import io.silkkv.node.rpc.view.ViewPath;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -38,6 +39,11 @@ final class ScanStream {
   private final PageTimes times;
   private final ServerCallStreamObserver<ScanPage> out;
   private final int requestBytes;
+
+ /** Whether the view is that of its caller, and outlives the scan. */
+ private final boolean borrowsView;
+
+
   private final ReplyMemory replies;
   private final CallCounters counters;
   private final CallGuard guard;
@@ -68,6 +74,7 @@ final class ScanStream {
     this.counters = counters;
     this.out = out;
     this.next = request;
+ this.borrowsView = request.hasView();
     this.requestBytes = request.getSerializedSize();
   }
 
@@ -129,7 +136,7 @@ final class ScanStream {
     }
     ScanRequest rest = rest(request, page);
     synchronized (this) {
-      view = page.hasView() ? page.getView() : null;
+      view = page.hasView() && !borrowsView ? page.getView() : null;
       if (!out.isCancelled()) {
         next = rest;
       }
@@ -143,19 +150,11 @@ final class ScanStream {
 
   /** The request for what follows a page. The shard that the caller named was the first one. */
   private static ScanRequest rest(ScanRequest request, ScanPage page) {
-    ScanRequest.Builder rest = request.toBuilder();
+    ScanRequest.Builder rest = ViewPath.rest(request, page);
     rest.getHeaderBuilder().clearShardId().clearEpoch();
     rest.clearView();
     if (page.hasView()) {
       rest.setView(page.getView());
-    }
-    if (request.getReverse()) {
-      rest.setEnd(page.getResumeKey());
-    } else {
-      rest.setStart(page.getResumeKey());
-    }
-    if (request.getLimit() != 0) {
-      rest.setLimit(request.getLimit() - page.getEntriesCount() - page.getCount());
     }
     return rest.build();
   }

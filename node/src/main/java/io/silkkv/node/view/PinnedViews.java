@@ -1,9 +1,6 @@
 package io.silkkv.node.view;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.engine.api.ReadView;
-import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.router.Shard;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,8 +13,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The views of a node that outlive a call. Each has a lease, which every page renews; when it ends,
- * or when too much was written since a view was pinned, the view is closed, and the scan that comes
+ * The views of a node that outlive a call. Each has a lease, which every read renews; when it ends,
+ * or when too much was written since a view was pinned, the view is closed, and the call that comes
  * back for it is told so.
  *
  * <p>An engine's view holds back neither memory nor files, only the versions of keys that were
@@ -31,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The lock is a leaf: views are opened and closed outside of it.
  */
 public final class PinnedViews implements AutoCloseable {
+  /** So many pins may be parts for each view that is allowed. */
+  private static final int PARTS_PER_VIEW = 64;
+
   private final ViewOptions options;
   private final LongSupplier nanoTime;
   private final RandomGenerator ids;
@@ -41,64 +41,11 @@ public final class PinnedViews implements AutoCloseable {
 
   /** By id, in the order in which they were pinned. */
   @GuardedBy("this")
-  private final Map<Long, Pinned> views = new LinkedHashMap<>();
+  private final Map<Long, Leased> views = new LinkedHashMap<>();
 
-  /** A view and who may read it. Fields that change are guarded by the lock of the owner. */
-  public static final class Pinned {
-    private final long id;
-    private final Replica replica;
-    private final Shard shard;
-    private final ReadView view;
-    private final @Nullable Object owner;
-    private final String user;
-    private final long loggedBefore;
-    private long expiresAt;
-
-    /** Pages that are being read from it. */
-    private int readers = 1;
-
-    /** To be closed when the last of them ends. */
-    private boolean ended;
-
-    private Pinned(
-        long id,
-        Replica replica,
-        Shard shard,
-        ReadView view,
-        @Nullable Object owner,
-        String user,
-        long loggedBefore) {
-      this.id = id;
-      this.replica = replica;
-      this.shard = shard;
-      this.view = view;
-      this.owner = owner;
-      this.user = user;
-      this.loggedBefore = loggedBefore;
-    }
-
-    /** Names it in the calls that come back for it; never 0. */
-    public long id() {
-      return id;
-    }
-
-    public ReadView view() {
-      return view;
-    }
-
-    /** The shard as it was when the view was pinned: what the view shows. */
-    public Shard shard() {
-      return shard;
-    }
-
-    public Replica replica() {
-      return replica;
-    }
-
-    private long heldBytes() {
-      return Math.max(0, replica.loggedBytes() - loggedBefore);
-    }
-  }
+  /** Those of them that are parts. */
+  @GuardedBy("this")
+  private int parts;
 
   /**
    * @param ids for names of views that a restarted node does not give again
@@ -115,32 +62,61 @@ public final class PinnedViews implements AutoCloseable {
   }
 
   /**
-   * Pins the present state of a replica. The caller reads from it until {@link #giveBack} or {@link
-   * #end}.
+   * Gives a new view its id. The caller uses it until {@link #giveBack} or {@link #end}.
    *
    * @param owner the connection whose end also ends the view; null for none
    * @param user who alone may use it; empty for an anonymous caller
-   * @return null when too many are open
+   * @return false, and the view is closed, when too many are open
    */
-  public @Nullable Pinned pin(Replica replica, Shard shard, @Nullable Object owner, String user) {
-    // Counted before the view opens: what is written in between is counted, too.
-    long logged = replica.loggedBytes();
-    ReadView view = replica.engine().view();
+  public boolean keep(Leased view, @Nullable Object owner, String user) {
     synchronized (this) {
-      if (views.size() < options.maxViews()) {
-        long id = ids.nextLong();
-        while (id == 0 || views.containsKey(id)) {
-          id = ids.nextLong();
-        }
-        Pinned made = new Pinned(id, replica, shard, view, owner, user, logged);
-        views.put(id, made);
+      boolean part = isPart(view);
+      if (part
+          ? parts < (long) PARTS_PER_VIEW * options.maxViews()
+          : views.size() - parts < options.maxViews()) {
+        view.owner = owner;
+        view.user = user;
+        parts += part ? 1 : 0;
+        name(view);
         pinned.increment();
-        return made;
+        return true;
       }
     }
     view.close();
     refused.increment();
-    return null;
+    return false;
+  }
+
+  /** Gives a view that is taken another id, and returns that. */
+  public synchronized long rename(Leased view) {
+    if (!view.ended) {
+      views.remove(view.id);
+      name(view);
+    }
+    return view.id;
+  }
+
+  @GuardedBy("this")
+  private void name(Leased view) {
+    long id = ids.nextLong();
+    while (id == 0 || views.containsKey(id)) {
+      id = ids.nextLong();
+    }
+    view.id = id;
+    views.put(id, view);
+  }
+
+  private static boolean isPart(Leased view) {
+    return view instanceof Pinned pin && pin.isPart();
+  }
+
+  @GuardedBy("this")
+  private void remove(Leased view) {
+    if (!view.ended) {
+      view.ended = true;
+      views.remove(view.id);
+      parts -= isPart(view) ? 1 : 0;
+    }
   }
 
   /**
@@ -148,8 +124,8 @@ public final class PinnedViews implements AutoCloseable {
    *
    * @return null when it has ended
    */
-  public synchronized @Nullable Pinned take(long id) {
-    Pinned found = views.get(id);
+  public synchronized @Nullable Leased take(long id) {
+    Leased found = views.get(id);
     if (found == null || isOverdue(found, nanoTime.getAsLong())) {
       return null;
     }
@@ -159,38 +135,45 @@ public final class PinnedViews implements AutoCloseable {
 
   /** Whether the view is here and another user pinned it. */
   public synchronized boolean belongsToAnother(long id, String user) {
-    Pinned found = views.get(id);
+    Leased found = views.get(id);
     return found != null && !found.user.equals(user);
   }
 
   /** A page is read; the view stays for the next one. */
-  public void giveBack(Pinned pin) {
+  public void giveBack(Leased pin) {
     leave(pin, false);
   }
 
   /** A page is read, and it is the last one. */
-  public void end(Pinned pin) {
+  public void end(Leased pin) {
     leave(pin, true);
   }
 
-  private void leave(Pinned pin, boolean last) {
+  private void leave(Leased pin, boolean last) {
     synchronized (this) {
       pin.readers--;
       pin.expiresAt = nanoTime.getAsLong() + options.lease().toNanos();
       if (last) {
-        pin.ended = true;
-        views.remove(pin.id);
-      }
+        remove(pin);
+ }
       if (pin.readers > 0 || !pin.ended) {
         return;
       }
     }
-    pin.view.close();
-  }
+    pin.close();
+ }
 
   /** Nobody will come back for this view; fine when it has ended. */
   public void release(long id) {
-    endThose(pin -> pin.id == id);
+    Leased found;
+    synchronized (this) {
+      found = views.get(id);
+      if (found == null) {
+        return;
+      }
+      found.readers++;
+    }
+    end(found);
   }
 
   /** The connection is gone. */
@@ -206,18 +189,21 @@ public final class PinnedViews implements AutoCloseable {
       Pinned victim = oldest;
       bytesEnded.add(endThose(pin -> pin == victim));
     }
-    for (Pinned pin : all()) {
-      if (!pin.replica.leads() && !pin.replica.engine().acceptsRangeDeletes()) {
+    for (Leased view : all()) {
+      if (view instanceof Pinned pin
+          && !pin.replica().leads()
+          && !pin.replica().engine().acceptsRangeDeletes()) {
         bytesEnded.add(endThose(each -> each == pin));
       }
+      view.tick(now);
     }
   }
 
-  private synchronized List<Pinned> all() {
+  private synchronized List<Leased> all() {
     return List.copyOf(views.values());
   }
 
-  private static boolean isOverdue(Pinned pin, long now) {
+  private static boolean isOverdue(Leased pin, long now) {
     return pin.readers == 0 && now - pin.expiresAt >= 0;
   }
 
@@ -237,28 +223,29 @@ public final class PinnedViews implements AutoCloseable {
   @GuardedBy("this")
   private Map<Long, Pinned> oldestOfEachShard() {
     Map<Long, Pinned> oldest = new HashMap<>();
-    for (Pinned pin : views.values()) {
-      oldest.putIfAbsent(pin.shard.shardId(), pin);
-    }
+    for (Leased view : views.values()) {
+ if (view instanceof Pinned pin) {
+ oldest.putIfAbsent(pin.shard().shardId(), pin);
+ }
+ }
     return oldest;
   }
 
-  private int endThose(Predicate<Pinned> which) {
-    List<ReadView> closing = new ArrayList<>();
+  private int endThose(Predicate<Leased> which) {
+ List<Leased> closing = new ArrayList<>();
     int count = 0;
     synchronized (this) {
-      for (Pinned pin : List.copyOf(views.values())) {
+      for (Leased pin : List.copyOf(views.values())) {
         if (which.test(pin)) {
-          views.remove(pin.id);
-          pin.ended = true;
+          remove(pin);
           count++;
           if (pin.readers == 0) {
-            closing.add(pin.view);
+            closing.add(pin);
           }
         }
       }
     }
-    closing.forEach(ReadView::close);
+    closing.forEach(Leased::close);
     return count;
   }
 

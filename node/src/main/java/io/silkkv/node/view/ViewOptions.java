@@ -6,7 +6,7 @@ import java.time.Duration;
  * Bounds of pinned views.
  *
  * @param lease how long a view stays without being read
- * @param maxViews most views of the node; one more is OVERLOADED
+ * @param maxViews most views and snapshot scans of the node; one more is OVERLOADED
  * @param heldBytes most log bytes that shards with views may take in since their oldest one was
  *     pinned, all together; beyond it the oldest views end
  */

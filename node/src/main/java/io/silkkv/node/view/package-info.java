@@ -1,6 +1,5 @@
 /**
- * States of shards that stay readable while a scan goes through them page by page. {@code node.rpc}
- * pins one with a scan's first page and comes back to it with each further one.
+ * What a node keeps between the calls of a snapshot scan or a view, and for how long.
  */
 @NullMarked
 package io.silkkv.node.view;

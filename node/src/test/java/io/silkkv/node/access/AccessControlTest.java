@@ -91,7 +91,7 @@ class AccessControlTest {
       node silkkv.v1.Founders/ Meet
       nobody grpc.health.v1.Health/ Check Watch
       nobody grpc.reflection.v1.ServerReflection/ ServerReflectionInfo
-      ann silkkv.v1.Kv/ Get BatchGet Write Commit SnapshotGet Scan Stream
+      ann silkkv.v1.Kv/ Get BatchGet Write Commit SnapshotGet Scan Stream OpenView ReleaseView
       ann silkkv.v1.Watch/ Stream
       node silkkv.v1.History/ Keep Read
       ann silkkv.v1.Admin/ GetShardMap
@@ -401,7 +401,7 @@ class AccessControlTest {
       case SCAN -> kv.scan(call.getScan()).next();
       case COMMIT -> kv.commit(call.getCommit());
       case SNAPSHOT_GET -> kv.snapshotGet(call.getSnapshotGet());
-      case READ_INDEX, RELEASE_VIEW, PART, CALL_NOT_SET -> streamed(caller, 0, call);
+      case READ_INDEX, OPEN_VIEW, PIN, RELEASE_VIEW, PART, CALL_NOT_SET -> streamed(caller, 0, call);
     };
   }
 

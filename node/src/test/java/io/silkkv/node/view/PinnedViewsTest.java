@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.node.shard.FakeShard;
-import io.silkkv.node.view.PinnedViews.Pinned;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
@@ -33,7 +32,12 @@ class PinnedViewsTest {
       new PinnedViews(new ViewOptions(LEASE, 3, 1_000), () -> now, new SplittableRandom(7));
 
   private Pinned pin() {
-    return views.pin(replica, shard, null, "");
+    return pin(replica, shard, null);
+  }
+
+  private Pinned pin(Replica of, Shard range, Object owner) {
+    Pinned pin = new Pinned(of, range, null);
+    return views.keep(pin, owner, "") ? pin : null;
   }
 
   private long kept() {
@@ -53,7 +57,7 @@ class PinnedViewsTest {
     long id = kept();
     fake.engine.put("a", "2");
 
-    Pinned again = views.take(id);
+    Pinned again = (Pinned) views.take(id);
     assertThat(again.view().get(Slice.utf8("a")).value().toUtf8()).isEqualTo("1");
     views.end(again);
 
@@ -83,8 +87,8 @@ class PinnedViewsTest {
   @Test
   void aViewThatEndsWhileItIsReadIsClosedWithItsLastReader() {
     long id = kept();
-    Pinned first = views.take(id);
-    Pinned second = views.take(id);
+    Pinned first = (Pinned) views.take(id);
+    Pinned second = (Pinned) views.take(id);
     views.release(id);
     assertThat(views.take(id)).isNull();
     views.giveBack(first);
@@ -129,7 +133,7 @@ class PinnedViewsTest {
     long oldest = kept();
     fake.loggedBytes = 400;
     long younger = kept();
-    Pinned elsewhere = views.pin(other.on("n1"), map.meta(), null, "");
+    Pinned elsewhere = pin(other.on("n1"), map.meta(), null);
     views.giveBack(elsewhere);
     other.loggedBytes = 300;
     fake.loggedBytes = 700;
@@ -150,7 +154,7 @@ class PinnedViewsTest {
   @Test
   void theEndOfAConnectionEndsItsViewsOnly() {
     Object connection = new Object();
-    Pinned mine = views.pin(replica, shard, connection, "");
+    Pinned mine = pin(replica, shard, connection);
     views.giveBack(mine);
     long theirs = kept();
 

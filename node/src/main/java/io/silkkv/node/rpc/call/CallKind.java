@@ -22,7 +22,7 @@ public enum CallKind {
       case WRITE, COMMIT, PART -> SHORT_WRITE;
       case BATCH_GET, SNAPSHOT_GET -> BATCH_READ;
       case SCAN -> DISK_READ;
-      case GET, READ_INDEX, RELEASE_VIEW, CALL_NOT_SET -> SHORT_READ;
+      case GET, READ_INDEX, OPEN_VIEW, PIN, RELEASE_VIEW, CALL_NOT_SET -> SHORT_READ;
     };
   }
 

@@ -151,15 +151,26 @@ public final class Failures {
   public static ErrorDetail viewExpired(long leaseMillis) {
     return KvErrors.refused(
         Reason.VIEW_EXPIRED,
-        "the state that the scan reads is gone: it was not read for its lease of "
+        "the state that the call reads is gone: it was not read for its lease of "
             + leaseMillis
-            + " ms, too much was written meanwhile, or its replica was replaced; scan again");
+            + " ms, too much was written meanwhile, or its replica was replaced; begin again");
+  }
+
+  public static ErrorDetail viewOutdated() {
+    return KvErrors.refused(
+        Reason.VIEW_EXPIRED,
+        "the view cannot show this read at the same moment as its earlier ones; begin again");
+  }
+
+  public static ErrorDetail tooManyViews() {
+    return overloaded(
+        "this node keeps as many views and snapshot scans as it may (views.max); retry later");
   }
 
   public static ErrorDetail viewLost(String nodeId) {
     return KvErrors.refused(
         Reason.VIEW_EXPIRED,
-        "the state that the scan reads is gone: node " + nodeId + " is shutting down; scan again");
+        "the state that the call reads is gone: node " + nodeId + " is shutting down; begin again");
   }
 
   public static ErrorDetail shardNotHere(long shardId) {

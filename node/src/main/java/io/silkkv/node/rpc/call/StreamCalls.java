@@ -1,4 +1,5 @@
 package io.silkkv.node.rpc.call;
+import io.silkkv.v1.PinnedView;
 
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
@@ -19,6 +20,8 @@ public final class StreamCalls {
       case COMMIT -> call.getCommit().getHeader();
       case SNAPSHOT_GET -> call.getSnapshotGet().getHeader();
       case PART -> call.getPart().getHeader();
+case OPEN_VIEW -> call.getOpenView().getHeader();
+case PIN -> call.getPin().getHeader();
       case CALL_NOT_SET -> RequestHeader.getDefaultInstance();
     };
   }
@@ -38,9 +41,22 @@ public final class StreamCalls {
       case SNAPSHOT_GET ->
           message.setSnapshotGet(call.getSnapshotGet().toBuilder().setHeader(header));
       case PART -> message.setPart(call.getPart().toBuilder().setHeader(header));
-      case CALL_NOT_SET -> {}
+      case OPEN_VIEW -> message.setOpenView(call.getOpenView().toBuilder().setHeader(header));
+case PIN -> message.setPin(call.getPin().toBuilder().setHeader(header));
+case CALL_NOT_SET -> {}
     }
     return message;
+  }
+
+  /** The view that a call names; its id is 0 if there is none. */
+  public static PinnedView view(StreamCall call) {
+    return switch (call.getCallCase()) {
+      case SCAN -> call.getScan().getView();
+      case BATCH_GET -> call.getBatchGet().getView();
+      case OPEN_VIEW -> call.getOpenView().getPrevious();
+      case RELEASE_VIEW -> call.getReleaseView().getView();
+      default -> PinnedView.getDefaultInstance();
+    };
   }
 
   static boolean isWrite(StreamCall call) {

@@ -123,6 +123,31 @@ public final class ReadSites {
         call, shard, site -> locks.readPage(call, shard, site, part -> read.accept(site, part)));
   }
 
+  /** A hint: the read decides. */
+  boolean leadsHere(Shard shard) {
+    Replica replica = replicas.replica(shard.shardId());
+    return replica != null && replica.leads();
+  }
+
+  /** Runs {@code read} once this very replica is known to lead its shard, or fails the call. */
+  void whenConfirmed(PendingCall call, Replica replica, Runnable read) {
+    if (needsNoBarrier(replica)) {
+      work.run(call, replica.shardId(), read);
+    } else if (work.admit(call)) {
+      var unused =
+          replica
+              .readBarrier(threads.current())
+              .whenComplete(
+                  (ok, failure) -> {
+                    if (failure == null) {
+                      work.run(call, replica.shardId(), read);
+                    } else {
+                      call.fail(Failures.moved(replica.shardId()));
+                    }
+                  });
+    }
+  }
+
   /** Keeps a follower's proof of freshness recent, whether anybody reads there or not. */
   public void proveCurrent(Replica replica) {
     Shard shard = locator.map().byId(replica.shardId());
@@ -226,6 +251,8 @@ public final class ReadSites {
       loads.read(shard, what.getBatchGet().getKeys(0));
     } else if (what.hasScan()) {
       loads.read(shard, what.getScan().getStart());
+    } else if (what.getPin().getTake().getNeededCount() > 0) {
+      loads.read(shard, what.getPin().getTake().getNeeded(0).getStart());
     }
     read.accept(site);
   }

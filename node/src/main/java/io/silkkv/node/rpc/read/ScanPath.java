@@ -1,4 +1,7 @@
 package io.silkkv.node.rpc.read;
+import io.silkkv.node.rpc.view.Ranges;
+import io.silkkv.node.rpc.view.ViewPath;
+import io.silkkv.node.view.Leased;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.EngineClosedException;
@@ -11,7 +14,7 @@ import io.silkkv.node.rpc.route.Forwarder;
 import io.silkkv.node.rpc.route.ShardLocator;
 import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.view.PinnedViews;
-import io.silkkv.node.view.PinnedViews.Pinned;
+import io.silkkv.node.view.Pinned;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KeyOrder;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers one page of a scan. A page never crosses a shard's edge; it is read by the workers for
  * DISK_READ, in stretches between which it waits for its next turn, from a view that lives no
- * longer than the page, or from one that stays pinned for the pages that follow. Thread-safe.
+ * longer than the page, or from one that stays pinned for the pages that follow. A snapshot scan for which one pin will not do goes to {@link ViewPath}. Thread-safe.
  */
 public final class ScanPath {
   private static final int PAUSED_PER_WORKER = 4;
@@ -42,6 +45,7 @@ public final class ScanPath {
   private final CallWork work;
   private final ScanPages pages;
   private final PinnedViews views;
+ private final ViewPath wide;
   private final Forwarder forwarder;
 
   /**
@@ -52,14 +56,11 @@ public final class ScanPath {
 
   public ScanPath(
       Limits limits,
-      ShardLocator locator,
-      ReadSites reads,
-      CallWork work,
-      ScanPages pages,
-      PinnedViews views,
+      ReadSites reads, CallWork work, ScanPages pages, PinnedViews views, ViewPath wide,
       Forwarder forwarder) {
     this.limits = limits;
-    this.locator = locator;
+    this.locator = work.locator();
+ this.wide = wide;
     this.reads = reads;
     this.work = work;
     this.pages = pages;
@@ -95,8 +96,8 @@ public final class ScanPath {
       return;
     }
     if (request.getPin() && request.getLimit() == 0) {
-      pinWhenFree(call, shard);
-    } else {
+      pinAll(call, shard);
+ } else {
       reads.whenPageReadable(
           call, shard, (site, free) -> submit(call, firstPage(call, site, shard, free)));
     }
@@ -109,13 +110,35 @@ public final class ScanPath {
     if (!call.call().getScan().getPin()) {
       return new PassingPage(call, site, free);
     }
-    return free.equals(shard)
-        ? new PinningPage(call, site, shard)
+    return free.equals(shard) && isWithin(call, shard) ? new PinningPage(call, site, shard)
         : new OnlyPage(call, site, shard, free);
   }
 
-  private void pinWhenFree(PendingCall call, Shard shard) {
-    reads.whenReadable(call, shard, site -> submit(call, new PinningPage(call, site, shard)));
+  /** Begins a snapshot scan that may need all of its range. */
+  private void pinAll(PendingCall call, Shard first) {
+    if (isWithin(call, first)) {
+      reads.whenReadable(call, first, site -> submit(call, new PinningPage(call, site, first)));
+    } else {
+      wide.beginScan(call);
+    }
+  }
+
+  private static boolean isWithin(PendingCall call, Shard shard) {
+    return Ranges.of(shard).encloses(Ranges.of(call.call().getScan()));
+  }
+
+  /**
+   * Whether a state that was pinned just now has all commits that are acknowledged. One that has
+   * locked its keys since the scan began to wait may be missing, beside a write that followed it.
+   */
+  private boolean lacksNoCommit(PendingCall call, ReadSite site, Shard shard, ReadView view) {
+    if (site.maxAge() != null || !FeatureLevel.isCurrent(locator.map())) {
+      return true;
+    }
+    Replica replica = site.replica();
+    var range = Ranges.of(shard).intersection(Ranges.of(call.call().getScan()));
+    return PinPath.locksOn(replica, Ranges.setOf(range)).isEmpty()
+        && replica.engine().applied().sequence() == view.sequence();
   }
 
   private void submit(PendingCall call, Page page) {
@@ -130,16 +153,11 @@ public final class ScanPath {
       forwarder.forwardTo(call, named.getNodeId());
       return;
     }
-    Pinned pin = views.take(named.getId());
+    Leased taken = views.take(named.getId());
     if (isEmpty(request)) {
       // This is how a slow reader renews the lease.
-      if (pin != null) {
-        views.giveBack(pin);
-      }
-      answerEmpty(call);
-    } else if (pin == null) {
-      call.fail(Failures.viewExpired(views.leaseMillis()));
-    } else if (isOutside(request, pin.shard())) {
+      if (taken != null) { views.giveBack(taken); } answerEmpty(call);
+    } else if (taken == null) { call.fail(Failures.viewExpired(views.leaseMillis())); } else if (!(taken instanceof Pinned pin)) { wide.read(call, taken); } else if (isOutside(request, pin.shard())) {
       views.giveBack(pin);
       call.fail(
           Failures.badField(
@@ -169,7 +187,7 @@ public final class ScanPath {
         || !KeyOrder.isBefore(request.getStart(), shard.end());
   }
 
-  /** Gives up a view whose scan stops early. */
+  /** Gives up a view that is no longer read. */
   public void release(PendingCall call) {
     PinnedView named = call.call().getReleaseView().getView();
     if (!forwarder.isHere(named.getNodeId())) {
@@ -212,9 +230,25 @@ public final class ScanPath {
     return read;
   }
 
-  private static @Nullable PageRead refuse(PageRead read) {
-    read.close();
-    return null;
+  /** The read of a first page; null if it is closed, and the call goes another way. */
+  private @Nullable PageRead checked(
+      PendingCall call, ReadSite site, Shard shard, ReadView view, PageRead read) {
+    boolean whole = false;
+    try {
+      whole = !call.call().getScan().getPin() || lacksNoCommit(call, site, shard, view);
+    } finally {
+      if (!whole) {
+        read.close();
+      }
+    }
+    if (!whole) {
+      wide.beginScan(call);
+      return null;
+    } else if (!mayShow(call, site, shard)) {
+      read.close();
+      return null;
+    }
+    return read;
   }
 
   /** A page on its way through the queue, turn by turn. */
@@ -297,7 +331,7 @@ public final class ScanPath {
       ReadView view = site.replica().engine().view();
       PageRead read =
           open(call, site.replica(), shard, view, view::close, end -> site.millisLeft(call, end));
-      return mayShow(call, site, shard) ? read : refuse(read);
+      return checked(call, site, shard, view, read);
     }
 
     @Override
@@ -308,9 +342,8 @@ public final class ScanPath {
   }
 
   /**
-   * The page of a snapshot scan that has a locked key ahead. It counts only if it reaches the
-   * scan's limit: a view that is pinned now might lack an acknowledged commit.
-   */
+   * The page of a snapshot scan that has a locked key or another shard ahead. It counts only if it reaches the scan's limit, and saves the scan its pins then.
+*/
   private final class OnlyPage extends PassingPage {
     private final Shard whole;
 
@@ -323,7 +356,7 @@ public final class ScanPath {
     void answer(ScanPage page) {
       if (page.getMore()) {
         close();
-        pinWhenFree(call, whole);
+        pinAll(call, whole);
       } else {
         super.answer(page);
       }
@@ -363,8 +396,8 @@ public final class ScanPath {
     @Override
     final void answer(ScanPage page) {
       Pinned taken = pin;
-      if (taken == null || !page.getMore() || leaves(page, taken.shard())) {
-        keep = false;
+      if (taken == null || taken.isPart() || !page.getMore() || leaves(page, taken.shard())) {
+ keep = taken != null && taken.isPart();
         close();
         call.answer(StreamReply.newBuilder().setScan(page));
         return;
@@ -409,15 +442,13 @@ public final class ScanPath {
 
     @Override
     @Nullable PageRead begin() {
-      Pinned pin = views.pin(site.replica(), shard, call.owner(), call.header().getUser());
-      if (pin == null) {
-        call.fail(
-            Failures.overloaded(
-                "this node has as many pinned views as it may have; scan later, or without one"));
+      Pinned pin = new Pinned(site.replica(), shard, null);
+      if (!views.keep(pin, call.owner(), call.header().getUser())) {
+        call.fail(Failures.tooManyViews());
         return null;
       }
       PageRead read = begin(pin, expiresAt -> site.millisLeft(call, expiresAt));
-      return mayShow(call, site, shard) ? read : refuse(read);
+      return checked(call, site, shard, pin.view(), read);
     }
   }
 
@@ -440,8 +471,7 @@ public final class ScanPath {
     @Override
     PageRead begin() {
       begun = true;
-      // No key expires within a snapshot.
-      return begin(taken, taken.replica()::millisLeft);
+      return begin(taken, PinnedGets.millisLeft(call, taken));
     }
 
     @Override

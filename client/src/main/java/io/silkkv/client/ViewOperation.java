@@ -1,0 +1,78 @@
+package io.silkkv.client;
+
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.PinnedView;
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
+
+/**
+ * A batch get or a page from a {@link KvView}. It does not wait for the view's node to come back,
+ * since the function can run again at another.
+ */
+final class ViewOperation<T> extends Operation<T> {
+  private final Operation<T> read;
+  private final PinnedView view;
+
+  /**
+   * @param read only makes the request and reads the reply, and is never started
+   */
+  ViewOperation(Operation<T> read, PinnedView view) {
+    super(read.deadlineNanos(), read.weight());
+    this.read = read;
+    this.view = view;
+  }
+
+  /** For what a node of the release before does not know. */
+  static KvException needsUpgrade(String what) {
+    return new KvException.InvalidRequest(
+        ErrorReason.UNSUPPORTED,
+        what + " needs all nodes to run this release: finish the rolling upgrade first",
+        "",
+        false);
+  }
+
+  @Override
+  Shard target(ShardMap map) {
+    return read.target(map);
+  }
+
+  @Override
+  boolean namesShard() {
+    return false;
+  }
+
+  @Override
+  String wantedNode() {
+    return view.getNodeId();
+  }
+
+  @Override
+  void fill(StreamCall.Builder call, RequestHeader header) {
+    read.fill(call, header);
+    if (call.hasBatchGet()) {
+      call.getBatchGetBuilder().setView(view);
+    }
+  }
+
+  @Override
+  boolean accepts(StreamReply reply) {
+    return read.accepts(reply);
+  }
+
+  @Override
+  T decode(StreamReply reply) {
+    return read.decode(reply);
+  }
+
+  @Override
+  String name() {
+    return read.name();
+  }
+
+  @Override
+  String what() {
+    return read.what() + " in a view";
+  }
+}

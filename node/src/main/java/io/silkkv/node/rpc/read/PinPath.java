@@ -1,0 +1,229 @@
+package io.silkkv.node.rpc.read;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import io.silkkv.engine.api.ReadView;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.node.rpc.call.Bytes;
+import io.silkkv.node.rpc.call.Failures;
+import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.route.Forwarder;
+import io.silkkv.node.rpc.wait.CallWork;
+import io.silkkv.node.rpc.wait.LockWaits;
+import io.silkkv.node.rpc.view.Ranges;
+import io.silkkv.node.rpc.view.WriteHolds;
+import io.silkkv.node.view.Leased;
+import io.silkkv.node.view.Pinned;
+import io.silkkv.node.view.PinnedViews;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.raftsm.transaction.Access;
+import io.silkkv.raftsm.transaction.Locks.Held;
+import io.silkkv.raftsm.transaction.RecentChanges;
+import io.silkkv.router.KeyOrder;
+import io.silkkv.router.Limits;
+import io.silkkv.router.Shard;
+import io.silkkv.v1.KeyRange;
+import io.silkkv.v1.PinRequest;
+import io.silkkv.v1.PinResponse;
+import io.silkkv.v1.PinnedView;
+import io.silkkv.v1.StreamReply;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leader's side of a view that some node coordinates: it pins its shard, and tells which keys may
+ * no longer be as the pin shows them. Thread-safe; nothing here reads a file.
+ */
+public record PinPath(
+    ReadSites reads,
+    CallWork work,
+    LockWaits locks,
+    PinnedViews views,
+    WriteHolds holds,
+    Forwarder forwarder) {
+  /** More locks than this are not named one by one. */
+  private static final int MOST_LOCKS = 256;
+
+  public void step(PendingCall call) {
+    PinRequest request = call.call().getPin();
+    switch (request.getStepCase()) {
+      case TAKE -> take(call, request.getTake());
+      case LOOK -> {
+        if (isFor(call, request.getLook().getNodeId())) {
+          look(call, request.getLook());
+        }
+      }
+      case FREE -> {
+        if (isFor(call, request.getFree().getNodeId())) {
+          holds.free(request.getFree().getId());
+          answer(call, PinResponse.newBuilder());
+        }
+      }
+      case STEP_NOT_SET -> call.fail(Failures.badField("step", "set take, look or free"));
+    }
+  }
+
+  private boolean isFor(PendingCall call, String nodeId) {
+    if (!forwarder.isHere(nodeId)) {
+      forwarder.forwardTo(call, nodeId);
+    }
+    return forwarder.isHere(nodeId);
+  }
+
+  private void take(PendingCall call, PinRequest.Take take) {
+    KeyRange asked = take.getRange();
+    if (!KeyOrder.isBefore(asked.getStart(), asked.getEnd())) {
+      call.fail(Failures.badField("range", "it is empty"));
+      return;
+    }
+    Shard shard = work.locator().map().find(asked.getStart());
+    Shard part =
+        new Shard(
+            shard.shardId(),
+            asked.getStart(),
+            KeyOrder.smallerEnd(asked.getEnd(), shard.end()),
+            shard.epoch(),
+            shard.replicas(),
+            shard.groupId(),
+            null);
+    RangeSet<Slice> needed = Ranges.fromWire(take.getNeededList()).subRangeSet(Ranges.of(part));
+    // Once: a call that waits for a lock comes here again and again.
+    if (take.hasHold() && call.retries() == 0 && reads.leadsHere(shard)) {
+      holds.hold(take.getHold(), needed, work.now());
+    }
+    reads.whenReadable(
+        call,
+        shard,
+        site -> {
+          List<Held> inTheWay = locksOn(site.replica(), needed);
+          if (inTheWay.isEmpty()) {
+            pin(call, site, part, needed);
+          } else if (work.admit(call)) {
+            locks.read(inTheWay, call, shard.shardId(), () -> pin(call, site, part, needed));
+          }
+        });
+  }
+
+  /** In this order, each lock that the state has is either found or among the later changes. */
+  private void pin(PendingCall call, ReadSite site, Shard part, RangeSet<Slice> needed) {
+    Replica replica = site.replica();
+    RecentChanges.Mark mark = replica.changes().mark();
+    RangeSet<Slice> changed = locked(replica, Ranges.of(part), needed);
+    Pinned pin;
+    try {
+      pin = new Pinned(replica, part, mark);
+    } catch (RuntimeException e) {
+      mark.close();
+      throw e;
+    }
+    if (!views.keep(pin, null, "")) {
+      call.fail(Failures.tooManyViews());
+      return;
+    }
+    changed.addAll(changes(pin, pin.view()));
+    if (site.lostBefore(part.end()) || call.isAnswered()) {
+      views.end(pin);
+      work.locator().moved(call, part.shardId());
+      return;
+    }
+    views.giveBack(pin);
+    answer(
+        call,
+        PinResponse.newBuilder()
+            .setView(PinnedView.newBuilder().setNodeId(forwarder.nodeId()).setId(pin.id()))
+            .setLeaseMillis((int) views.leaseMillis())
+            .setRange(Ranges.toWire(Ranges.of(part)))
+            .addAllChanged(Ranges.toWire(changed.subRangeSet(Ranges.of(part)))));
+  }
+
+  private static RangeSet<Slice> locked(
+      Replica replica, Range<Slice> range, RangeSet<Slice> needed) {
+    RangeSet<Slice> all = TreeRangeSet.create(List.of(range));
+    List<Held> held = locksOn(replica, all);
+    if (held.size() > MOST_LOCKS) {
+      return locksOn(replica, needed).isEmpty() ? Ranges.minus(all, needed) : all;
+    }
+    return TreeRangeSet.create(held.stream().map(lock -> range(lock.key(), null)).toList());
+  }
+
+  /** Those in the way of a read. */
+ static List<Held> locksOn(Replica replica, RangeSet<Slice> keys) {
+    if (replica.locks().isEmpty()) {
+      return List.of();
+    }
+    Slice last = Bytes.slice(Limits.BEHIND_ALL_KEYS);
+    return replica
+        .locks()
+        .heldAgainst(
+            new Access(
+                keys.asRanges().stream()
+                    .map(
+                        range ->
+                            new Access.Keys(
+                                range.lowerEndpoint(),
+                                range.hasUpperBound() ? range.upperEndpoint() : last,
+                                false))
+                    .toList()));
+  }
+
+  /** Only a replica that still leads the same keys can tell that nothing else has changed. */
+  private void look(PendingCall call, PinnedView named) {
+    Leased kept = views.take(named.getId());
+    if (kept != null) {
+      views.giveBack(kept);
+    }
+    if (!(kept instanceof Pinned pin)) {
+      call.fail(Failures.viewExpired(views.leaseMillis()));
+      return;
+    }
+    reads.whenConfirmed(
+        call,
+        pin.replica(),
+        () -> {
+          if (views.take(named.getId()) == null) {
+            call.fail(Failures.viewExpired(views.leaseMillis()));
+            return;
+          }
+          try (ReadView now = pin.replica().engine().view()) {
+            answer(
+                call,
+                PinResponse.newBuilder()
+                    .addAllChanged(Ranges.toWire(changes(pin, now)))
+                    .setClockMoved(now.clock() != pin.view().clock()));
+          } finally {
+            views.giveBack(pin);
+          }
+        });
+  }
+
+  /** The keys of a pin that were written or prepared up to a later view, or given away. */
+  private static RangeSet<Slice> changes(Pinned pin, ReadView later) {
+    Range<Slice> range = Ranges.of(pin.shard());
+    List<Access.Keys> written = pin.writtenUntil(later);
+    RangeSet<Slice> changed = TreeRangeSet.create();
+    if (written == null) {
+      changed.add(range);
+    } else {
+      written.forEach(keys -> changed.add(range(keys.first(), keys.end())));
+    }
+    Slice end = pin.replica().end();
+    if (end != null) {
+      changed.add(Range.atLeast(end));
+    }
+    return changed.subRangeSet(range);
+  }
+
+  /**
+   * @param end null for one key
+   */
+  private static Range<Slice> range(Slice first, @Nullable Slice end) {
+    return end == null
+        ? Ranges.ofKey(Bytes.byteString(first))
+        : Ranges.of(Bytes.byteString(first), Bytes.byteString(end));
+  }
+
+  private static void answer(PendingCall call, PinResponse.Builder response) {
+    call.answer(StreamReply.newBuilder().setPin(response));
+  }
+}

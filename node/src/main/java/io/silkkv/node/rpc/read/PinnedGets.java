@@ -1,0 +1,129 @@
+package io.silkkv.node.rpc.read;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.ReadView;
+import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.node.request.QueuedRequest.Next;
+import io.silkkv.node.request.RequestClass;
+import io.silkkv.node.rpc.call.Bytes;
+import io.silkkv.node.rpc.call.CallRefusedException;
+import io.silkkv.node.rpc.call.Failures;
+import io.silkkv.node.rpc.call.Footprint;
+import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.call.StreamCalls;
+import io.silkkv.node.rpc.route.Forwarder;
+import io.silkkv.node.rpc.view.ViewPath;
+import io.silkkv.node.rpc.wait.CallWork;
+import io.silkkv.node.rpc.wait.OverdueKeyException;
+import io.silkkv.node.view.Leased;
+import io.silkkv.node.view.Pinned;
+import io.silkkv.node.view.PinnedViews;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.Limits;
+import io.silkkv.v1.BatchGetRequest;
+import io.silkkv.v1.BatchGetResponse;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.GetResponse;
+import io.silkkv.v1.StreamReply;
+import java.util.function.LongUnaryOperator;
+
+/** Batch gets that name a view. Thread-safe. */
+public record PinnedGets(
+    Limits limits, PinnedViews views, ViewPath wide, Forwarder forwarder, CallWork work) {
+
+  public void batchGet(PendingCall call) {
+    BatchGetRequest request = call.call().getBatchGet();
+    ErrorDetail fault = limits.checkSnapshot(request);
+    if (fault != null) {
+      call.fail(fault);
+      return;
+    }
+    if (!forwarder.isHere(request.getView().getNodeId())) {
+      forwarder.forwardTo(call, request.getView().getNodeId());
+      return;
+    }
+    Leased taken = views.take(request.getView().getId());
+    if (taken == null) {
+      call.fail(Failures.viewExpired(views.leaseMillis()));
+    } else if (taken instanceof Pinned pin && pin.isPart()) {
+      work.submit(
+          call,
+          pin.shard().shardId(),
+          RequestClass.DISK_READ,
+          request.getSerializedSize(),
+          new Values(call, pin));
+    } else {
+      wide.read(call, taken);
+    }
+  }
+
+  /**
+   * The time that a pinned key has left. No key expires within a pin. But if the call tells its
+   * view's age, a key that was overdue by then ends the pin, as soon as a new one would lack it.
+   */
+  static LongUnaryOperator millisLeft(PendingCall call, Pinned pin) {
+    Replica replica = pin.replica();
+    long age = StreamCalls.view(call.call()).getAgeNanos();
+    return expiresAt -> {
+      if (expiresAt != 0 && age != 0 && replica.isOverdue(expiresAt, call.arrivalNanos() - age)) {
+        try (ReadView present = replica.engine().view()) {
+          throw VersionedValue.isOver(expiresAt, present.clock())
+              ? new CallRefusedException(Failures.viewOutdated())
+              : new OverdueKeyException(replica);
+        }
+      }
+      return replica.millisLeft(expiresAt);
+    };
+  }
+
+  private final class Values implements CallWork.Turns {
+    private final PendingCall call;
+    private final Pinned pin;
+    private final LongUnaryOperator millisLeft;
+
+    Values(PendingCall call, Pinned pin) {
+      this.call = call;
+      this.pin = pin;
+      this.millisLeft = millisLeft(call, pin);
+    }
+
+    @Override
+    public Next turn() {
+      try {
+        call.answer(StreamReply.newBuilder().setBatchGet(read()));
+      } catch (EngineClosedException replaced) {
+        call.fail(Failures.viewExpired(views.leaseMillis()));
+      }
+      return Next.DONE;
+    }
+
+    private BatchGetResponse.Builder read() {
+      BatchGetResponse.Builder response = BatchGetResponse.newBuilder();
+      long bytes = 0;
+      for (ByteString key : call.call().getBatchGet().getKeysList()) {
+        VersionedValue found = pin.view().get(Bytes.slice(key));
+        GetResponse.Builder value = GetResponse.newBuilder();
+        if (found != null) {
+          bytes += found.value().length();
+          if (bytes > Limits.REPLY_BYTES) {
+            throw new CallRefusedException(Failures.replyTooLarge(bytes));
+          }
+          call.reserveValues(Footprint.ofValue(found.value().length()));
+          value
+              .setFound(true)
+              .setValue(Bytes.byteString(found.value()))
+              .setVersion(found.version())
+              .setMillisLeft(millisLeft.applyAsLong(found.expiresAt()));
+        }
+        response.addValues(value);
+      }
+      return response;
+    }
+
+    @Override
+    public void close() {
+      views.giveBack(pin);
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package io.silkkv.node.rpc.view;
+
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.node.rpc.call.CallRefusedException;
+import io.silkkv.node.rpc.call.Failures;
+import io.silkkv.node.rpc.view.Moment.Pin;
+import io.silkkv.v1.BatchGetResponse;
+import io.silkkv.v1.ScanPage;
+import io.silkkv.v1.ScanRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The view of a function, which may read any keys. It begins without pins. Whenever a read needs a
+ * key that its moment does not show, it moves on to a later moment that does. If what the run has
+ * read so far is no longer true then, the run is outdated, and the next one begins at that moment.
+ *
+ * <p>Its calls take turns. All fields but the queue belong to the call whose turn it is.
+ */
+final class GrowingView extends View {
+  /** Of pins that fail within one call. */
+  private static final int TRIES = 3;
+
+  private final Reach reach = new Reach();
+
+  @GuardedBy("this")
+  private CompletableFuture<?> lastTurn = CompletableFuture.allOf();
+
+  /** Whether this run has read a key that may expire. */
+  private boolean readLifetime;
+
+  private boolean outdated;
+
+  /** Whether a pin has failed. */
+  private boolean broken;
+
+  /**
+   * A read.
+   *
+   * @param target what it may read
+   * @param eager whether it will read all of that, so that it is better made valid first
+   * @param stretch what it has read
+   */
+  private record Read<T>(
+      RangeSet<Slice> target,
+      boolean eager,
+      Function<Moment, CompletableFuture<T>> from,
+      Function<T, RangeSet<Slice>> stretch) {}
+
+  GrowingView(PinCalls node, long openedNanos) {
+    super(node, openedNanos);
+  }
+
+  /**
+   * Ends the run, and begins the next.
+   *
+   * @param rename gives the view a new id, which shuts the calls of the old run out
+   */
+  CompletableFuture<Long> nextRun(Pins pins, Supplier<Long> rename) {
+    return inTurn(
+        pins,
+        () -> {
+          reach.nextRun();
+          readLifetime = false;
+          outdated = false;
+          return CompletableFuture.completedFuture(rename.get());
+        });
+  }
+
+  CompletableFuture<BatchGetResponse> values(Pins pins, long run, List<ByteString> keys) {
+    RangeSet<Slice> target = TreeRangeSet.create(keys.stream().map(Ranges::ofKey).toList());
+    Function<BatchGetResponse, RangeSet<Slice>> stretch =
+        found -> {
+          readLifetime |= found.getValuesList().stream().anyMatch(v -> v.getMillisLeft() != 0);
+          return target;
+        };
+    return inRun(
+        pins,
+        run,
+        new Read<>(target, true, moment -> pins.values(moment, keys, ageNanos()), stretch));
+  }
+
+  @Override
+  CompletableFuture<ScanPage> page(Pins pins, ScanRequest scan) {
+    boolean whole = scan.getLimit() == 0;
+    Function<ScanPage, RangeSet<Slice>> stretch =
+        page -> {
+          readLifetime |=
+              page.getCount() > 0
+                  || page.getEntriesList().stream().anyMatch(entry -> entry.getMillisLeft() != 0);
+          return Ranges.setOf(moment().stretch(scan, page));
+        };
+    return inRun(
+        pins,
+        scan.getView().getId(),
+        new Read<>(
+            Ranges.setOf(whole ? Ranges.of(scan) : Ranges.head(pins.map(), scan, 1)),
+            whole,
+            moment -> pins.page(moment, scan, ageNanos()),
+            stretch));
+  }
+
+  private synchronized <T> CompletableFuture<T> inTurn(
+      Pins pins, Supplier<CompletableFuture<T>> work) {
+    CompletableFuture<T> turn =
+        lastTurn
+            .handle((result, failure) -> work)
+            .thenComposeAsync(Supplier::get, pins.loop());
+    // Not the turn itself, which would keep its page on the heap.
+    lastTurn = turn.handle((result, failure) -> true);
+    return turn;
+  }
+
+  private <T> CompletableFuture<T> inRun(Pins pins, long run, Read<T> read) {
+    return inTurn(
+        pins,
+        () -> {
+          if (outdated || run != id()) {
+            throw new CallRefusedException(Failures.viewOutdated());
+          }
+          return read(pins, read, TRIES);
+        });
+  }
+
+  private <T> CompletableFuture<T> read(Pins pins, Read<T> read, int tries) {
+    return prepare(pins, read).thenCompose(moment -> readFrom(moment, pins, read, tries));
+  }
+
+  private CompletableFuture<Moment> prepare(Pins pins, Read<?> read) {
+    RangeSet<Slice> target = read.target();
+    if (broken) {
+      return reopen(pins, target);
+    } else if (moment().shows(target)) {
+      return CompletableFuture.completedFuture(moment());
+    }
+    CompletableFuture<Boolean> pinned =
+        moment().pinned().enclosesAll(target)
+            ? CompletableFuture.completedFuture(true)
+            : extend(pins, read);
+    return pinned.thenCompose(
+        all ->
+            all && (!read.eager() || moment().shows(target))
+                ? CompletableFuture.completedFuture(moment())
+                : reopen(pins, target));
+  }
+
+  private <T> CompletableFuture<T> readFrom(Moment moment, Pins pins, Read<T> read, int tries) {
+    CompletableFuture<T> result = read.from().apply(moment);
+    return result
+        .handle((found, failure) -> failure)
+        .thenCompose(
+            failure -> {
+              if (failure != null) {
+                broken = isOfThePin(failure);
+                return broken && tries > 1 ? read(pins, read, tries - 1) : result;
+              }
+              RangeSet<Slice> stretch = read.stretch().apply(result.join());
+              if (moment.shows(stretch)) {
+                reach.read(pins.map(), stretch);
+                return result;
+              }
+              return reopen(pins, Ranges.plus(read.target(), stretch))
+                  .thenCompose(next -> readFrom(next, pins, read, tries));
+            });
+  }
+
+  /**
+   * Pins further shards beside those that it has. A single new pin is itself the moment, so only
+   * the others need a second look.
+   *
+   * @return false, and nothing has changed, if the run's reads would not be valid then
+   */
+  private CompletableFuture<Boolean> extend(Pins pins, Read<?> read) {
+    Moment old = moment();
+    RangeSet<Slice> missing = Ranges.minus(reach.widen(pins.map(), read.target()), old.pinned());
+    return pins.take(missing, read.eager() ? read.target() : TreeRangeSet.create(), null)
+        .thenCompose(
+            more -> {
+              Moment all = old.plus(more);
+              return pins.look(more.pins().size() == 1 ? old.pins() : all.pins())
+                  .thenApply(
+                      since -> {
+                        Moment next = all.without(since.changed());
+                        boolean holds = !since.clockMoved() && reach.isShownBy(next);
+                        if (holds) {
+                          show(next);
+                        } else {
+                          node.release(more.pins());
+                        }
+                        return holds;
+                      });
+            });
+  }
+
+  /** Moves to a moment that shows the target, and all that any run has read. */
+  private CompletableFuture<Moment> reopen(Pins pins, RangeSet<Slice> target) {
+    RangeSet<Slice> ranges = reach.widen(pins.map(), target);
+    List<Pin> used = moment().pins().stream().filter(pin -> reach.hasRead(pin.range())).toList();
+    return new Opening(pins, ranges, reach.need(pins.map(), target), id())
+        .run()
+        .thenCompose(
+            next ->
+                pins.look(used)
+                    .thenApply(
+                        since -> {
+                          outdated =
+                              !reach.isShownBy(moment().without(since.changed()))
+                                  || (readLifetime && since.clockMoved());
+                          broken = false;
+                          replace(next);
+                          if (outdated) {
+                            throw new CallRefusedException(Failures.viewOutdated());
+                          }
+                          return next;
+                        }));
+  }
+}

@@ -1,0 +1,111 @@
+package io.silkkv.node.rpc.view;
+import com.google.protobuf.ByteString;
+import io.silkkv.v1.ScanPage;
+import io.silkkv.router.KeyOrder;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.node.rpc.call.Bytes;
+import io.silkkv.v1.PinnedView;
+import io.silkkv.v1.ScanRequest;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * Pinned states of shards, and the keys for which they agree with one moment. Never changed.
+ *
+ * @param byStart the pins, whose ranges do not overlap
+ * @param valid the keys that are not known to have been locked or written since they were pinned
+ */
+record Moment(NavigableMap<Slice, Pin> byStart, RangeSet<Slice> valid) {
+  static final Moment NONE = of(List.of(), TreeRangeSet.create());
+
+  /** The state of a range within one shard, which that shard's leader keeps. */
+  record Pin(PinnedView view, Range<Slice> range, int leaseMillis) {}
+
+  static Moment of(List<Pin> pins, RangeSet<Slice> valid) {
+    NavigableMap<Slice, Pin> byStart = new TreeMap<>();
+    pins.forEach(pin -> byStart.put(pin.range().lowerEndpoint(), pin));
+    return new Moment(Collections.unmodifiableNavigableMap(byStart), valid);
+  }
+
+  List<Pin> pins() {
+    return List.copyOf(byStart.values());
+  }
+
+  RangeSet<Slice> pinned() {
+    return TreeRangeSet.create(byStart.values().stream().map(Pin::range).toList());
+  }
+
+  boolean shows(RangeSet<Slice> keys) {
+    return valid.enclosesAll(keys);
+  }
+
+  /** With the pins of other ranges. */
+  Moment plus(Moment more) {
+    NavigableMap<Slice, Pin> all = new TreeMap<>(byStart);
+    all.putAll(more.byStart);
+    return new Moment(all, Ranges.plus(valid, more.valid));
+  }
+
+  Moment without(RangeSet<Slice> changed) {
+    return new Moment(byStart, Ranges.minus(valid, changed));
+  }
+
+  /** Of a key that is pinned. */
+  Pin pinOf(Slice key) {
+    return Objects.requireNonNull(byStart.floorEntry(key)).getValue();
+  }
+
+  /** The pin in which a scan begins, which must be there. */
+  Pin pinOf(ScanRequest scan) {
+    if (!scan.getReverse()) {
+      return pinOf(Bytes.slice(scan.getStart()));
+    }
+    Map.Entry<Slice, Pin> last =
+        scan.getEnd().isEmpty()
+            ? byStart.lastEntry()
+            : byStart.lowerEntry(Bytes.slice(scan.getEnd()));
+    return Objects.requireNonNull(last).getValue();
+  }
+
+  /** Whether the first key of a scan, in its direction, is pinned. */
+  boolean begins(ScanRequest scan) {
+    Range<Slice> range = Ranges.of(scan);
+    for (Pin pin : byStart.values()) {
+      if (pin.range().isConnected(range)) {
+        Range<Slice> common = pin.range().intersection(range);
+        boolean first =
+            scan.getReverse()
+                ? Ranges.end(common).equals(scan.getEnd())
+                : Ranges.start(common).equals(scan.getStart());
+        if (first && !common.isEmpty()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** The keys that one of its pages says something about. */
+  Range<Slice> stretch(ScanRequest scan, ScanPage page) {
+    int entries = page.getEntriesCount();
+    if (page.getMore()) {
+      return scan.getReverse()
+          ? Ranges.of(page.getResumeKey(), scan.getEnd())
+          : Ranges.of(scan.getStart(), page.getResumeKey());
+    } else if (entries == 0 || entries != scan.getLimit()) {
+      return Ranges.of(scan).intersection(pinOf(scan).range());
+    }
+    ByteString last = page.getEntries(entries - 1).getKey();
+    return scan.getReverse()
+        ? Ranges.of(last, scan.getEnd())
+        : Ranges.of(scan.getStart(), KeyOrder.next(last));
+  }
+}

@@ -1,0 +1,251 @@
+package io.silkkv.node.rpc.view;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.node.rpc.call.Bytes;
+import io.silkkv.node.rpc.call.CallRefusedException;
+import io.silkkv.node.rpc.call.Failures;
+import io.silkkv.node.rpc.call.Footprint;
+import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.view.Moment.Pin;
+import io.silkkv.router.Limits;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.BatchGetRequest;
+import io.silkkv.v1.BatchGetResponse;
+import io.silkkv.v1.GetResponse;
+import io.silkkv.v1.PinRequest;
+import io.silkkv.v1.PinResponse;
+import io.silkkv.v1.PinnedView;
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.ScanPage;
+import io.silkkv.v1.ScanRequest;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes, checks and reads pins for one admitted call, within its deadline and its memory. Futures
+ * complete on the loop, and fail with {@link CallRefusedException}.
+ */
+record Pins(PinCalls node, PendingCall whole, Executor loop) {
+  /**
+   * What has happened to pinned shards since.
+   *
+   * @param clockMoved whether a key may have expired
+   */
+  record Since(RangeSet<Slice> changed, boolean clockMoved) {}
+
+  ShardMap map() {
+    return node.map().get();
+  }
+
+  long now() {
+    return node.now();
+  }
+
+  /**
+   * Pins ranges, each at its leader. Releases them if one fails.
+   *
+   * @param needed keys whose present locks are awaited first, and which a hold covers
+   */
+  CompletableFuture<Moment> take(
+      RangeSet<Slice> ranges, RangeSet<Slice> needed, PinRequest.@Nullable Hold hold) {
+    List<CompletableFuture<StreamReply>> replies = new ArrayList<>();
+    ShardMap map = map();
+    for (Range<Slice> range : ranges.asRanges()) {
+      for (Shard shard : Ranges.shards(map, range)) {
+        Range<Slice> piece = range.intersection(Ranges.of(shard));
+        PinRequest.Take.Builder take =
+            PinRequest.Take.newBuilder()
+                .setRange(Ranges.toWire(piece))
+                .addAllNeeded(Ranges.toWire(needed.subRangeSet(piece)));
+        if (hold != null) {
+          take.setHold(hold);
+        }
+        replies.add(
+            send(
+                StreamCall.newBuilder()
+                    .setPin(PinRequest.newBuilder().setHeader(header()).setTake(take))));
+      }
+    }
+    return all(replies)
+        .thenApply(this::taken)
+        .thenCompose(
+            some -> {
+              // A leader may know of a split that this node does not.
+              RangeSet<Slice> rest = Ranges.minus(ranges, some.pinned());
+              return rest.isEmpty()
+                  ? CompletableFuture.completedFuture(some)
+                  : orRelease(some, take(rest, needed, hold).thenApply(some::plus));
+            });
+  }
+
+  private Moment taken(List<StreamReply> replies) {
+    List<Pin> pins = new ArrayList<>();
+    RangeSet<Slice> valid = TreeRangeSet.create();
+    for (StreamReply reply : replies) {
+      if (reply.hasPin()) {
+        PinResponse pin = reply.getPin();
+        pins.add(new Pin(pin.getView(), Ranges.of(pin.getRange()), pin.getLeaseMillis()));
+        valid.add(Ranges.of(pin.getRange()));
+        valid.removeAll(Ranges.fromWire(pin.getChangedList()));
+      }
+    }
+    if (pins.size() < replies.size()) {
+      node.release(pins);
+      replies.forEach(Pins::checked);
+    }
+    return Moment.of(pins, valid);
+  }
+
+  /** Releases the pins if the work fails. */
+  <T> CompletableFuture<T> orRelease(Moment pinned, CompletableFuture<T> work) {
+    return work.whenComplete(
+        (result, failure) -> {
+          if (failure != null) {
+            node.release(pinned.pins());
+          }
+        });
+  }
+
+  /**
+   * Asks the pins' nodes what has happened up to a moment after this call. Never fails: where there
+   * is no answer within half the time that is left, all keys count as changed.
+   */
+  CompletableFuture<Since> look(List<Pin> pins) {
+    long nanos = (whole.deadlineNanos() - now()) / 2;
+    return all(pins.stream().map(pin -> node.look(pin, nanos)).toList())
+        .thenApply(
+            replies -> {
+              RangeSet<Slice> changed = TreeRangeSet.create();
+              boolean clockMoved = false;
+              for (int i = 0; i < replies.size(); i++) {
+                StreamReply reply = replies.get(i);
+                if (reply.hasPin()) {
+                  changed.addAll(Ranges.fromWire(reply.getPin().getChangedList()));
+                  clockMoved |= reply.getPin().getClockMoved();
+                } else {
+                  changed.add(pins.get(i).range());
+                }
+              }
+              return new Since(changed, clockMoved);
+            });
+  }
+
+  /**
+   * A page from the pin in which the scan begins.
+   *
+   * @param ageNanos see {@code PinnedView}
+   */
+  CompletableFuture<ScanPage> page(Moment moment, ScanRequest scan, long ageNanos) {
+    ScanRequest.Builder part =
+        scan.toBuilder()
+            .setHeader(header())
+            .clearPin()
+            .setView(aged(moment.pinOf(scan), ageNanos));
+    return send(StreamCall.newBuilder().setScan(part))
+        .thenApplyAsync(reply -> checked(reply).getScan(), loop);
+  }
+
+  /** The values of pinned keys, in their order. */
+  CompletableFuture<BatchGetResponse> values(Moment moment, List<ByteString> keys, long ageNanos) {
+    Map<Pin, List<Integer>> positions = new LinkedHashMap<>();
+    for (int i = 0; i < keys.size(); i++) {
+      Pin pin = moment.pinOf(Bytes.slice(keys.get(i)));
+      positions.computeIfAbsent(pin, first -> new ArrayList<>()).add(i);
+    }
+    Values values = new Values(keys.size());
+    List<CompletableFuture<StreamReply>> replies = new ArrayList<>();
+    positions.forEach(
+        (pin, some) -> {
+          BatchGetRequest.Builder part =
+              BatchGetRequest.newBuilder().setHeader(header()).setView(aged(pin, ageNanos));
+          some.forEach(i -> part.addKeys(keys.get(i)));
+          replies.add(
+              send(StreamCall.newBuilder().setBatchGet(part))
+                  .thenApply(reply -> values.take(some, reply)));
+        });
+    return all(replies).thenApply(done -> values.response());
+  }
+
+  /** The values of a batch get while they come in. Those beyond its limit are dropped at once. */
+  private final class Values {
+    private final GetResponse[] values;
+    private long bytes;
+
+    Values(int count) {
+      this.values = new GetResponse[count];
+    }
+
+    synchronized StreamReply take(List<Integer> positions, StreamReply reply) {
+      BatchGetResponse some = checked(reply).getBatchGet();
+      for (int i = 0; i < positions.size(); i++) {
+        int size = some.getValues(i).getValue().size();
+        bytes += size;
+        if (bytes > Limits.REPLY_BYTES) {
+          throw new CallRefusedException(Failures.replyTooLarge(bytes));
+        }
+        whole.reserveValues(Footprint.ofValue(size));
+        values[positions.get(i)] = some.getValues(i);
+      }
+      return reply;
+    }
+
+    synchronized BatchGetResponse response() {
+      return BatchGetResponse.newBuilder().addAllValues(List.of(values)).build();
+    }
+  }
+
+  private static PinnedView aged(Pin pin, long ageNanos) {
+    return pin.view().toBuilder().setAgeNanos(ageNanos).build();
+  }
+
+  private RequestHeader header() {
+    return RequestHeader.newBuilder().setBackground(whole.header().getBackground()).build();
+  }
+
+  private static StreamReply checked(StreamReply reply) {
+    if (reply.hasError()) {
+      throw new CallRefusedException(reply.getError());
+    }
+    return reply;
+  }
+
+  private CompletableFuture<List<StreamReply>> all(List<CompletableFuture<StreamReply>> replies) {
+    return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
+        .handleAsync(
+            (done, failure) -> replies.stream().map(CompletableFuture::join).toList(), loop);
+  }
+
+  private CompletableFuture<StreamReply> send(StreamCall.Builder call) {
+    CompletableFuture<StreamReply> answer = new CompletableFuture<>();
+    Consumer<StreamReply.Builder> answered = reply -> answer.complete(reply.build());
+    if (whole.isAnswered() || whole.shedIfOver(now()) || !whole.hold()) {
+      answered.accept(StreamReply.newBuilder().setError(Failures.deadlineAlreadyPassed()));
+      return answer;
+    }
+    node.route()
+        .accept(
+            new PendingCall(call.build(), whole) {
+              @Override
+              protected void deliver(StreamReply.Builder reply) {
+                if (hasTimeline()) {
+                  whole.endsWith(this);
+                }
+                answered.accept(reply);
+              }
+            });
+    return answer;
+  }
+}

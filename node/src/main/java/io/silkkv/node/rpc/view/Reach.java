@@ -1,0 +1,95 @@
+package io.silkkv.node.rpc.view;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.node.rpc.call.Footprint;
+import io.silkkv.router.ShardMap;
+
+/**
+ * What the runs of a {@link GrowingView} have read, and how much more the view takes in for that.
+ * At first it is modest, and pins only the shards that are read and insists only on the keys that
+ * are. The more runs or shards a function needs, the more the view anticipates, so that writers
+ * cannot starve it and a walk over many shards takes few steps. Not thread-safe.
+ */
+final class Reach {
+  /** From so many reruns on it insists on whole shards, and pins their neighbours. */
+  private static final int WIDE_FROM_RERUN = 4;
+
+  /** From so many on it insists on all that it pins. */
+  private static final int ALL_FROM_RERUN = 8;
+
+  /** From so many steps into further shards on it pins neighbours, too. */
+  private static final int WIDE_FROM_STEP = 16;
+
+  /** 2^12 neighbours are all shards. */
+  private static final int MOST_DOUBLINGS = 12;
+
+  /** Beyond this, it remembers shards instead of keys. */
+  private static final long MOST_BYTES = 256 << 10;
+
+  private final RangeSet<Slice> pinned = TreeRangeSet.create();
+
+  /** By all runs, and what they were about to read. */
+  private RangeSet<Slice> wanted = TreeRangeSet.create();
+
+  /** By this run. */
+  private RangeSet<Slice> read = TreeRangeSet.create();
+
+  private long bytes;
+  private int reruns;
+  private int steps;
+
+  void nextRun() {
+    reruns++;
+    read = TreeRangeSet.create();
+  }
+
+  void read(ShardMap map, RangeSet<Slice> keys) {
+    read.addAll(keys);
+    want(map, keys);
+  }
+
+  boolean hasRead(Range<Slice> range) {
+    return read.intersects(range);
+  }
+
+  boolean isShownBy(Moment moment) {
+    return moment.shows(read);
+  }
+
+  /** What to pin so that the target can be read, too. */
+  RangeSet<Slice> widen(ShardMap map, RangeSet<Slice> target) {
+    if (!pinned.enclosesAll(target)) {
+      int doublings = Math.max(++steps - WIDE_FROM_STEP, 2 * (reruns - WIDE_FROM_RERUN + 1));
+      int margin = doublings > 0 ? 1 << Math.min(doublings, MOST_DOUBLINGS) : 0;
+      pinned.addAll(Ranges.wholeShards(map, target, margin));
+    }
+    // Shards may have merged since.
+    pinned.addAll(Ranges.wholeShards(map, TreeRangeSet.create(pinned), 0));
+    return TreeRangeSet.create(pinned);
+  }
+
+  /** What a new moment must show; within what {@link #widen} has returned for the same target. */
+  RangeSet<Slice> need(ShardMap map, RangeSet<Slice> target) {
+    want(map, target);
+    if (reruns >= ALL_FROM_RERUN) {
+      return TreeRangeSet.create(pinned);
+    }
+    RangeSet<Slice> keys = reruns >= WIDE_FROM_RERUN ? Ranges.wholeShards(map, wanted, 0) : wanted;
+    return Ranges.minus(keys, pinned.complement());
+  }
+
+  private void want(ShardMap map, RangeSet<Slice> keys) {
+    wanted.addAll(keys);
+    for (Range<Slice> range : keys.asRanges()) {
+      bytes += Footprint.ITEM_BYTES + Ranges.start(range).size() + Ranges.end(range).size();
+    }
+    if (bytes > MOST_BYTES) {
+      wanted = Ranges.minus(Ranges.wholeShards(map, wanted, 0), pinned.complement());
+      read = Ranges.minus(Ranges.wholeShards(map, read, 0), pinned.complement());
+      bytes = 0;
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.silkkv.node.rpc.view;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.node.rpc.call.CallRefusedException;
+import io.silkkv.node.rpc.call.Failures;
+import io.silkkv.node.rpc.view.Moment.Pin;
+import io.silkkv.v1.ScanPage;
+import io.silkkv.v1.ScanRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * The view of a snapshot scan. A scan cannot run again, so all that it may read is valid before its
+ * first page. With a small limit, that is only the shards in which it reaches the limit.
+ */
+final class ScanView extends View {
+  /** A larger limit would take too long to count up to. */
+  private static final long COUNTED_KEYS = 10_000;
+
+  private static final int GROWTH = 4;
+  private static final int FIRST_PAGE_TRIES = 3;
+
+  ScanView(PinCalls node, long openedNanos) {
+    super(node, openedNanos);
+  }
+
+  CompletableFuture<ScanPage> firstPage(Pins pins, ScanRequest scan) {
+    return firstPage(pins, scan, FIRST_PAGE_TRIES);
+  }
+
+  private CompletableFuture<ScanPage> firstPage(Pins pins, ScanRequest scan, int tries) {
+    boolean small = scan.getLimit() > 0 && scan.getLimit() <= COUNTED_KEYS;
+    return open(pins, scan, small ? 1 : Integer.MAX_VALUE)
+        .thenCompose(opened -> pins.page(opened, scan, ageNanos()))
+        .exceptionallyCompose(
+            failure ->
+                tries > 1 && isOfThePin(failure)
+                    ? firstPage(pins, scan, tries - 1)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<Moment> open(Pins pins, ScanRequest scan, int shards) {
+    Range<Slice> head = Ranges.head(pins.map(), scan, shards);
+    RangeSet<Slice> keys = Ranges.setOf(head);
+    return new Opening(pins, keys, keys, id())
+        .run()
+        .thenCompose(
+            opened -> {
+              replace(opened);
+              if (head.equals(Ranges.of(scan))) {
+                return CompletableFuture.completedFuture(opened);
+              }
+              ScanRequest.Builder count =
+                  scan.toBuilder()
+                      .setCount(true)
+                      .setStart(Ranges.start(head))
+                      .setEnd(Ranges.end(head));
+              return reachesLimit(pins, count.build())
+                  .thenCompose(
+                      enough ->
+                          enough
+                              ? CompletableFuture.completedFuture(opened)
+                              : open(pins, scan, shards * GROWTH));
+            });
+  }
+
+  private CompletableFuture<Boolean> reachesLimit(Pins pins, ScanRequest count) {
+    return pins.page(moment(), count, 0)
+        .thenCompose(
+            page ->
+                page.getMore()
+                    ? reachesLimit(pins, ViewPath.rest(count, page).build())
+                    : CompletableFuture.completedFuture(page.getCount() == count.getLimit()));
+  }
+
+  @Override
+  CompletableFuture<ScanPage> page(Pins pins, ScanRequest scan) {
+    Moment left = dropPassed(scan);
+    if (!left.begins(scan)) {
+      throw outside();
+    }
+    return pins.page(left, scan, 0)
+        .thenApply(
+            page -> {
+              if (!left.shows(Ranges.setOf(left.stretch(scan, page)))) {
+                throw outside();
+              }
+              return page;
+            });
+  }
+
+  private static CallRefusedException outside() {
+    return new CallRefusedException(
+        Failures.badField("view", "the range lies outside of what the snapshot scan has left"));
+  }
+
+  /** Releases the pins that the scan has left behind, which would keep old versions for nothing. */
+  private synchronized Moment dropPassed(ScanRequest scan) {
+    RangeSet<Slice> ahead = Ranges.setOf(scan.getReverse() ? Ranges.of(ByteString.EMPTY, scan.getEnd()) : Ranges.of(scan.getStart(), null));
+    Map<Boolean, List<Pin>> isAhead =
+        moment().pins().stream()
+            .collect(Collectors.partitioningBy(pin -> ahead.intersects(pin.range())));
+    List<Pin> passed = isAhead.getOrDefault(false, List.of());
+    if (!passed.isEmpty()) {
+      show(Moment.of(isAhead.getOrDefault(true, List.of()), moment().valid()));
+      node.release(passed);
+    }
+    return moment();
+  }
+}

@@ -63,6 +63,11 @@ public final class KvTransaction {
     return get(utf8(key));
   }
 
+  /** The value of a key of parts. */
+  public Optional<KvEntry> get(Key key) {
+    return get(key.bytes());
+  }
+
   /** {@link #get(byte[])} without blocking. */
   public CompletableFuture<Optional<KvEntry>> getAsync(byte[] key) {
     Wanted wanted = want(key);
@@ -140,6 +145,16 @@ public final class KvTransaction {
     put(utf8(key), utf8(value));
   }
 
+  /** Sets the value of a key of parts. */
+  public void put(Key key, byte[] value) {
+    put(key.bytes(), value);
+  }
+
+  /** Sets the value of a key of parts to a text, as UTF-8. */
+  public void put(Key key, String value) {
+    put(key.bytes(), utf8(value));
+  }
+
   /** Sets the value of a key for a time, which counts from the commit. */
   public void put(byte[] key, byte[] value, Duration ttl) {
     write(changes -> changes.put(key, value, ttl));
@@ -205,6 +220,11 @@ public final class KvTransaction {
   /** Removes a key, given as UTF-8. */
   public void delete(String key) {
     delete(utf8(key));
+  }
+
+  /** Removes a key of parts. */
+  public void delete(Key key) {
+    delete(key.bytes());
   }
 
   /**

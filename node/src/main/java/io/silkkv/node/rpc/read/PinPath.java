@@ -144,7 +144,7 @@ public record PinPath(
     if (held.size() > MOST_LOCKS) {
       return locksOn(replica, needed).isEmpty() ? Ranges.minus(all, needed) : all;
     }
-    return TreeRangeSet.create(held.stream().map(lock -> range(lock.key(), null)).toList());
+    return TreeRangeSet.create(held.stream().map(lock -> range(lock.key(), lock.end())).toList());
   }
 
   /** Those in the way of a read. */

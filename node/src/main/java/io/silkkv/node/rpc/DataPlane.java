@@ -215,7 +215,8 @@ public final class DataPlane implements AutoCloseable {
     WriteProposer step =
         new StepProposer(locator, forwarder, work, locks, loads.hotKeys(), transactions.budget());
     WritePath steps = new WritePath(replicas, forwarder, work, loads, step);
-    PinCalls pinCalls = new PinCalls(this::dispatch, locator::map, threads, loop);
+    int window = Math.max(1, options.requests().queueRequests() / 2);
+PinCalls pinCalls = new PinCalls(this::dispatch, locator::map, threads, loop, window);
  ViewPath wide = new ViewPath(views, pinCalls, forwarder, work);
  return new RequestPath.Branches(
         new GetPath(limits, locator, reads, work, warmer.recent(), threads.loops()),

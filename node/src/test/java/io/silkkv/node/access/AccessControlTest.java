@@ -520,6 +520,23 @@ class AccessControlTest {
     }
   }
 
+  @Test
+  void anOpenedViewIsItsUsersAndShowsOnlyWhatThatUserMayRead() {
+    PinnedView view = streamed("bob", 0, Protos.call("open_view {}")).getOpenView().getView();
+    StreamCall read = Protos.call("batch_get {keys: 'r/none' view {" + view + "}}");
+    for (int node : List.of(0, 1)) {
+      for (StreamCall call : List.of(read, Protos.call("open_view {previous {" + view + "}}"))) {
+        assertThatThrownBy(() -> streamed("ann", node, call))
+            .hasMessageContaining("does not belong to user ann");
+      }
+      assertThat(streamed("bob", node, read).getBatchGet().getValuesCount()).isEqualTo(1);
+    }
+    StreamCall secret = Protos.call("batch_get {keys: 'secret' view {" + view + "}}");
+    assertThatThrownBy(() -> streamed("bob", 0, secret)).hasMessageContaining("needs read");
+    assertThatThrownBy(() -> streamed("bob", 0, Protos.call("pin {take {}}")))
+        .hasMessageContaining("only nodes");
+  }
+
   private static String metrics(int node) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("https://" + nodes.address(node, 2) + "/metrics"))

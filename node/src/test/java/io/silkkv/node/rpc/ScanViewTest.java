@@ -100,7 +100,7 @@ class ScanViewTest {
   }
 
   @Test
-  void backwardTooAndEndingWithTheShard() throws Exception {
+  void backwardToo() throws Exception {
     ScanRequest.Builder backward = pinned("a", "l").setReverse(true);
     ScanPage page = page(stream, backward);
     List<Entry> all = new ArrayList<>(page.getEntriesList());
@@ -113,10 +113,18 @@ class ScanViewTest {
     assertThat(texts(all)).endsWith("k1=old", "k0=old");
     assertThat(shard.engine.openViews).hasValue(0);
 
-    ScanPage last = page(stream, pinned("k", "z9").setPageBytes(0));
-    assertThat(last.getResumeKey()).isEqualTo(bytes("m"));
-    assertThat(last.hasView()).as("the shard ends with this page").isFalse();
-    assertThat(shard.engine.openViews).hasValue(0);
+    }
+
+  @Test
+  void aShardThatTheScanHasPassedIsReleased() throws Exception {
+    ScanRequest.Builder wide = pinned("k", "z9").setPageBytes(0);
+    ScanPage first = page(stream, wide);
+    assertThat(first.getResumeKey()).isEqualTo(bytes("m"));
+    assertThat(cluster.shard(3).engine.openViews).hasValue(1);
+
+    page(stream, wide.setStart(first.getResumeKey()).setView(first.getView()).setPageBytes(1));
+    await().until(() -> shard.engine.openViews.get() == 0);
+    assertThat(cluster.shard(3).engine.openViews).hasValue(1);
   }
 
   @Test
@@ -245,7 +253,7 @@ class ScanViewTest {
   }
 
   @Test
-  void aScanWithAStreamOfItsOwnShowsOneStatePerShardOnAllNodes() {
+  void aScanWithAStreamOfItsOwnShowsOneStateOfAllShards() {
     List<Entry> all = new ArrayList<>();
     cluster
         .node(2)
@@ -256,10 +264,10 @@ class ScanViewTest {
               assertThat(page.hasView() && !page.getMore()).isFalse();
               all.addAll(page.getEntriesList());
               shard.engine.put("k5", "new");
+              cluster.shard(3).engine.put("z5", "new");
             });
     assertThat(texts(all)).hasSize(12).contains("k5=old");
-    assertThat(shard.engine.openViews).hasValue(0);
-    assertThat(cluster.shard(3).engine.openViews).hasValue(0);
+    await().until(() -> shard.engine.openViews.get() + cluster.shard(3).engine.openViews.get() == 0);
   }
 
   @Test

@@ -1,4 +1,5 @@
 package io.silkkv.node.rpc.view;
+import java.util.function.Supplier;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
@@ -61,7 +62,7 @@ record Pins(PinCalls node, PendingCall whole, Executor loop) {
    */
   CompletableFuture<Moment> take(
       RangeSet<Slice> ranges, RangeSet<Slice> needed, PinRequest.@Nullable Hold hold) {
-    List<CompletableFuture<StreamReply>> replies = new ArrayList<>();
+    List<Supplier<CompletableFuture<StreamReply>>> calls = new ArrayList<>();
     ShardMap map = map();
     for (Range<Slice> range : ranges.asRanges()) {
       for (Shard shard : Ranges.shards(map, range)) {
@@ -73,13 +74,11 @@ record Pins(PinCalls node, PendingCall whole, Executor loop) {
         if (hold != null) {
           take.setHold(hold);
         }
-        replies.add(
-            send(
-                StreamCall.newBuilder()
-                    .setPin(PinRequest.newBuilder().setHeader(header()).setTake(take))));
-      }
+        PinRequest.Builder request = PinRequest.newBuilder().setHeader(header()).setTake(take);
+        calls.add(() -> send(StreamCall.newBuilder().setPin(request)));
+}
     }
-    return all(replies)
+    return all(calls)
         .thenApply(this::taken)
         .thenCompose(
             some -> {
@@ -124,8 +123,10 @@ record Pins(PinCalls node, PendingCall whole, Executor loop) {
    * is no answer within half the time that is left, all keys count as changed.
    */
   CompletableFuture<Since> look(List<Pin> pins) {
-    long nanos = (whole.deadlineNanos() - now()) / 2;
-    return all(pins.stream().map(pin -> node.look(pin, nanos)).toList())
+    long deadline = now() + (whole.deadlineNanos() - now()) / 2;
+    List<Supplier<CompletableFuture<StreamReply>>> calls = new ArrayList<>();
+    pins.forEach(pin -> calls.add(() -> node.look(pin, deadline - now())));
+    return all(calls)
         .thenApply(
             replies -> {
               RangeSet<Slice> changed = TreeRangeSet.create();
@@ -166,17 +167,16 @@ record Pins(PinCalls node, PendingCall whole, Executor loop) {
       positions.computeIfAbsent(pin, first -> new ArrayList<>()).add(i);
     }
     Values values = new Values(keys.size());
-    List<CompletableFuture<StreamReply>> replies = new ArrayList<>();
+    List<Supplier<CompletableFuture<StreamReply>>> calls = new ArrayList<>();
     positions.forEach(
         (pin, some) -> {
           BatchGetRequest.Builder part =
               BatchGetRequest.newBuilder().setHeader(header()).setView(aged(pin, ageNanos));
           some.forEach(i -> part.addKeys(keys.get(i)));
-          replies.add(
-              send(StreamCall.newBuilder().setBatchGet(part))
+          calls.add(() -> send(StreamCall.newBuilder().setBatchGet(part))
                   .thenApply(reply -> values.take(some, reply)));
         });
-    return all(replies).thenApply(done -> values.response());
+    return all(calls).thenApply(done -> values.response());
   }
 
   /** The values of a batch get while they come in. Those beyond its limit are dropped at once. */
@@ -222,7 +222,17 @@ record Pins(PinCalls node, PendingCall whole, Executor loop) {
     return reply;
   }
 
-  private CompletableFuture<List<StreamReply>> all(List<CompletableFuture<StreamReply>> replies) {
+  /** Each call beyond the window follows an earlier one. */
+  private CompletableFuture<List<StreamReply>> all(
+      List<Supplier<CompletableFuture<StreamReply>>> calls) {
+    List<CompletableFuture<StreamReply>> replies = new ArrayList<>();
+    for (Supplier<CompletableFuture<StreamReply>> call : calls) {
+      int earlier = replies.size() - node.window();
+      replies.add(
+          earlier < 0
+              ? call.get()
+              : replies.get(earlier).thenComposeAsync(reply -> call.get(), loop));
+    }
     return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
         .handleAsync(
             (done, failure) -> replies.stream().map(CompletableFuture::join).toList(), loop);

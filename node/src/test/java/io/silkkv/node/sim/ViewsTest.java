@@ -1,0 +1,286 @@
+package io.silkkv.node.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.MethodDescriptor;
+import io.silkkv.node.config.Setting;
+import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.MergeShardsRequest;
+import io.silkkv.v1.Mutation;
+import io.silkkv.v1.OpenViewRequest;
+import io.silkkv.v1.PinnedView;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.ReleaseViewRequest;
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.ScanPage;
+import io.silkkv.v1.ScanRequest;
+import io.silkkv.v1.SplitShardRequest;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Views and snapshot scans over four shards, which begin at g, m and t. */
+class ViewsTest extends TransactionFixture {
+  private static final List<String> ACCOUNTS = List.of("a", "c", "h", "n", "z");
+
+  @Override
+  Layout layout() {
+    return twoGroupsOn(3)
+        .with(Setting.VIEWS_LEASE_MILLIS, "4s")
+        .with(Setting.REQUESTS_QUEUE_REQUESTS, "4");
+  }
+
+  @AfterEach
+  void allPinsEndWithTheirLeases() {
+    repeating = false;
+    assertThat(world.runUntil(() -> pins() == 0, Duration.ofSeconds(10))).isTrue();
+  }
+
+  @Test
+  void aViewKeepsItsMomentAndGrowsWhileItsReadsHold() {
+    set("1", "a", "b", "h", "z");
+    PinnedView view = open(PinnedView.getDefaultInstance());
+    assertThat(values(read(view, "a"))).containsExactly("1");
+
+    set("2", "b", "z");
+    assertThat(values(read(view, "b"))).as("still at its first moment").containsExactly("1");
+    assertThat(read(view, "z").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
+    assertThat(read(view, "a").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
+
+    PinnedView next = open(view);
+    set("3", "c", "h");
+    assertThat(values(read(next, "a", "b", "z"))).containsExactly("1", "2", "2");
+    assertThat(values(read(next, "h"))).as("nothing that it read has changed").containsExactly("3");
+    assertThat(values(read(next, "c"))).as("written together with h").containsExactly("3");
+    assertThat(read(view, "a").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
+
+    unary(KvGrpc.getReleaseViewMethod(), ReleaseViewRequest.newBuilder().setView(next).build());
+    assertThat(world.runUntil(() -> pins() == 0, Duration.ofSeconds(1))).isTrue();
+  }
+
+  @Test
+  void aKeyThatAppearsInAScannedRangeOrExpiresIsAChange() {
+    set("1", "a");
+    PinnedView view = open(PinnedView.getDefaultInstance());
+    var range = ScanRequest.newBuilder().setEnd(bytes("d"));
+    assertThat(keysOf(call(StreamCall.newBuilder().setScan(range.setView(view))).getScan()))
+        .containsExactly("a");
+    set("1", "b", "h");
+    assertThat(read(view, "h").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
+
+    var brief = Mutation.ExpiringPut.newBuilder().setKey(bytes("e")).setValue(bytes("1"));
+    call(commit(write(Mutation.newBuilder().setExpiringPut(brief.setTtlMillis(1000)))));
+    PinnedView other = open(PinnedView.getDefaultInstance());
+    assertThat(values(read(other, "e"))).containsExactly("1");
+    world.run(Duration.ofSeconds(2));
+    assertThat(values(read(other, "e"))).as("no key expires in a view").containsExactly("1");
+    assertThat(read(other, "z").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
+    assertThat(values(read(open(other), "e", "z"))).containsExactly("", "");
+  }
+
+  @Test
+  void aViewShowsACommitThatIsStillLocks() {
+    var spans = List.of(span("a"), span("z"));
+    await(prepare(new Attempt(1, 1, 1), spans, 0));
+    await(prepare(new Attempt(1, 1, 1), spans, 1));
+
+    PinnedView view = open(PinnedView.getDefaultInstance());
+    assertThat(values(read(view, "b"))).containsExactly("");
+    assertThat(values(read(view, "a"))).containsExactly("voted");
+  }
+
+  @Test
+  void aViewOutlivesTheLeasesOfItsPinsASplitAndAMerge() {
+    set("1", "a", "c", "z");
+    PinnedView view = open(PinnedView.getDefaultInstance());
+    assertThat(values(read(view, "a", "z"))).containsExactly("1", "1");
+    set("2", "a", "c", "z");
+    var nothing = ScanRequest.newBuilder().setStart(bytes("a")).setEnd(bytes("a")).setView(view);
+    repeat(() -> StreamCall.newBuilder().setScan(nothing));
+
+    splitAndMerge();
+    world.run(Duration.ofSeconds(6));
+    assertThat(values(read(view, "a", "c", "z"))).containsExactly("1", "1", "1");
+  }
+
+  @Test
+  void neitherReadersNorWritersStarveWhileAShardSplitsAndMerges() {
+    List<List<StreamReply>> writers = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      writers.add(
+          repeat(
+              () -> commit(write(add(world.any(ACCOUNTS), -1), add(world.any(ACCOUNTS), 1)))));
+    }
+    writers.add(repeat(() -> commit(write(add("c", -1), add("z", 1)))));
+    writers.add(repeat(() -> commit(write(add("a", -1), add("c", 1)))));
+    List<Long> sums = new ArrayList<>();
+    scanOn(sums);
+    splitAndMerge();
+
+    for (int i = 0; i < 10; i++) {
+      assertThat(sumOneByOne()).isZero();
+    }
+    int scans = sums.size();
+    List<Long> before = writers.stream().map(ViewsTest::applied).toList();
+    world.run(Duration.ofSeconds(1));
+    assertThat(sums).hasSizeGreaterThan(scans).containsOnly(0L);
+    for (int i = 0; i < writers.size(); i++) {
+      assertThat(applied(writers.get(i))).isGreaterThan(before.get(i));
+    }
+  }
+
+  @Test
+  void aSnapshotScanPinsOnlyTheShardsThatItsLimitNeeds() {
+    set("1", "a", "b", "h", "n", "z");
+    long before = pinned();
+    assertThat(keysOf(await(scan(snapshot().setLimit(2))))).containsExactly("a", "b");
+    assertThat(pinned()).as("one page needs no pin").isEqualTo(before);
+    assertThat(keysOf(await(scan(snapshot().setLimit(2).setPageBytes(1)))))
+        .containsExactly("a", "b");
+    assertThat(pinned()).as("a view and one part").isEqualTo(before + 2);
+
+    assertThat(keysOf(await(scan(snapshot().setLimit(3).setReverse(true)))))
+        .containsExactly("z", "n", "h");
+    assertThat(keysOf(await(scan(snapshot().setLimit(9))))).containsExactly("a", "b", "h", "n", "z");
+    assertThat(await(scan(snapshot().setCount(true))).stream().mapToLong(ScanPage::getCount).sum())
+        .isEqualTo(5);
+    assertThat(world.runUntil(() -> pins() == 0, Duration.ofSeconds(1))).isTrue();
+  }
+
+  @Test
+  void aViewGoesOnWithoutTheNodeOfAPin() {
+    set("1", "a", "z");
+    SimulatedNode leader = cluster.leaderOf(2).orElseThrow();
+    contacts = cluster.nodes.stream().filter(node -> !node.equals(leader)).toList();
+    PinnedView view = open(PinnedView.getDefaultInstance());
+    assertThat(values(read(view, "a"))).containsExactly("1");
+
+    leader.stop(false, Duration.ofSeconds(5));
+    assertThat(read(view, "b").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
+    assertThat(values(read(open(view), "a", "b", "z"))).containsExactly("1", "", "1");
+  }
+
+  /** Reads each account by a call of its own, in a few runs. */
+  private long sumOneByOne() {
+    PinnedView view = PinnedView.getDefaultInstance();
+    for (int run = 0; run < ACCOUNTS.size() + 2; run++) {
+      view = open(view);
+      List<String> values = new ArrayList<>();
+      for (int i = 0; i == values.size() && i < ACCOUNTS.size(); i++) {
+        values.addAll(values(read(view, ACCOUNTS.get(i))));
+      }
+      if (values.size() == ACCOUNTS.size()) {
+        return values.stream().mapToLong(v -> v.isEmpty() ? 0 : Long.parseLong(v)).sum();
+      }
+    }
+    throw new AssertionError("the view starves");
+  }
+
+  private void scanOn(List<Long> sums) {
+    var unused =
+        scan(snapshot().setPageBytes(1))
+            .thenAccept(
+                pages -> {
+                  sums.add(
+                      pages.stream()
+                          .flatMap(page -> page.getEntriesList().stream())
+                          .mapToLong(entry -> Long.parseLong(entry.getValue().toStringUtf8()))
+                          .sum());
+                  if (repeating) {
+                    scanOn(sums);
+                  }
+                });
+  }
+
+  private void splitAndMerge() {
+    long left = cluster.map().find(bytes("a")).shardId();
+    admin(
+        AdminGrpc.getSplitShardMethod(),
+        SplitShardRequest.newBuilder().setShardId(left).setAt(bytes("b")).build());
+    assertThat(
+            world.runUntil(
+                () -> cluster.map().find(bytes("c")).shardId() != left, Duration.ofSeconds(30)))
+        .isTrue();
+    long right = cluster.map().find(bytes("c")).shardId();
+    admin(
+        AdminGrpc.getMergeShardsMethod(),
+        MergeShardsRequest.newBuilder().setLeftShardId(left).setRightShardId(right).build());
+    assertThat(world.runUntil(() -> cluster.map().byId(left) == null, Duration.ofSeconds(30)))
+        .isTrue();
+  }
+
+  private <Q, R> void admin(MethodDescriptor<Q, R> method, Q request) {
+    cluster.call(cluster.leaderOf(ShardMap.META_SHARD_ID).orElseThrow(), method, request, r -> {});
+  }
+
+  private static long applied(List<StreamReply> replies) {
+    return replies.stream().filter(reply -> reply.getWrite().getApplied()).count();
+  }
+
+  private void set(String value, String... keys) {
+    var batch = write();
+    List.of(keys).forEach(key -> batch.addMutations(put(key, value)));
+    assertThat(call(commit(batch)).getWrite().getApplied()).isTrue();
+  }
+
+  private PinnedView open(PinnedView previous) {
+    var request = OpenViewRequest.newBuilder().setPrevious(previous).build();
+    return unary(KvGrpc.getOpenViewMethod(), request).getView();
+  }
+
+  private <Q, R> R unary(MethodDescriptor<Q, R> method, Q request) {
+    CompletableFuture<R> response = new CompletableFuture<>();
+    stream(method, request, response::complete).halfClose();
+    return await(response);
+  }
+
+  private StreamReply read(PinnedView view, String... keys) {
+    var header = RequestHeader.newBuilder().setTimeoutMillis(15_000);
+    return call(StreamCall.newBuilder().setBatchGet(keys(keys).setHeader(header).setView(view)));
+  }
+
+  private static ScanRequest.Builder snapshot() {
+    return ScanRequest.newBuilder().setPin(true);
+  }
+
+  /** Never completes if the scan fails. */
+  private CompletableFuture<List<ScanPage>> scan(ScanRequest.Builder request) {
+    CompletableFuture<List<ScanPage>> done = new CompletableFuture<>();
+    List<ScanPage> pages = new ArrayList<>();
+    stream(
+            KvGrpc.getScanMethod(),
+            request.build(),
+            page -> {
+              pages.add(page);
+              if (!page.getMore()) {
+                done.complete(pages);
+              }
+            })
+        .halfClose();
+    return done;
+  }
+
+  private static List<String> keysOf(List<ScanPage> pages) {
+    return pages.stream().flatMap(page -> keysOf(page).stream()).toList();
+  }
+
+  private static List<String> keysOf(ScanPage page) {
+    return page.getEntriesList().stream().map(entry -> entry.getKey().toStringUtf8()).toList();
+  }
+
+  private long pins() {
+    return cluster.running().stream().mapToLong(up -> up.core().data().views().open()).sum();
+  }
+
+  private long pinned() {
+    return cluster.running().stream().mapToLong(up -> up.core().data().views().pinned()).sum();
+  }
+}

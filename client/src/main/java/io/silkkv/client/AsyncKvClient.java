@@ -54,6 +54,11 @@ public final class AsyncKvClient {
     return get(utf8(key));
   }
 
+  /** See {@link KvClient#get(byte[])}. */
+  public CompletableFuture<Optional<KvEntry>> get(Key key) {
+    return get(key.bytes());
+  }
+
   /** See {@link KvClient#batchGet(String...)}. */
   public CompletableFuture<List<Optional<KvEntry>>> batchGet(String... keys) {
     return batchGet(Requests.utf8(keys));
@@ -74,6 +79,16 @@ public final class AsyncKvClient {
   /** See {@link KvClient#put(byte[], byte[])}. */
   public CompletableFuture<Long> put(String key, String value) {
     return put(utf8(key), utf8(value));
+  }
+
+  /** See {@link KvClient#put(byte[], byte[])}. */
+  public CompletableFuture<Long> put(Key key, byte[] value) {
+    return put(key.bytes(), value);
+  }
+
+  /** See {@link KvClient#put(byte[], byte[])}. */
+  public CompletableFuture<Long> put(Key key, String value) {
+    return put(key.bytes(), utf8(value));
   }
 
   /** See {@link KvClient#put(byte[], byte[], Duration)}. */
@@ -125,6 +140,11 @@ public final class AsyncKvClient {
   /** See {@link KvClient#delete(byte[])}. */
   public CompletableFuture<Long> delete(String key) {
     return delete(utf8(key));
+  }
+
+  /** See {@link KvClient#delete(byte[])}. */
+  public CompletableFuture<Long> delete(Key key) {
+    return delete(key.bytes());
   }
 
   /** See {@link KvClient#deleteRange(byte[], byte[])}. */
@@ -213,6 +233,16 @@ public final class AsyncKvClient {
    */
   public Flow.Publisher<KvEntry> scan(ScanOptions options) {
     return subscriber -> ScanSubscription.start(core, options, readMode, deadlineNanos, subscriber);
+  }
+
+  /** See {@link KvClient#page}. */
+  public CompletableFuture<KvPage> page(ScanOptions options, int size) {
+    try {
+      PageReader reader = new PageReader(options, size);
+      return reader.read(scan(reader.scan()));
+    } catch (KvException.InvalidRequest refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
   }
 
   /** See {@link KvClient#count}. */

@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.function.Function;
 
 /**
  * The asynchronous view of a {@link TypedClient}. It encodes on the caller's thread, and decodes in
@@ -11,54 +14,83 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class AsyncTypedClient<K, V> {
   private final AsyncKvClient client;
-  private final TypedClient<K, V> typed;
-  private final Codec<K> keys;
-  private final Codec<V> values;
+  private final Codecs<K, V> codecs;
 
-  AsyncTypedClient(AsyncKvClient client, TypedClient<K, V> typed, Codec<K> keys, Codec<V> values) {
+  AsyncTypedClient(AsyncKvClient client, Codecs<K, V> codecs) {
     this.client = client;
-    this.typed = typed;
-    this.keys = keys;
-    this.values = values;
+    this.codecs = codecs;
   }
 
   /** See {@link TypedClient#get}. */
   public CompletableFuture<Optional<TypedEntry<K, V>>> get(K key) {
-    return client.get(keys.encode(key)).thenApply(found -> found.map(typed::decode));
+    return client.get(codecs.key(key)).thenApply(found -> found.map(codecs::entry));
   }
 
   /** See {@link TypedClient#batchGet}. */
   public CompletableFuture<List<Optional<TypedEntry<K, V>>>> batchGet(List<K> wanted) {
-    return client.batchGet(wanted.stream().map(keys::encode).toList()).thenApply(typed::decodeAll);
+    return client.batchGet(codecs.keys(wanted)).thenApply(codecs::found);
   }
 
   /** See {@link TypedClient#put(Object, Object)}. */
   public CompletableFuture<Long> put(K key, V value) {
-    return client.put(keys.encode(key), values.encode(value));
+    return client.put(codecs.key(key), codecs.value(value));
   }
 
   /** See {@link TypedClient#put(Object, Object, Duration)}. */
   public CompletableFuture<Long> put(K key, V value, Duration ttl) {
-    return client.put(keys.encode(key), values.encode(value), ttl);
+    return client.put(codecs.key(key), codecs.value(value), ttl);
   }
 
   /** See {@link TypedClient#putIfAbsent}. */
   public CompletableFuture<WriteResult> putIfAbsent(K key, V value) {
-    return client.write(typed.ifAbsent(key, value));
+    return client.write(codecs.ifAbsent(key, value));
   }
 
   /** See {@link TypedClient#putIfVersion}. */
   public CompletableFuture<WriteResult> putIfVersion(K key, long version, V value) {
-    return client.write(typed.ifVersion(key, version, value));
+    return client.write(codecs.ifVersion(key, version, value));
   }
 
   /** See {@link TypedClient#touch}. */
   public CompletableFuture<Boolean> touch(K key, Duration ttl) {
-    return client.touch(keys.encode(key), ttl);
+    return client.touch(codecs.key(key), ttl);
   }
 
   /** See {@link TypedClient#delete}. */
   public CompletableFuture<Long> delete(K key) {
-    return client.delete(keys.encode(key));
+    return client.delete(codecs.key(key));
+  }
+
+  /** See {@link TypedClient#range}. */
+  public ScanOptions range(K start, K end) {
+    return ScanOptions.range(codecs.bound(start), codecs.bound(end));
+  }
+
+  /** See {@link TypedClient#deleteRange}. */
+  public CompletableFuture<Void> deleteRange(K start, K end) {
+    return client.deleteRange(codecs.bound(start), codecs.bound(end));
+  }
+
+  /** See {@link AsyncKvClient#scan}. The scan must read values, and fails at an undecodable one. */
+  public Flow.Publisher<TypedEntry<K, V>> scan(ScanOptions options) {
+    Flow.Publisher<KvEntry> entries = client.scan(Codecs.withValues(options));
+    return subscriber ->
+        entries.subscribe(new DecodingSubscriber<TypedEntry<K, V>>(subscriber, codecs::entry));
+  }
+
+  /** See {@link TypedClient#page}. */
+  public CompletableFuture<TypedPage<TypedEntry<K, V>>> page(ScanOptions options, int size) {
+    return client.page(Codecs.withValues(options), size).thenApply(page -> page.map(codecs::entry));
+  }
+
+  /** See {@link TypedClient#count}. */
+  public CompletableFuture<Long> count(ScanOptions options) {
+    return client.count(options);
+  }
+
+  /** See {@link AsyncKvClient#transact}. */
+  public <T> CompletableFuture<T> transact(
+      Function<TypedTransaction<K, V>, ? extends CompletionStage<T>> function) {
+    return client.transact(run -> function.apply(new TypedTransaction<>(run, codecs)));
   }
 }

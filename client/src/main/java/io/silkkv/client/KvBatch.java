@@ -39,6 +39,16 @@ public final class KvBatch {
     return put(utf8(key), utf8(value));
   }
 
+  /** Sets the value of a key. */
+  public KvBatch put(Key key, byte[] value) {
+    return put(key.bytes(), value);
+  }
+
+  /** Sets the value of a key, as UTF-8. */
+  public KvBatch put(Key key, String value) {
+    return put(key.bytes(), utf8(value));
+  }
+
   /** Sets the value of a key for a time; see {@link KvClient#put(byte[], byte[], Duration)}. */
   public KvBatch put(byte[] key, byte[] value, Duration ttl) {
     request.addMutations(
@@ -124,6 +134,11 @@ public final class KvBatch {
   /** Removes a key, given as UTF-8. */
   public KvBatch delete(String key) {
     return delete(utf8(key));
+  }
+
+  /** Removes a key. */
+  public KvBatch delete(Key key) {
+    return delete(key.bytes());
   }
 
   /**

@@ -83,6 +83,11 @@ public final class KvClient implements AutoCloseable {
     return get(utf8(key));
   }
 
+  /** The newest value of a key. */
+  public Optional<KvEntry> get(Key key) {
+    return get(key.bytes());
+  }
+
   /** The newest values of several keys, one for each, in their order. */
   public List<Optional<KvEntry>> batchGet(List<byte[]> keys) {
     return keys.isEmpty()
@@ -107,6 +112,16 @@ public final class KvClient implements AutoCloseable {
   /** Sets the value of a key. */
   public long put(String key, String value) {
     return put(utf8(key), utf8(value));
+  }
+
+  /** Sets the value of a key. */
+  public long put(Key key, byte[] value) {
+    return put(key.bytes(), value);
+  }
+
+  /** Sets the value of a key, as UTF-8. */
+  public long put(Key key, String value) {
+    return put(key.bytes(), utf8(value));
   }
 
   /**
@@ -180,6 +195,11 @@ public final class KvClient implements AutoCloseable {
   /** Removes a key. */
   public long delete(String key) {
     return delete(utf8(key));
+  }
+
+  /** Removes a key. */
+  public long delete(Key key) {
+    return delete(key.bytes());
   }
 
   /**
@@ -290,6 +310,20 @@ public final class KvClient implements AutoCloseable {
   /** The entries of a range as a stream. Close it when you stop before its end. */
   public Stream<KvEntry> stream(ScanOptions options) {
     return scan(options).stream();
+  }
+
+  /**
+   * The first entries of a range, and a token for {@link ScanOptions#after} if there are more. A
+   * page also ends with the entry that reaches 4 MiB.
+   *
+   * @param options without a limit
+   * @param size the most entries, 1 or more
+   */
+  public KvPage page(ScanOptions options, int size) {
+    PageReader reader = new PageReader(options, size);
+    try (KvScan scan = scan(reader.scan())) {
+      return reader.read(scan);
+    }
   }
 
   /**

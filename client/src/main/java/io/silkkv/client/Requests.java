@@ -197,8 +197,9 @@ final class Requests {
     refuse(ttl == null ? null : Limits.checkTtl("ttl", KvBatch.millis(ttl)));
   }
 
-  /** Refuses bounds that no key can reach. */
+  /** Refuses bounds that no key can reach, and the token of another scan. */
   static void check(ScanOptions options) {
+    options.checkToken();
     ByteString end = options.end();
     refuse(
         LIMITS.check(

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScanOptions {
   private static final ScanOptions ALL =
-      new ScanOptions(ByteString.EMPTY, null, false, 0, false, 256 << 10, Snapshot.NONE);
+      new ScanOptions(
+          new Bounds(ByteString.EMPTY, null, null), false, 0, false, 256 << 10, Snapshot.NONE);
   private static final int MAX_PAGE_BYTES = 4 << 20;
 
-  private final ByteString start;
-  private final @Nullable ByteString end;
+  private final Bounds bounds;
   private final boolean reverse;
   private final long limit;
   private final boolean keysOnly;
@@ -29,16 +29,17 @@ public final class ScanOptions {
     UNTIL_CLOSED
   }
 
+  /** The range that was asked for, and the token behind which the scan begins. */
+  private record Bounds(ByteString start, @Nullable ByteString end, @Nullable PageToken after) {}
+
   private ScanOptions(
-      ByteString start,
-      @Nullable ByteString end,
+      Bounds bounds,
       boolean reverse,
       long limit,
       boolean keysOnly,
       int pageBytes,
       Snapshot snapshot) {
-    this.start = start;
-    this.end = end;
+    this.bounds = bounds;
     this.reverse = reverse;
     this.limit = limit;
     this.keysOnly = keysOnly;
@@ -54,13 +55,17 @@ public final class ScanOptions {
   /** The keys that start with a prefix; an empty prefix means all keys. */
   public static ScanOptions prefix(byte[] prefix) {
     ByteString start = ByteString.copyFrom(prefix);
-    return new ScanOptions(
-        start, KeyOrder.endOfPrefix(start), false, 0, false, ALL.pageBytes, Snapshot.NONE);
+    return ALL.within(new Bounds(start, KeyOrder.endOfPrefix(start), null));
   }
 
   /** The keys that start with a prefix, given as UTF-8. */
   public static ScanOptions prefix(String prefix) {
     return prefix(prefix.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The keys that have these parts first, and the key of just these parts. */
+  public static ScanOptions prefix(Key prefix) {
+    return prefix(prefix.bytes());
   }
 
   /**
@@ -84,24 +89,65 @@ public final class ScanOptions {
   }
 
   /**
+   * The keys from {@code start} (inclusive) to {@code end} (exclusive). The keys that extend either
+   * sort right after it.
+   */
+  public static ScanOptions range(Key start, Key end) {
+    return range(start.bytes(), end.bytes());
+  }
+
+  /**
    * Leaves out the keys before this one. It only narrows the range, so a cursor that is empty or
    * foreign never shows a key outside of a prefix.
    */
   public ScanOptions from(byte[] first) {
-    ByteString given = ByteString.copyFrom(first);
-    ByteString bound = KeyOrder.compare(given, start) > 0 ? given : start;
-    return new ScanOptions(bound, end, reverse, limit, keysOnly, pageBytes, snapshot);
+    ByteString bound = later(bounds.start(), ByteString.copyFrom(first));
+    return within(new Bounds(bound, bounds.end(), bounds.after()));
+  }
+
+  /** Leaves out the keys before this one. */
+  public ScanOptions from(Key first) {
+    return from(first.bytes());
   }
 
   /** Leaves out this key and those after it. It only narrows; an empty key changes nothing. */
   public ScanOptions to(byte[] endExclusive) {
-    ByteString bound = KeyOrder.smallerEnd(end, ByteString.copyFrom(endExclusive));
-    return new ScanOptions(start, bound, reverse, limit, keysOnly, pageBytes, snapshot);
+    ByteString bound = KeyOrder.smallerEnd(bounds.end(), ByteString.copyFrom(endExclusive));
+    return within(new Bounds(bounds.start(), bound, bounds.after()));
+  }
+
+  /** Leaves out this key, those that extend it, and those after them. */
+  public ScanOptions to(Key endExclusive) {
+    return to(endExclusive.bytes());
+  }
+
+  /**
+   * Goes on behind the page whose {@link KvPage#next} this is; null or empty text stands for the
+   * first page. It replaces an earlier token. A token only narrows the range, so it may come from
+   * anyone. The scan refuses one of the other direction, or whose page ended outside the range.
+   *
+   * @throws KvException.InvalidRequest when the text is no token, or a damaged one
+   */
+  public ScanOptions after(@Nullable String token) {
+    PageToken after = token == null || token.isEmpty() ? null : PageToken.parse(token);
+    return within(new Bounds(bounds.start(), bounds.end(), after));
+  }
+
+  /**
+   * The token that goes on behind a key of this scan, as if a page had ended with it. Use it for
+   * pages that you cut yourself, as in a transaction.
+   */
+  public String tokenAfter(byte[] key) {
+    return new PageToken(ByteString.copyFrom(key), reverse).text();
+  }
+
+  private ScanOptions within(Bounds other) {
+    return new ScanOptions(other, reverse, limit, keysOnly, pageBytes, snapshot);
   }
 
   /** From the end towards the start. */
   public ScanOptions reversed() {
-    return new ScanOptions(start, end, true, limit, keysOnly, pageBytes, snapshot);
+    return new ScanOptions(bounds, true, limit, keysOnly, pageBytes, snapshot);
   }
 
   /** At most this many entries; 0 is no limit. */
@@ -110,12 +156,12 @@ public final class ScanOptions {
       throw new IllegalArgumentException(
           "a scan's limit must be 0 (none) or more but is " + entries);
     }
-    return new ScanOptions(start, end, reverse, entries, keysOnly, pageBytes, snapshot);
+    return new ScanOptions(bounds, reverse, entries, keysOnly, pageBytes, snapshot);
   }
 
   /** Without values. */
   public ScanOptions keysOnly() {
-    return new ScanOptions(start, end, reverse, limit, true, pageBytes, snapshot);
+    return new ScanOptions(bounds, reverse, limit, true, pageBytes, snapshot);
   }
 
   /**
@@ -127,7 +173,7 @@ public final class ScanOptions {
       throw new IllegalArgumentException(
           "a scan's page must have 1024 to " + MAX_PAGE_BYTES + " bytes but has " + bytes);
     }
-    return new ScanOptions(start, end, reverse, limit, keysOnly, bytes, snapshot);
+    return new ScanOptions(bounds, reverse, limit, keysOnly, bytes, snapshot);
   }
 
   /**
@@ -138,7 +184,7 @@ public final class ScanOptions {
    * scan when you stop before its end.
    */
   public ScanOptions snapshot() {
-    return new ScanOptions(start, end, reverse, limit, keysOnly, pageBytes, Snapshot.WHILE_READ);
+    return new ScanOptions(bounds, reverse, limit, keysOnly, pageBytes, Snapshot.WHILE_READ);
   }
 
   /**
@@ -147,15 +193,36 @@ public final class ScanOptions {
    * is open.
    */
   public ScanOptions snapshotUntilClosed() {
-    return new ScanOptions(start, end, reverse, limit, keysOnly, pageBytes, Snapshot.UNTIL_CLOSED);
+    return new ScanOptions(bounds, reverse, limit, keysOnly, pageBytes, Snapshot.UNTIL_CLOSED);
+  }
+
+  /** Refuses a token that is not of this scan. */
+  void checkToken() {
+    PageToken after = bounds.after();
+    if (after != null && after.reverse() != reverse) {
+      throw PageToken.refused("is of a scan in the other direction");
+    }
+    if (after != null && !KeyOrder.inRange(after.last(), bounds.start(), bounds.end())) {
+      throw PageToken.refused("is of another range");
+    }
   }
 
   ByteString start() {
-    return start;
+    PageToken after = bounds.after();
+    return after == null || reverse
+        ? bounds.start()
+        : later(bounds.start(), KeyOrder.next(after.last()));
+  }
+
+  private static ByteString later(ByteString one, ByteString other) {
+    return KeyOrder.compare(one, other) > 0 ? one : other;
   }
 
   @Nullable ByteString end() {
-    return end;
+    PageToken after = bounds.after();
+    return after == null || !reverse
+        ? bounds.end()
+        : KeyOrder.smallerEnd(bounds.end(), after.last());
   }
 
   boolean isReverse() {

@@ -3,6 +3,7 @@ package io.silkkv.client;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -11,85 +12,100 @@ import java.util.stream.Stream;
  */
 public final class TypedClient<K, V> {
   private final KvClient client;
-  private final Codec<K> keys;
-  private final Codec<V> values;
+  private final Codecs<K, V> codecs;
 
   TypedClient(KvClient client, Codec<K> keys, Codec<V> values) {
     this.client = client;
-    this.keys = keys;
-    this.values = values;
+    this.codecs = new Codecs<>(keys, values);
   }
 
   /** The same view without blocking. */
   public AsyncTypedClient<K, V> async() {
-    return new AsyncTypedClient<>(client.async(), this, keys, values);
+    return new AsyncTypedClient<>(client.async(), codecs);
   }
 
   /** See {@link KvClient#get(byte[])}. */
   public Optional<TypedEntry<K, V>> get(K key) {
-    return client.get(keys.encode(key)).map(this::decode);
+    return client.get(codecs.key(key)).map(this::decode);
   }
 
   /** See {@link KvClient#batchGet}. */
   public List<Optional<TypedEntry<K, V>>> batchGet(List<K> wanted) {
-    return decodeAll(client.batchGet(wanted.stream().map(keys::encode).toList()));
+    return codecs.found(client.batchGet(codecs.keys(wanted)));
   }
 
   /** See {@link KvClient#put(byte[], byte[])}. */
   public long put(K key, V value) {
-    return client.put(keys.encode(key), values.encode(value));
+    return client.put(codecs.key(key), codecs.value(value));
   }
 
   /** See {@link KvClient#put(byte[], byte[], Duration)}. */
   public long put(K key, V value, Duration ttl) {
-    return client.put(keys.encode(key), values.encode(value), ttl);
+    return client.put(codecs.key(key), codecs.value(value), ttl);
   }
 
   /** Sets the value of a key only if it is absent. */
   public WriteResult putIfAbsent(K key, V value) {
-    return client.write(ifAbsent(key, value));
+    return client.write(codecs.ifAbsent(key, value));
   }
 
   /** Sets the value of a key only if it has this version. */
   public WriteResult putIfVersion(K key, long version, V value) {
-    return client.write(ifVersion(key, version, value));
+    return client.write(codecs.ifVersion(key, version, value));
   }
 
   /** See {@link KvClient#touch(byte[], Duration)}. */
   public boolean touch(K key, Duration ttl) {
-    return client.touch(keys.encode(key), ttl);
+    return client.touch(codecs.key(key), ttl);
   }
 
   /** See {@link KvClient#delete(byte[])}. */
   public long delete(K key) {
-    return client.delete(keys.encode(key));
+    return client.delete(codecs.key(key));
+  }
+
+  /**
+   * The keys from {@code start} (inclusive) to {@code end} (exclusive), in the order of their
+   * encoded forms. For numbers and times, use a codec that is built on {@link Codec#KEY}.
+   *
+   * @throws IllegalArgumentException for keys of {@link Codec#LONG}, which sort as text
+   */
+  public ScanOptions range(K start, K end) {
+    return ScanOptions.range(codecs.bound(start), codecs.bound(end));
+  }
+
+  /** Removes the keys of a {@link #range}. See {@link KvClient#deleteRange(byte[], byte[])}. */
+  public void deleteRange(K start, K end) {
+    client.deleteRange(codecs.bound(start), codecs.bound(end));
   }
 
   /** See {@link KvClient#stream}. The scan must read values. */
   public Stream<TypedEntry<K, V>> stream(ScanOptions options) {
-    if (options.isKeysOnly()) {
-      throw new IllegalArgumentException("a typed scan decodes values: leave keysOnly() out");
-    }
-    return client.stream(options).map(this::decode);
+    return client.stream(Codecs.withValues(options)).map(this::decode);
   }
 
-  /** Decodes an entry from elsewhere, such as a watch or a publisher. */
+  /** See {@link KvClient#page}. The scan must read values. */
+  public TypedPage<TypedEntry<K, V>> page(ScanOptions options, int size) {
+    return client.page(Codecs.withValues(options), size).map(this::decode);
+  }
+
+  /** See {@link KvClient#count}. */
+  public long count(ScanOptions options) {
+    return client.count(options);
+  }
+
+  /** See {@link KvClient#transact}. */
+  public <T> T transact(Function<TypedTransaction<K, V>, T> function) {
+    return client.transact(run -> function.apply(in(run)));
+  }
+
+  /** A run with this client's types, so that one transaction can have keys of several kinds. */
+  public TypedTransaction<K, V> in(KvTransaction run) {
+    return new TypedTransaction<>(run, codecs);
+  }
+
+  /** Decodes an entry from elsewhere, such as a watch. */
   public TypedEntry<K, V> decode(KvEntry entry) {
-    return new TypedEntry<>(
-        keys.decode(entry.key()), values.decode(entry.value()), entry.version(), entry.timeLeft());
-  }
-
-  List<Optional<TypedEntry<K, V>>> decodeAll(List<Optional<KvEntry>> entries) {
-    return entries.stream().map(found -> found.map(this::decode)).toList();
-  }
-
-  KvBatch ifAbsent(K key, V value) {
-    byte[] bytes = keys.encode(key);
-    return KvBatch.create().ifAbsent(bytes).put(bytes, values.encode(value));
-  }
-
-  KvBatch ifVersion(K key, long version, V value) {
-    byte[] bytes = keys.encode(key);
-    return KvBatch.create().ifVersion(bytes, version).put(bytes, values.encode(value));
+    return codecs.entry(entry);
   }
 }

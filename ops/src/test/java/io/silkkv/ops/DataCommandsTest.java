@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.client.Key;
 import io.silkkv.client.KvClient;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.node.KvNode;
@@ -155,6 +156,36 @@ class DataCommandsTest {
     String more = first.err().lines().findFirst().orElseThrow().substring(told.length());
     Result rest = run("kv scan " + options.replace(" --limit 2500", "") + " " + more);
     assertThat(first.out() + rest.out()).isEqualTo(run("kv scan " + options).out());
+  }
+
+  @Test
+  void orderedKeysAreTypedPagedAndLoadedAsTheyArePrinted() {
+    Key ada = Key.of("order", "Ada Lovelace");
+    List<Key> keys = List.of(ada.and(-5), ada.and(9), ada.and(10));
+    keys.forEach(key -> run("kv put", key, "v"));
+    run("kv put", Key.of("order", "Ada Lovelace II", 1), "v");
+    String scan = "kv scan --keys-only --reverse --page 2 --prefix order#Ada%20Lovelace#";
+
+    Result first = run(scan, "--after", "");
+    String token = first.err().strip().replace("silkkv: go on with --after ", "");
+
+    assertThat(first.out()).isEqualTo(keys.get(2) + "\n" + keys.get(1) + "\n");
+    assertThat(run(scan, "--after", token)).isEqualTo(new Result(0, keys.get(0) + "\n", ""));
+    assertThat(run("kv get", Key.of("%s", 1)).err()).contains("not found: %z%25s#%a1#");
+    for (String wrong :
+        List.of(
+            "--after " + token,
+            "--reverse --prefix user --after " + token,
+            "--reverse --after " + token.substring(1),
+            "--page 0",
+            "--page 1 --limit 1",
+            "--page 1 --count")) {
+      assertThat(run("kv scan " + wrong).exitCode()).as(wrong).isEqualTo(ExitCode.BAD_INPUT);
+    }
+    input = stored();
+    deleteAll();
+    run("load", "-");
+    assertThat(stored()).isEqualTo(input);
   }
 
   @Test

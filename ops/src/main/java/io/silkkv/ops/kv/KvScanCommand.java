@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvException;
+import io.silkkv.client.KvPage;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.admin.ConnectionOptions;
@@ -12,11 +13,10 @@ import io.silkkv.ops.base.DataArgument;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.PriorityOption;
-import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Plural;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -59,9 +59,15 @@ final class KvScanCommand implements Callable<Integer> {
 
   @Option(
       names = "--after",
-      paramLabel = "HEX",
-      description = "Resume after this key, given in hex. A failed scan prints the key to use.")
+      paramLabel = "TOKEN",
+      description = "Go on behind the token of a page or a failed scan, or behind a key in hex.")
   private @Nullable DataArgument after;
+
+  @Option(
+      names = "--page",
+      paramLabel = "N",
+      description = "Print up to N keys, and the token of the next page, if any, to stderr.")
+  private @Nullable Integer page;
 
   @Option(
       names = "--limit",
@@ -94,13 +100,18 @@ final class KvScanCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ScanOptions options = options();
-    boolean large = limit == 0 || limit > SMALL_SCAN;
+    long most = page == null ? limit : page;
+    boolean large = most == 0 || most > SMALL_SCAN;
     try (KvClient client = cluster.connect(DEADLINE_SECONDS, large && priority.isBackground())) {
       if (count) {
         printCount(read.of(client).count(options));
+      } else if (page != null) {
+        KvPage found = read.of(client).page(options, page);
+        print(found.entries().iterator(), options);
+        found.next().ifPresent(token -> console.report("go on with --after " + token));
       } else {
         try (KvScan scan = read.of(client).scan(options)) {
-          print(scan);
+          print(scan, options);
         }
       }
     }
@@ -120,30 +131,33 @@ final class KvScanCommand implements Callable<Integer> {
     if (limit < 0) {
       throw new OpsException(ExitCode.BAD_INPUT, "--limit must be 0 or more but is " + limit);
     }
+    if (page != null && page < 1) {
+      throw new OpsException(ExitCode.BAD_INPUT, "--page must be 1 or more but is " + page);
+    }
+    if (page != null && (count || limit != 0)) {
+      throw new OpsException(ExitCode.BAD_INPUT, "give --page without --limit and --count");
+    }
     ScanOptions options =
         ScanOptions.prefix(bytes(prefix).toByteArray())
             .from(bytes(start).toByteArray())
             .to(bytes(end).toByteArray());
-    if (after != null) {
-      ByteString last = ByteString.copyFrom(after.bytes(true));
-      if (last.isEmpty()
-          || !last.startsWith(bytes(prefix))
-          || !KeyOrder.inRange(last, bytes(start), bytes(end))) {
-        throw new OpsException(
-            ExitCode.BAD_INPUT,
-            "--after '"
-                + after.typed()
-                + "' is no key of this range; give the range of the scan that failed");
-      }
-      options =
-          reverse
-              ? options.to(last.toByteArray())
-              : options.from(KeyOrder.next(last).toByteArray());
-    }
     options = reverse ? options.reversed() : options;
     options = snapshot ? options.snapshotUntilClosed() : options;
     options = keysOnly ? options.keysOnly() : options;
-    return options.limit(limit);
+    return options.limit(limit).after(token(options));
+  }
+
+  /** No token consists of hex digits alone. */
+  private @Nullable String token(ScanOptions options) {
+    if (after == null) {
+      return null;
+    }
+    if (after.typed().isEmpty() && page == null) {
+      throw new OpsException(ExitCode.BAD_INPUT, "--after is empty; leave it out, or give --page");
+    }
+    return after.typed().matches("\\p{XDigit}+")
+        ? options.tokenAfter(after.bytes(true))
+        : after.typed();
   }
 
   private ByteString bytes(@Nullable DataArgument key) {
@@ -159,7 +173,7 @@ final class KvScanCommand implements Callable<Integer> {
   }
 
   /** Writes whole lines only: a line that is cut would load as a shorter value. */
-  private void print(KvScan scan) throws IOException {
+  private void print(Iterator<KvEntry> scan, ScanOptions options) throws IOException {
     EntryLines format = new EntryLines(console, notation);
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     KvEntry last = null;
@@ -177,18 +191,18 @@ final class KvScanCommand implements Callable<Integer> {
     } catch (KvException failure) {
       write(lines);
       if (last != null) {
-        console.report(howToGoOn(last, printed));
+        console.report(howToGoOn(options.tokenAfter(last.key()), printed));
       }
       throw failure;
     }
     write(lines);
   }
 
-  private String howToGoOn(KvEntry last, long printed) {
+  private String howToGoOn(String token, long printed) {
     return "the scan stopped after "
         + Plural.of(printed, "key")
         + "; go on with --after "
-        + HexFormat.of().formatHex(last.key())
+        + token
         + (limit == 0 ? "" : " --limit " + (limit - printed))
         + (snapshot ? ", which shows a later state" : "");
   }

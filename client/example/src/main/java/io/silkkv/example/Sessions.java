@@ -12,9 +12,6 @@ import java.util.UUID;
  * user/NAME/logins           a counter
  * user/NAME/session/TOKEN    has a lifetime
  * </pre>
- *
- * <p>A user's keys are equal up to the second slash. So they stay in one shard, and one batch may
- * change them together.
  */
 final class Sessions {
   private final KvClient client;

@@ -190,7 +190,7 @@ public final class DataPlane implements AutoCloseable {
     this.readTotals = new FollowerReadTotals(replicas);
     this.views =
         new PinnedViews(options.views(), nanoTime, new SplittableRandom(nanoTime.getAsLong()));
-    this.holds = new WriteHolds(work, this::dispatch);
+    this.holds = new WriteHolds(work, channels.threads(), this::dispatch);
  this.background = new BackgroundCalls(
             foreground, inFlight, channels.threads().loops(), nanoTime, this::begin);
     RequestPath.Branches branches =

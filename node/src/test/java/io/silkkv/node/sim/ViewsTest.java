@@ -14,7 +14,6 @@ import io.silkkv.v1.OpenViewRequest;
 import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ReleaseViewRequest;
-import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.SplitShardRequest;
@@ -243,8 +242,12 @@ class ViewsTest extends TransactionFixture {
   }
 
   private StreamReply read(PinnedView view, String... keys) {
-    var header = RequestHeader.newBuilder().setTimeoutMillis(15_000);
-    return call(StreamCall.newBuilder().setBatchGet(keys(keys).setHeader(header).setView(view)));
+    StreamReply reply;
+    int tries = 0;
+    do {
+      reply = call(StreamCall.newBuilder().setBatchGet(keys(keys).setView(view)));
+    } while (reply.getError().getReason() == Reason.NO_LEADER && tries++ < 100);
+    return reply;
   }
 
   private static ScanRequest.Builder snapshot() {

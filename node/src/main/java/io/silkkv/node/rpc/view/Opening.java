@@ -51,7 +51,17 @@ final class Opening {
 
   CompletableFuture<Moment> run() {
     return attempt()
-        .whenComplete((moment, failure) -> holders.forEach(node -> pins.node().free(node, holdId)));
+        .whenComplete((moment, failure) -> free(failure != null));
+  }
+
+  /**
+   * @param failed then any node may have a hold
+   */
+  private void free(boolean failed) {
+    if (failed && failures > 0) {
+      pins.map().nodes().forEach(node -> holders.add(node.nodeId()));
+    }
+    holders.forEach(node -> pins.node().free(node, holdId));
   }
 
   private CompletableFuture<Moment> attempt() {

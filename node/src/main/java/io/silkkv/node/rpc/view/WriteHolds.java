@@ -1,4 +1,5 @@
 package io.silkkv.node.rpc.view;
+import io.silkkv.node.runtime.EventLoops;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
  */
 public final class WriteHolds {
   private final CallWork work;
+ private final EventLoops threads;
   private final Consumer<PendingCall> route;
 
   @GuardedBy("this")
@@ -51,7 +53,8 @@ public final class WriteHolds {
   /**
    * @param route takes a write on that has waited
    */
-  public WriteHolds(CallWork work, Consumer<PendingCall> route) {
+  public WriteHolds(CallWork work, EventLoops threads, Consumer<PendingCall> route) {
+ this.threads = threads;
     this.work = work;
     this.route = route;
   }
@@ -89,13 +92,17 @@ public final class WriteHolds {
       waiting = staying;
       holding = !holds.isEmpty();
     }
-    for (PendingCall call : going) {
-      work.enter(call, Stage.OTHER);
-      if (work.isAwaited(call)) {
-        route.accept(call);
-      }
-      call.letGo();
+    if (!going.isEmpty()) {
+      threads.current().execute(() -> going.forEach(this::goOn));
     }
+  }
+
+  private void goOn(PendingCall call) {
+    work.enter(call, Stage.OTHER);
+    if (work.isAwaited(call)) {
+      route.accept(call);
+    }
+    call.letGo();
   }
 
   /** Whether a call may go on now. If not, it is answered, or routed again later. */

@@ -1,0 +1,73 @@
+package io.silkkv.node.rpc.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ReachTest {
+  private static final int SHARDS = 1000;
+
+  private final ShardMap map =
+      ShardMap.initial(
+          new UUID(1, 1),
+          List.of(new NodeInfo("n1", "h:1", "", "")),
+          IntStream.range(1, SHARDS).mapToObj(ReachTest::key).toList(),
+          1);
+  private final Reach reach = new Reach();
+
+  private static ByteString key(int shard) {
+    return ByteString.copyFromUtf8(Integer.toString(SHARDS + shard));
+  }
+
+  private static RangeSet<Slice> keyIn(int shard) {
+    return Ranges.setOf(Ranges.ofKey(key(shard)));
+  }
+
+  @Test
+  void aFewReadsPinOnlyTheirShardsAndHoldOnlyTheirKeys() {
+    RangeSet<Slice> keys = TreeRangeSet.create();
+    for (int shard : List.of(7, 500, 900)) {
+      keys.addAll(keyIn(shard));
+      assertThat(reach.widen(map, keyIn(shard))).isEqualTo(Ranges.wholeShards(map, keys, 0));
+      assertThat(reach.need(map, keyIn(shard))).isEqualTo(keys);
+      reach.nextRun();
+    }
+  }
+
+  @Test
+  void aWalkOverAllShardsTakesFewSteps() {
+    RangeSet<Slice> pinned = TreeRangeSet.create();
+    int steps = 0;
+    for (int shard = 0; shard < SHARDS; shard++) {
+      if (!pinned.enclosesAll(keyIn(shard))) {
+        pinned = reach.widen(map, keyIn(shard));
+        steps++;
+      }
+    }
+    assertThat(steps).isLessThan(30);
+  }
+
+  @Test
+  void aWalkThatMeetsAConflictWhereverItCanTakesFewRuns() {
+    RangeSet<Slice> valid = TreeRangeSet.create();
+    int runs = 1;
+    for (int shard = 0; shard < SHARDS; shard++) {
+      if (!valid.enclosesAll(keyIn(shard))) {
+        var unused = reach.widen(map, keyIn(shard));
+        valid = reach.need(map, keyIn(shard));
+        reach.nextRun();
+        runs++;
+      }
+    }
+    assertThat(runs).isLessThanOrEqualTo(12);
+  }
+}

@@ -228,6 +228,14 @@ public final class AsyncKvClient {
   }
 
   /**
+   * See {@link KvClient#read}. A run ends with the stage that the function returns. The first
+   * begins on the caller's thread, so read with {@link KvView#getAsync} and its like.
+   */
+  public <T> CompletableFuture<T> read(Function<KvView, ? extends CompletionStage<T>> function) {
+    return new ViewCall.Async<>(core, deadlineNanos, function).start();
+  }
+
+  /**
    * The entries of a range, in order. Each subscriber gets a scan of its own, which reads one page
    * ahead of its demand. See {@link KvScan}.
    */

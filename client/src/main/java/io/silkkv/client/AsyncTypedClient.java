@@ -93,4 +93,10 @@ public final class AsyncTypedClient<K, V> {
       Function<TypedTransaction<K, V>, ? extends CompletionStage<T>> function) {
     return client.transact(run -> function.apply(new TypedTransaction<>(run, codecs)));
   }
+
+  /** See {@link AsyncKvClient#read}. */
+  public <T> CompletableFuture<T> read(
+      Function<TypedView<K, V>, ? extends CompletionStage<T>> function) {
+    return client.read(view -> function.apply(new TypedView<>(view, codecs)));
+  }
 }

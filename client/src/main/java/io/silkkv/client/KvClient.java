@@ -301,6 +301,16 @@ public final class KvClient implements AutoCloseable {
     return new TransactCall.Blocking<>(core, deadlineNanos, function).await();
   }
 
+  /**
+   * Runs a function on a view, whose reads show all shards at one moment between this call and its
+   * return. The function may run again, so it must have no side effects; writers cannot starve it.
+   * Its reads go to the leaders, whatever the client's read mode. No new run starts after the
+   * deadline, and each call within a run has a whole one.
+   */
+  public <T> T read(Function<KvView, T> function) {
+    return new ViewCall.Blocking<>(core, deadlineNanos, function).await();
+  }
+
   /** The entries of a range, in order. Close it when you stop before its end. */
   public KvScan scan(ScanOptions options) {
     Requests.check(options);

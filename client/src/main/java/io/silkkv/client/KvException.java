@@ -111,7 +111,8 @@ public abstract sealed class KvException extends RuntimeException {
 
   /**
    * The node gave up the state that a scan with {@link ScanOptions#snapshot} reads: the scan was
-   * too slow, too much was written meanwhile, or the node restarted. Begin the scan again.
+   * too slow, too much was written meanwhile, or the node restarted. Begin the scan again. Within
+   * {@link KvClient#read} it ends a run, and the function runs again.
    */
   public static final class ViewExpired extends KvException {
     private static final long serialVersionUID = 1;

@@ -177,11 +177,11 @@ public final class ScanOptions {
   }
 
   /**
-   * All pages show one state of each shard, that of the scan's first page there; without it each
-   * page shows the state of its own moment. The node keeps that state while the scan goes on; when
-   * the application takes no entry for about the lease (30 s unless the node is told otherwise), or
-   * very much is written meanwhile, it fails with {@link KvException.ViewExpired}. Close such a
-   * scan when you stop before its end.
+   * All pages show one moment, in any shards, as a {@link KvView} does; without it each page shows
+   * its own moment. The nodes keep that state while the scan goes on; when the application takes no
+   * entry for about the lease (30 s unless the node is told otherwise), or very much is written
+   * meanwhile, it fails with {@link KvException.ViewExpired}. Close such a scan when you stop
+   * before its end.
    */
   public ScanOptions snapshot() {
     return new ScanOptions(bounds, reverse, limit, keysOnly, pageBytes, Snapshot.WHILE_READ);

@@ -99,9 +99,19 @@ public final class TypedClient<K, V> {
     return client.transact(run -> function.apply(in(run)));
   }
 
+  /** See {@link KvClient#read}. */
+  public <T> T read(Function<TypedView<K, V>, T> function) {
+    return client.read(view -> function.apply(in(view)));
+  }
+
   /** A run with this client's types, so that one transaction can have keys of several kinds. */
   public TypedTransaction<K, V> in(KvTransaction run) {
     return new TypedTransaction<>(run, codecs);
+  }
+
+  /** A view with this client's types. */
+  public TypedView<K, V> in(KvView view) {
+    return new TypedView<>(view, codecs);
   }
 
   /** Decodes an entry from elsewhere, such as a watch. */

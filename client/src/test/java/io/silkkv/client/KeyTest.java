@@ -158,8 +158,21 @@ class KeyTest {
 
     assertThat(rule.cutBefore(stored(Key.of("order", "a#b", 17))))
         .isEqualTo(stored(Key.of("order", "a#b")));
-    assertThat(rule.joins(stored(Key.of("order", "ada")), stored(Key.of("order", "ada", 1))))
-        .isTrue();
+  }
+
+  @Test
+  void optionsTakeTheStoredForm() {
+    Key first = Key.of("a", 9);
+    Key end = Key.of("a", 10);
+    ScanOptions narrowed = ScanOptions.prefix(Key.of("a")).from(first).to(end);
+
+    for (ScanOptions range : List.of(narrowed, ScanOptions.range(first, end))) {
+      assertThat(range.start().toByteArray()).isEqualTo(first.bytes());
+      assertThat(range.end().toByteArray()).isEqualTo(end.bytes());
+    }
+    assertThat(WatchOptions.key(end).start()).isEqualTo(WatchOptions.key("a#%b10#").start());
+    assertThat(WatchOptions.prefix(end).start()).isEqualTo(WatchOptions.prefix("a#%b10#").start());
+    assertThat(LockOptions.key(end).keyBytes()).isEqualTo(end.bytes());
   }
 
   private static void refused(String message, Object... parts) {

@@ -88,7 +88,7 @@ final class KvScanCommand implements Callable<Integer> {
 
   @Option(
       names = "--snapshot",
-      description = "Read each shard from one snapshot, however long that takes.")
+      description = "Show all keys as of one moment, however long that takes.")
   private boolean snapshot;
 
   @Mixin private PriorityOption priority = new PriorityOption();

@@ -1,31 +1,31 @@
 package io.silkkv.node;
-import java.util.function.Predicate;
-import io.silkkv.v1.SplitShardRequest;
-import io.silkkv.v1.GetShardMapRequest;
-import io.silkkv.v1.AdminGrpc;
-import io.silkkv.router.ShardMap;
-import io.silkkv.router.KeyText;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.Channel;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.node.transport.Dialer;
+import io.silkkv.router.KeyText;
+import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.ClientTls;
 import io.silkkv.v1.AccessGrpc;
 import io.silkkv.v1.AccessRole;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessUser;
+import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.ChangeRulesRequest;
+import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.PrefixGrant;
+import io.silkkv.v1.SplitShardRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /**
  * Changes a cluster of {@link GuestNode}s as an admin. The test kit calls this class by reflection,

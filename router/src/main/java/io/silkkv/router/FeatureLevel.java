@@ -1,7 +1,8 @@
 package io.silkkv.router;
-import java.util.Map;
-import java.util.List;
+
 import io.silkkv.v1.NodeStatus;
+import java.util.List;
+import java.util.Map;
 
 /**
  * The number in a shard map that bounds the formats which its cluster stores.
@@ -9,8 +10,8 @@ import io.silkkv.v1.NodeStatus;
  * <p>A new cluster starts at the {@link #CURRENT} level. An upgraded one gets there {@linkplain
  * #agreed once all its nodes support it}, and until then stores nothing that the release before
  * this one cannot read. No node serves calls or changes replicas below the level of that release,
- * {@link #PREVIOUS}: an older map is {@link #raised} to it in one write. All other stored data stays
- * as it is, because each format keeps its decoder.
+ * {@link #PREVIOUS}: an older map is {@link #raised} to it in one write. All other stored data
+ * stays as it is, because each format keeps its decoder.
  */
 public final class FeatureLevel {
   /** The level that this build writes, and the highest that it reads. */
@@ -51,12 +52,14 @@ public final class FeatureLevel {
   }
 
   /**
-   * The next version of a map, at the {@link #PREVIOUS} level; the same map if it is not below that.
+   * The next version of a map, at the {@link #PREVIOUS} level; the same map if it is not below
+   * that.
    *
    * @throws PendingSplitException when a split into a new group is pending
    */
   public static ShardMap raised(ShardMap map) {
-    if (map.featureLevel() >= PREVIOUS) { return map;
+    if (map.featureLevel() >= PREVIOUS) {
+      return map;
     }
     if (splitsIntoGroups(map) && !map.splitting().isEmpty()) {
       throw new PendingSplitException(map.splitting().get(0).shardId());

@@ -1,12 +1,12 @@
 package io.silkkv.router;
-import java.util.HashMap;
-import java.util.Map;
-import io.silkkv.v1.NodeStatus;
 
 import static io.silkkv.router.TestMaps.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.v1.NodeStatus;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,7 +40,11 @@ class FeatureLevelTest {
     ShardMap raised = FeatureLevel.raised(stored(map, level));
 
     assertThat(raised.toProto())
-        .isEqualTo(map.toProto().toBuilder().setVersion(map.version() + 1).setFeatureLevel(FeatureLevel.PREVIOUS).build());
+        .isEqualTo(
+            map.toProto().toBuilder()
+                .setVersion(map.version() + 1)
+                .setFeatureLevel(FeatureLevel.PREVIOUS)
+                .build());
   }
 
   @Test

@@ -1,5 +1,4 @@
 package io.silkkv.testkit;
-import java.nio.file.Path;
 
 import io.silkkv.testkit.internal.network.LinkOrder;
 import io.silkkv.testkit.internal.network.LinkOrder.Kind;
@@ -9,6 +8,7 @@ import io.silkkv.testkit.internal.nodes.Member;
 import io.silkkv.testkit.internal.tls.Certificates;
 import java.io.IOException;
 import java.net.BindException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.silkkv.testkit;
 
-import io.silkkv.testkit.internal.tls.Certificates;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeClasses {
   private static final String GUEST = "io.silkkv.node.GuestNode";
   private static final String ADMIN = "io.silkkv.node.GuestAdmin";
- private static final String DETOURS = "io.silkkv.router.names.Detours";
+  private static final String DETOURS = "io.silkkv.router.names.Detours";
 
   /**
    * By a node's place in its cluster. They last, so that later nodes find their classes loaded.

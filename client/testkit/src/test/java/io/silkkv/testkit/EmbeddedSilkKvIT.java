@@ -49,15 +49,19 @@ class EmbeddedSilkKvIT {
       node.split("m");
       node.split(new byte[] {(byte) 0xFF});
 
-      assertThat(node.client().write(KvBatch.create().put("a", "1").put("z", "1")).applied()).isTrue();
-      try (var page = URI.create("http://" + node.httpEndpoint() + "/metrics").toURL().openStream()) {
+      assertThat(node.client().write(KvBatch.create().put("a", "1").put("z", "1")).applied())
+          .isTrue();
+      try (var page =
+          URI.create("http://" + node.httpEndpoint() + "/metrics").toURL().openStream()) {
         assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
-            .contains("shard=\"3\"", "shard=\"4\"").doesNotContain("shard=\"5\"");
+            .contains("shard=\"3\"", "shard=\"4\"")
+            .doesNotContain("shard=\"5\"");
       }
     }
   }
 
-  @Test void twoNodesShareNothingAndLeaveNothingBehind() {
+  @Test
+  void twoNodesShareNothingAndLeaveNothingBehind() {
     Set<Thread> threads = Thread.getAllStackTraces().keySet();
     Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
@@ -120,7 +124,9 @@ class EmbeddedSilkKvIT {
 
       node.split("user/");
 
-assertThat(client.get("user/1/name").orElseThrow().valueText()).isEqualTo("Ada"); assertThatThrownBy( () -> node.client().withDeadline(Duration.ofMillis(500)).get("user/1/name"))
+      assertThat(client.get("user/1/name").orElseThrow().valueText()).isEqualTo("Ada");
+      assertThatThrownBy(
+              () -> node.client().withDeadline(Duration.ofMillis(500)).get("user/1/name"))
           .isInstanceOf(KvException.class);
       assertThat(KvClient.class.getProtectionDomain().getCodeSource().getLocation().getPath())
           .contains("silkkv-sdk");

@@ -1,6 +1,4 @@
 package io.silkkv.testkit;
-import io.silkkv.client.ScanOptions;
-import io.silkkv.client.KvBatch;
 
 import static io.silkkv.testkit.cluster.FaultyCluster.CLIENTS;
 import static io.silkkv.testkit.cluster.FaultyCluster.NODES;
@@ -10,8 +8,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
+import io.silkkv.client.ScanOptions;
 import io.silkkv.testkit.cluster.FaultyCluster;
 import io.silkkv.testkit.cluster.Links;
 import java.time.Duration;
@@ -81,7 +81,8 @@ abstract class FaultyClusterContract {
     assertThat(client.count(ScanOptions.prefix("split/"))).isEqualTo(2);
   }
 
-  @Test void theManualsSampleOfLinksWorks() {
+  @Test
+  void theManualsSampleOfLinksWorks() {
     try (KvClient client = cluster.newClient()) {
       client.put("stock", "7");
       Links links = cluster.links(CLIENTS, NODES).delay(Duration.ofMillis(300));

@@ -1,6 +1,6 @@
 package io.silkkv.node.member;
-import io.silkkv.router.FeatureLevel;
 
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Group;
 import io.silkkv.router.Handover;
 import io.silkkv.router.Handovers;
@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Ends the pending operations of a shard map, and the upgrade, that a status snapshot shows to be done. Pure
- * functions.
+ * Ends the pending operations of a shard map, and the upgrade, that a status snapshot shows to be
+ * done. Pure functions.
  */
 final class Progress {
   private Progress() {}

@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the shard map of an older release to {@link FeatureLevel#PREVIOUS}, at the node that
- * leads the meta shard. It waits for no node that is down. It is one compare-and-set, so a crash
- * leaves the old map or the new one. Confined to the control loop's thread.
+ * Raises the shard map of an older release to {@link FeatureLevel#PREVIOUS}, at the node that leads
+ * the meta shard. It waits for no node that is down. It is one compare-and-set, so a crash leaves
+ * the old map or the new one. Confined to the control loop's thread.
  */
 public final class Migration {
   private static final Logger LOG = LoggerFactory.getLogger(Migration.class);

@@ -112,8 +112,7 @@ class ScanViewTest {
     }
     assertThat(texts(all)).endsWith("k1=old", "k0=old");
     assertThat(shard.engine.openViews).hasValue(0);
-
-    }
+  }
 
   @Test
   void aShardThatTheScanHasPassedIsReleased() throws Exception {
@@ -267,7 +266,8 @@ class ScanViewTest {
               cluster.shard(3).engine.put("z5", "new");
             });
     assertThat(texts(all)).hasSize(12).contains("k5=old");
-    await().until(() -> shard.engine.openViews.get() + cluster.shard(3).engine.openViews.get() == 0);
+    await()
+        .until(() -> shard.engine.openViews.get() + cluster.shard(3).engine.openViews.get() == 0);
   }
 
   @Test

@@ -1,5 +1,4 @@
 package io.silkkv.node.shard;
-import io.silkkv.router.FeatureLevel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +11,7 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.Splitting;
@@ -79,7 +79,9 @@ class MapBootstrapTest {
     migrate();
 
     await().until(follower::usable);
-    assertThat(follower.map()).isEqualTo(atLevel(FeatureLevel.PREVIOUS, mapOf(10, 3))).isEqualTo(stored());
+    assertThat(follower.map())
+        .isEqualTo(atLevel(FeatureLevel.PREVIOUS, mapOf(10, 3)))
+        .isEqualTo(stored());
   }
 
   @Test

@@ -115,8 +115,7 @@ class ViewsTest extends TransactionFixture {
     List<List<StreamReply>> writers = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       writers.add(
-          repeat(
-              () -> commit(write(add(world.any(ACCOUNTS), -1), add(world.any(ACCOUNTS), 1)))));
+          repeat(() -> commit(write(add(world.any(ACCOUNTS), -1), add(world.any(ACCOUNTS), 1)))));
     }
     writers.add(repeat(() -> commit(write(add("c", -1), add("z", 1)))));
     writers.add(repeat(() -> commit(write(add("a", -1), add("c", 1)))));
@@ -148,7 +147,8 @@ class ViewsTest extends TransactionFixture {
 
     assertThat(keysOf(await(scan(snapshot().setLimit(3).setReverse(true)))))
         .containsExactly("z", "n", "h");
-    assertThat(keysOf(await(scan(snapshot().setLimit(9))))).containsExactly("a", "b", "h", "n", "z");
+    assertThat(keysOf(await(scan(snapshot().setLimit(9)))))
+        .containsExactly("a", "b", "h", "n", "z");
     assertThat(await(scan(snapshot().setCount(true))).stream().mapToLong(ScanPage::getCount).sum())
         .isEqualTo(5);
     assertThat(world.runUntil(() -> pins() == 0, Duration.ofSeconds(1))).isTrue();

@@ -1,5 +1,4 @@
 package io.silkkv.ops.placement;
-import picocli.CommandLine.Option;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.admin.AdminClient;
@@ -22,6 +21,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;

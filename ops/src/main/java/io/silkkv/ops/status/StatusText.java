@@ -1,11 +1,10 @@
 package io.silkkv.ops.status;
-import java.util.HashMap;
-import io.silkkv.router.FeatureLevel;
 
 import io.silkkv.node.version.Version;
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Table;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Plural;
@@ -18,6 +17,7 @@ import io.silkkv.v1.RepairStatus;
 import io.silkkv.v1.ReplicaStatus;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -70,7 +70,8 @@ public final class StatusText {
                 fullDisks(),
                 HealthText.notes(status),
                 garbage(),
-                regrowth(), upgrade(),
+                regrowth(),
+                upgrade(),
                 groupChanges(),
                 shardChanges(shown),
                 new ChangeWaits(status).notes(),

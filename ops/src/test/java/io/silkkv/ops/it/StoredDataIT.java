@@ -191,7 +191,8 @@ class StoredDataIT {
 
       cluster.embedded().start(List.of("n2"));
       assertHolds(cluster, "n2", SampleSplit.MISSED.content());
-    TestCluster.within(TestCluster.START_LIMIT).until(() -> FeatureLevel.isCurrent(cluster.admin().map().shards()));
+      TestCluster.within(TestCluster.START_LIMIT)
+          .until(() -> FeatureLevel.isCurrent(cluster.admin().map().shards()));
     }
   }
 

@@ -105,7 +105,8 @@ class UpgradeIT {
     }
   }
 
-  @Test void nodesThatMeetTooOldAReleaseSaySoAndHarmNothing() throws Exception {
+  @Test
+  void nodesThatMeetTooOldAReleaseSaySoAndHarmNothing() throws Exception {
     Launcher old = Release.SIXTH.launcher();
     Launcher current = TestCluster.launcher();
     try (TestCluster cluster = oldCluster(Release.SIXTH, List.of())) {

@@ -1,5 +1,4 @@
 package io.silkkv.testkit.cluster;
-import java.nio.charset.StandardCharsets;
 
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
@@ -7,6 +6,7 @@ import io.silkkv.testkit.internal.network.Network;
 import io.silkkv.testkit.internal.nodes.Blueprint;
 import io.silkkv.testkit.internal.nodes.Deployment;
 import io.silkkv.testkit.internal.tls.Certificates;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -165,7 +165,7 @@ public abstract class FaultyCluster implements AutoCloseable {
    */
   public final String leader() {
     List<String> sound = sound("a leader");
-Function<String, String> metrics = node -> fetch(node, Leaders.ROUTE).orElse("");
+    Function<String, String> metrics = node -> fetch(node, Leaders.ROUTE).orElse("");
     return Polls.find(
         () -> Leaders.ofMostShards(sound.stream().collect(Collectors.toMap(node -> node, metrics))),
         Polls.LIMIT,

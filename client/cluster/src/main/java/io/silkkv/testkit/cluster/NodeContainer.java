@@ -39,8 +39,8 @@ final class NodeContainer extends PeerContainer<NodeContainer> {
 
   private volatile boolean hasTls;
 
-/**
- * @param relayed whether clients come through a relay, and get no port here
+  /**
+   * @param relayed whether clients come through a relay, and get no port here
    */
   NodeContainer(DockerImageName image, Network peers, String peerIp, boolean relayed) {
     super(image, peers, peerIp, relayed ? List.of(HTTP_PORT) : List.of(CLIENT_PORT, HTTP_PORT));
@@ -52,7 +52,7 @@ final class NodeContainer extends PeerContainer<NodeContainer> {
    */
   void configure(String config, Map<String, Path> files, Map<String, String> settings) {
     hasTls = files.containsKey("tls.cert");
-Map<String, String> all = new LinkedHashMap<>();
+    Map<String, String> all = new LinkedHashMap<>();
     files.forEach(
         (key, file) -> {
           withCopyFileToContainer(MountableFile.forHostPath(file, READABLE), copyOf(key));
@@ -75,7 +75,8 @@ Map<String, String> all = new LinkedHashMap<>();
     command.addAll(List.of(arguments));
     command.addAll(List.of("--endpoint", "127.0.0.1:" + CLIENT_PORT, "--deadline", "60"));
     if (hasTls) {
-    command.addAll(List.of("--cacert", copyOf("tls.ca"))); command.addAll(List.of("--cert", copyOf("tls.cert"), "--key", copyOf("tls.key")));
+      command.addAll(List.of("--cacert", copyOf("tls.ca")));
+      command.addAll(List.of("--cert", copyOf("tls.cert"), "--key", copyOf("tls.key")));
     }
     String failed = "'silkkv " + String.join(" ", arguments) + "' has failed";
     try {

@@ -50,8 +50,7 @@ final class Opening {
   }
 
   CompletableFuture<Moment> run() {
-    return attempt()
-        .whenComplete((moment, failure) -> free(failure != null));
+    return attempt().whenComplete((moment, failure) -> free(failure != null));
   }
 
   /**
@@ -102,9 +101,7 @@ final class Opening {
                 pins.look(first.pins())
                     .thenApply(
                         since ->
-                            second
-                                .without(since.changed())
-                                .without(first.valid().complement())))
+                            second.without(since.changed()).without(first.valid().complement())))
         .whenComplete((moment, failure) -> pins.node().release(first.pins()));
   }
 
@@ -113,7 +110,7 @@ final class Opening {
     RangeSet<Slice> held = wide ? Ranges.wholeShards(pins.map(), needed, 0) : needed;
     PinRequest.Hold hold = hold();
     return pins.take(Ranges.plus(ranges, held), held, hold)
-.thenApply(
+        .thenApply(
             moment -> {
               if (hold != null) {
                 moment.pins().forEach(pin -> holders.add(pin.view().getNodeId()));

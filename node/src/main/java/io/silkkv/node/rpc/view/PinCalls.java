@@ -22,10 +22,15 @@ import java.util.function.Supplier;
  * lease. Thread-safe.
  *
  * @param route the way into this node's request path
- * @param window how many calls to shards a read has under way. More than a queue holds would always fail
+ * @param window how many calls to shards a read has under way. More than a queue holds would always
+ *     fail
  */
 public record PinCalls(
-    Consumer<PendingCall> route, Supplier<ShardMap> map, EventLoops threads, ControlLoop timer, int window) {
+    Consumer<PendingCall> route,
+    Supplier<ShardMap> map,
+    EventLoops threads,
+    ControlLoop timer,
+    int window) {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final ByteString ANY_KEY = ByteString.copyFrom(new byte[1]);
 

@@ -1,5 +1,4 @@
 package io.silkkv.node.rpc.view;
-import java.util.function.Supplier;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
@@ -33,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +76,7 @@ record Pins(PinCalls node, PendingCall whole, Executor loop) {
         }
         PinRequest.Builder request = PinRequest.newBuilder().setHeader(header()).setTake(take);
         calls.add(() -> send(StreamCall.newBuilder().setPin(request)));
-}
+      }
     }
     return all(calls)
         .thenApply(this::taken)
@@ -151,10 +151,7 @@ record Pins(PinCalls node, PendingCall whole, Executor loop) {
    */
   CompletableFuture<ScanPage> page(Moment moment, ScanRequest scan, long ageNanos) {
     ScanRequest.Builder part =
-        scan.toBuilder()
-            .setHeader(header())
-            .clearPin()
-            .setView(aged(moment.pinOf(scan), ageNanos));
+        scan.toBuilder().setHeader(header()).clearPin().setView(aged(moment.pinOf(scan), ageNanos));
     return send(StreamCall.newBuilder().setScan(part))
         .thenApplyAsync(reply -> checked(reply).getScan(), loop);
   }
@@ -173,8 +170,10 @@ record Pins(PinCalls node, PendingCall whole, Executor loop) {
           BatchGetRequest.Builder part =
               BatchGetRequest.newBuilder().setHeader(header()).setView(aged(pin, ageNanos));
           some.forEach(i -> part.addKeys(keys.get(i)));
-          calls.add(() -> send(StreamCall.newBuilder().setBatchGet(part))
-                  .thenApply(reply -> values.take(some, reply)));
+          calls.add(
+              () ->
+                  send(StreamCall.newBuilder().setBatchGet(part))
+                      .thenApply(reply -> values.take(some, reply)));
         });
     return all(calls).thenApply(done -> values.response());
   }

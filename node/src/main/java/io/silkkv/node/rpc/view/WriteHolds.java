@@ -1,5 +1,4 @@
 package io.silkkv.node.rpc.view;
-import io.silkkv.node.runtime.EventLoops;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
@@ -11,6 +10,7 @@ import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.node.rpc.commit.StepProposer;
 import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.rpc.wait.LockWaits;
+import io.silkkv.node.runtime.EventLoops;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.router.Routing;
 import io.silkkv.v1.Mutation;
@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  */
 public final class WriteHolds {
   private final CallWork work;
- private final EventLoops threads;
+  private final EventLoops threads;
   private final Consumer<PendingCall> route;
 
   @GuardedBy("this")
@@ -54,7 +54,7 @@ public final class WriteHolds {
    * @param route takes a write on that has waited
    */
   public WriteHolds(CallWork work, EventLoops threads, Consumer<PendingCall> route) {
- this.threads = threads;
+    this.threads = threads;
     this.work = work;
     this.route = route;
   }

@@ -174,10 +174,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
     return fault != null || items <= TRANSACTION_RANGES ? fault : checkRangeReads(request);
   }
 
-  /** Another name of {@link #check(WriteRequest)}. */
-  public @Nullable ErrorDetail checkCommit(WriteRequest request) {
-    return check(request);
-  }
+
 
   /** What a batch counts against its limit. */
   public static long bytes(WriteRequest request) {

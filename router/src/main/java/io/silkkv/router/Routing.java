@@ -37,15 +37,6 @@ public final class Routing {
     }
   }
 
-  /** Where a write goes. */
-  public sealed interface WriteRoute {
-    /** All its keys lie in this shard. */
-    record InShard(Shard shard) implements WriteRoute {}
-
-    /** It cannot be one write. */
-    record Refused(ErrorDetail error) implements WriteRoute {}
-  }
-
   /** Groups keys by shard, in the order in which shards first appear. */
   public static List<KeyGroup> groupByShard(ShardMap map, List<ByteString> keys) {
     Map<Long, List<Integer>> positionsByShard = new LinkedHashMap<>();
@@ -60,31 +51,7 @@ public final class Routing {
     return groups;
   }
 
-  /**
-   * The shard of a write. The request must have passed {@link Limits#check(WriteRequest)}.
-   * Conditions count: they are checked where the mutations are applied.
-   */
-  public static WriteRoute route(ShardMap map, WriteRequest request) {
-    ByteString first = key(request.getMutations(0));
-    Shard shard = map.find(first);
-    for (int i = 0; i < request.getMutationsCount(); i++) {
-      Mutation mutation = request.getMutations(i);
-      if (!isIn(shard, key(mutation), end(mutation))) {
-        ByteString key = key(mutation);
-        ByteString next = shard.end();
-        // A range that starts in the shard reaches at least the first key behind it.
-        ByteString outside = next != null && shard.contains(key) ? next : key;
-        return crossing("mutations[" + i + "]", map, first, outside);
-      }
-    }
-    for (int i = 0; i < request.getConditionsCount(); i++) {
-      ByteString key = request.getConditions(i).getKey();
-      if (!shard.contains(key)) {
-        return crossing("conditions[" + i + "]", map, first, key);
-      }
-    }
-    return new WriteRoute.InShard(shard);
-  }
+
 
   /**
    * Whether the routing in a header still fits the map, for a request about the keys {@code [start,
@@ -229,19 +196,5 @@ public final class Routing {
     return span.size() <= MOST_ATTACHED ? span : asked;
   }
 
-  private static WriteRoute crossing(String field, ShardMap map, ByteString first, ByteString key) {
-    return new WriteRoute.Refused(
-        KvErrors.badField(
-            Reason.CROSS_SHARD_BATCH,
-            field,
-            "the keys of one write must lie in one shard, but "
-                + KeyText.show(first)
-                + " is in shard "
-                + map.find(first).shardId()
-                + " and "
-                + KeyText.show(key)
-                + " in shard "
-                + map.find(key).shardId()
-                + ": send one write per shard, or use commit"));
-  }
+
 }

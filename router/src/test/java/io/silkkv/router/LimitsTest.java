@@ -1,4 +1,5 @@
 package io.silkkv.router;
+import java.util.List;
 
 import static io.silkkv.router.TestMaps.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,17 +49,55 @@ class LimitsTest {
   }
 
   @Test
-  void manySmallChangesCountWhatTheyCarry() {
+  void aBatchHasABoundOnItsItemsButNoneOnItsKeys() {
     WriteRequest.Builder many = WriteRequest.newBuilder();
-    int fits = Limits.DEFAULT.batchBytes() / (Limits.ITEM_BYTES + 2);
-    for (int i = 0; i < fits; i++) {
-      many.addMutations(put("a", "v").getMutations(0));
+    for (int i = 0; i < Limits.TRANSACTION_ITEMS; i++) {
+      many.addMutationsBuilder().getDeleteBuilder().setKey(key("k" + i));
     }
     assertThat(Limits.DEFAULT.check(many.build())).isNull();
-    assertThat(many.build().getSerializedSize()).isLessThan(Limits.DEFAULT.batchBytes());
+    assertThat(Limits.TRANSACTION_ITEMS)
+        .as("all that fits one log entry")
+        .isGreaterThan(Limits.DEFAULT.batchBytes() / (Limits.ITEM_BYTES + 1));
 
     many.addMutations(put("a", "v").getMutations(0));
     assertRefused(Limits.DEFAULT.check(many.build()), Reason.BATCH_TOO_LARGE, "mutations");
+  }
+
+  @Test
+  void rangeReadsHaveBoundsOnTheirRangesAndKeys() {
+    WriteRequest.Builder reads = put("a", "v");
+    for (int i = 0; i < Limits.TRANSACTION_RANGES; i++) {
+      reads.addConditions(range("", ""));
+    }
+    for (int i = 0; i < Limits.TRANSACTION_KEYS; i++) {
+      reads.addConditionsBuilder().setKey(key("k" + i)).setVersionEquals(1);
+    }
+    assertThat(Limits.DEFAULT.check(reads.build())).isNull();
+
+    for (Condition.Builder more :
+        List.of(range("", ""), Condition.newBuilder().setKey(key("more")).setAbsent(true))) {
+      assertRefused(
+          Limits.DEFAULT.check(reads.clone().addConditions(more).build()),
+          Reason.BATCH_TOO_LARGE,
+          "conditions");
+    }
+  }
+
+  @Test
+  void aRangeConditionNeedsKeysBetweenItsBounds() {
+    assertThat(SMALL.check(WriteRequest.newBuilder().addConditions(range("abcd0", "")).build()))
+        .isNull();
+    assertInvalid(put("a", "v").addConditions(range("b", "b")), "conditions[0].none_newer.end");
+    assertRefused(
+        SMALL.check(WriteRequest.newBuilder().addConditions(range("", "abcdef")).build()),
+        Reason.KEY_TOO_LARGE,
+        "conditions[0].none_newer.end");
+  }
+
+  private static Condition.Builder range(String start, String end) {
+    return Condition.newBuilder()
+        .setKey(key(start))
+        .setNoneNewer(Condition.NoneNewer.newBuilder().setEnd(key(end)));
   }
 
   @Test

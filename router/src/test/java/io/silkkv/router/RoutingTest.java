@@ -1,4 +1,6 @@
 package io.silkkv.router;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 
 import static io.silkkv.router.TestMaps.key;
 import static io.silkkv.router.TestMaps.keys;
@@ -13,7 +15,6 @@ import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.WriteRequest;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RoutingTest {
@@ -30,60 +31,26 @@ class RoutingTest {
   }
 
   @Test
-  void aWriteWithinOneShardIsRoutedThere() {
-    WriteRequest write =
-        WriteRequest.newBuilder()
-            .addMutations(put("j"))
-            .addMutations(delete("q"))
-            .addConditions(Condition.newBuilder().setKey(key("k")).setAbsent(true))
-            .build();
-    assertThat(Routing.route(map, write))
-        .isEqualTo(new Routing.WriteRoute.InShard(map.find(key("j"))));
+  void aBatchIsInAShardIfAllItsChangesAndConditionsAre() {
+    WriteRequest.Builder batch =
+        WriteRequest.newBuilder().addMutations(put("j")).addMutations(delete("q"));
+    Condition.Builder absent = Condition.newBuilder().setAbsent(true);
+
+    assertThat(isInShardOf("j", batch.addConditions(absent.setKey(key("k"))))).isTrue();
+    assertThat(isInShardOf("j", batch.clone().addMutations(delete("z")))).isFalse();
+    assertThat(isInShardOf("j", batch.addConditions(absent.setKey(key("a"))))).isFalse();
   }
 
-  @Test
-  void aWriteOverTwoShardsIsRefusedAndNamesBoth() {
-    ErrorDetail error =
-        refusal(WriteRequest.newBuilder().addMutations(put("j")).addMutations(delete("z")));
-    assertThat(error.getReason()).isEqualTo(Reason.CROSS_SHARD_BATCH);
-    assertThat(error.getApplied()).isEqualTo(Applied.NEVER);
-    assertThat(error.getField()).isEqualTo("mutations[1]");
-    assertThat(error.getMessage())
-        .contains("\"j\" is in shard 3 and \"z\" in shard 4: send one write per shard");
-  }
+  @ParameterizedTest
+  @CsvSource({"j, r, true", "z, '', true", "'', i, true", "j, r0, false", "j, '', false"})
+  void aRangeMayEndWhereItsShardEndsButNoFurther(String start, String end, boolean inside) {
+    WriteRequest.Builder deletes = WriteRequest.newBuilder();
+    deletes.addMutationsBuilder().getDeleteRangeBuilder().setStart(key(start)).setEnd(key(end));
+    WriteRequest.Builder tests = WriteRequest.newBuilder();
+    tests.addConditionsBuilder().setKey(key(start)).getNoneNewerBuilder().setEnd(key(end));
 
-  private static WriteRequest deleteRange(String start, String end) {
-    return WriteRequest.newBuilder()
-        .addMutations(
-            Mutation.newBuilder()
-                .setDeleteRange(
-                    Mutation.DeleteRange.newBuilder().setStart(key(start)).setEnd(key(end))))
-        .build();
-  }
-
-  @Test
-  void aRangeMayEndWhereItsShardEndsButNoFurther() {
-    Shard shard = map.find(key("j"));
-    String end = shard.end().toStringUtf8();
-    assertThat(Routing.route(map, deleteRange("j", end)))
-        .isEqualTo(new Routing.WriteRoute.InShard(shard));
-    assertThat(Routing.route(map, deleteRange("z", "")))
-        .isEqualTo(new Routing.WriteRoute.InShard(map.find(key("z"))));
-    for (String further : List.of(end + "0", "")) {
-      ErrorDetail error = refusal(deleteRange("j", further).toBuilder());
-      assertThat(error.getReason()).isEqualTo(Reason.CROSS_SHARD_BATCH);
-      assertThat(error.getField()).isEqualTo("mutations[0]");
-    }
-  }
-
-  @Test
-  void aConditionInAnotherShardIsRefusedToo() {
-    ErrorDetail error =
-        refusal(
-            WriteRequest.newBuilder()
-                .addMutations(put("j"))
-                .addConditions(Condition.newBuilder().setKey(key("a")).setPresent(true)));
-    assertThat(error.getField()).isEqualTo("conditions[0]");
+    assertThat(isInShardOf(start, deletes)).isEqualTo(inside);
+    assertThat(isInShardOf(start, tests)).isEqualTo(inside);
   }
 
   @Test
@@ -117,8 +84,8 @@ class RoutingTest {
     return Routing.checkHeader(map, header, key(key), KeyOrder.next(key(key)));
   }
 
-  private ErrorDetail refusal(WriteRequest.Builder write) {
-    return ((Routing.WriteRoute.Refused) Routing.route(map, write.build())).error();
+  private boolean isInShardOf(String key, WriteRequest.Builder batch) {
+    return Routing.isIn(map.find(key(key)), batch.build());
   }
 
   private static void assertStale(ErrorDetail error, Reason reason, long... shardIds) {

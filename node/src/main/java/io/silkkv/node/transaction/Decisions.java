@@ -1,4 +1,7 @@
 package io.silkkv.node.transaction;
+import io.silkkv.raftsm.command.TransactionStep.Settle;
+import io.silkkv.raftsm.command.Versions;
+import java.util.Optional;
 
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -58,6 +61,29 @@ final class Decisions {
 
   private record Marks(Slice key, List<Attempt> attempts) {}
 
+  /**
+   * What the shards of an attempt have answered to its commit.
+   *
+   * @param ends of those that have applied it
+   * @param isEverywhere whether all have
+   */
+  record Written(List<Ended> ends, boolean isEverywhere) {
+
+    /** False also when some shard has dropped its mark, and its versions with it. */
+    boolean hasAllVersions() {
+      return isEverywhere && ends.stream().allMatch(end -> end.versions() != null);
+    }
+
+    Versions versions() {
+      return Versions.union(ends.stream().map(Ended::versions).filter(Objects::nonNull).toList());
+    }
+
+    /** The key of the shard whose session waits for the versions, if there is one. */
+    Optional<Slice> home() {
+      return ends.stream().map(Ended::home).filter(Objects::nonNull).findAny();
+    }
+  }
+
   Decisions(Calls calls, Supplier<ShardMap> map, SilentShards silent, ControlLoop loop) {
     this.calls = calls;
     this.map = map;
@@ -65,21 +91,26 @@ final class Decisions {
     this.loop = loop;
   }
 
-  /** The decision that follows from the yes of all parts. */
-  static Commit commitOf(Attempt attempt, Slice key, Collection<Answer> votes) {
-    Map<Integer, Long> counters = new TreeMap<>();
+  /** The yes of all parts, as one. */
+  static Prepared joined(Collection<Answer> votes) {
+    Map<Integer, Long> counters = new HashMap<>();
     votes.forEach(
         vote -> counters.putAll(Objects.requireNonNull(vote.as(Prepared.class)).counters()));
-    return new Commit(attempt, key, List.copyOf(counters.values()));
+    return new Prepared(counters);
+  }
+
+  /** The decision that follows from the yes of all parts. */
+  static Commit commitOf(Attempt attempt, Slice key, Prepared yes, boolean awaited) {
+    return new Commit(attempt, key, List.copyOf(new TreeMap<>(yes.counters()).values()), awaited);
   }
 
   /**
-   * Asks all parts for their votes, and sends the decision.
+   * Asks all parts for their votes, and aborts the attempt after a no.
    *
-   * @return the outcome of a commit; {@code Refused} when a part has no vote, which may be because
+   * @return the yes of all parts; {@code Refused} when a part has no vote, which may be because
    *     it has forgotten the commit; or the error of a part that did not answer
    */
-  CompletableFuture<Answer> finish(Attempt attempt, List<Span> spans) {
+  CompletableFuture<Answer> inquire(Attempt attempt, List<Span> spans) {
     List<CompletableFuture<Answer>> votes =
         IntStream.range(0, spans.size())
             .mapToObj(part -> insist(new Inquire(attempt, part, spans.get(part).first())))
@@ -108,13 +139,7 @@ final class Decisions {
         worst,
         vote -> {
           if (vote.is(Prepared.class)) {
-            Commit decision =
-                commitOf(
-                    attempt,
-                    spans.get(0).first(),
-                    votes.stream().map(CompletableFuture::join).toList());
-            var unused = commit(decision, spans);
-            return new Answer.Logged(decision.outcome());
+            return new Answer.Logged(joined(votes.stream().map(CompletableFuture::join).toList()));
           }
           if (vote.is(Refused.class)) {
             var unused = abort(attempt, spans);
@@ -124,15 +149,61 @@ final class Decisions {
         loop::execute);
   }
 
-  /** Marks must stay until every shard has the commit: without them its parts would say no. */
-  CompletableFuture<Void> commit(Commit decision, List<Span> spans) {
-    return tell(spans, key -> new Commit(decision.attempt(), key, decision.counters()))
-        .thenAccept(
-            answers -> {
-              if (answers.stream().allMatch(answer -> answer.is(Ended.class))) {
-                forget(decision.attempt(), spans);
+  /**
+   * For parts that know only the root of their attempt, which knows all others. After its yes they
+   * leave the attempt to the root's shard. After its no they end themselves.
+   *
+   * @return the root's vote, or its error
+   */
+  CompletableFuture<Answer> inquireAtRoot(Attempt attempt, Span root, List<Span> own) {
+    return insist(new Inquire(attempt, 0, root.first()))
+        .thenApplyAsync(
+            vote -> {
+              if (vote.is(Refused.class)) {
+                var unused = abort(attempt, own);
               }
+              return vote;
+            },
+            loop::execute);
+  }
+
+  /** Has all shards write what they have prepared. Their marks stay until {@link #tidy}. */
+  CompletableFuture<Written> commit(Commit decision, List<Span> spans) {
+    return tell(
+            spans,
+            key -> new Commit(decision.attempt(), key, decision.counters(), decision.awaited()))
+        .thenApply(
+            answers -> {
+              List<Ended> ends =
+                  answers.stream().map(each -> each.as(Ended.class)).filter(Objects::nonNull).toList();
+              return new Written(ends, ends.size() == answers.size());
             });
+  }
+
+  /**
+   * Drops the marks of a commit, if every shard has it: without them its parts would say no. They
+   * also hold the versions, so those go into the session first.
+   */
+  void tidy(Attempt attempt, List<Span> spans, Written written) {
+    if (!written.isEverywhere()) {
+      return;
+    }
+    written
+        .home()
+        .ifPresentOrElse(
+            home -> {
+              Settle settle = new Settle(List.of(new Settle.Call(attempt, home, written.versions())));
+              var unused =
+                  calls
+                      .send(settle)
+                      .thenAccept(
+                          answer -> {
+                            if (answer.is(Ended.class)) {
+                              forget(attempt, spans);
+                            }
+                          });
+            },
+            () -> forget(attempt, spans));
   }
 
   /** Completes with how many keys that the attempt had read were locked until then, at least. */
@@ -152,13 +223,13 @@ final class Decisions {
     Queue<Answer> answers = new ConcurrentLinkedQueue<>();
     return CompletableFuture.allOf(
             spans.stream()
-                .map(span -> tell(span.first(), span.last(), step, answers))
+                .map(span -> tell(span.first(), span, step, answers))
                 .toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> List.copyOf(answers));
   }
 
   private CompletableFuture<Void> tell(
-      Slice from, Slice last, Function<Slice, TransactionStep> step, Queue<Answer> answers) {
+      Slice from, Span span, Function<Slice, TransactionStep> step, Queue<Answer> answers) {
     TransactionStep here = step.apply(from);
     return calls
         .send(here)
@@ -173,9 +244,9 @@ final class Decisions {
               boolean split =
                   answer instanceof Answer.Logged logged
                       && !logged.end().isEmpty()
-                      && logged.end().compareTo(last) <= 0;
+                      && span.reaches(logged.end());
               return split
-                  ? tell(((Answer.Logged) answer).end(), last, step, answers)
+                  ? tell(((Answer.Logged) answer).end(), span, step, answers)
                   : CompletableFuture.completedFuture(null);
             });
   }

@@ -1,4 +1,7 @@
 package io.silkkv.node.transaction;
+import io.silkkv.raftsm.command.CommandResult.Refused;
+import io.silkkv.raftsm.command.CommandResult.Prepared;
+import java.util.concurrent.CompletableFuture;
 
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.command.Attempt;
@@ -32,6 +35,11 @@ final class Finisher {
   private static final long LONG_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long LARGE_INTENT_BYTES = 2 << 20;
+
+  /** An attempt gets so much longer for each part beyond {@link #FEW_PARTS}. */
+  private static final long NANOS_PER_PART = TimeUnit.MILLISECONDS.toNanos(5);
+
+  private static final int FEW_PARTS = 8;
 
   /** Each part takes several calls, which count against the node's limit like those of clients. */
   private static final int PARTS_AT_ONCE = 1024;
@@ -96,29 +104,59 @@ final class Finisher {
   }
 
   private long patienceNanos(Intent intent) {
-    return intent.committed()
+    boolean patient =
+        intent.committed()
             || node.attempts().isOwn(intent.attempt())
-            || intent.heapBytes() > LARGE_INTENT_BYTES
-        ? LONG_PATIENCE_NANOS
-        : LOCK_PATIENCE_NANOS;
+            || intent.heapBytes() > LARGE_INTENT_BYTES;
+    return (patient ? LONG_PATIENCE_NANOS : LOCK_PATIENCE_NANOS)
+        + NANOS_PER_PART * Math.max(0, intent.partCount() - FEW_PARTS);
   }
 
   private void finish(Intent intent) {
     finishing.add(intent.attempt());
     finishingParts += intent.spans().size();
     var unused =
-        node.decisions()
-            .finish(intent.attempt(), intent.spans())
+        inquire(intent)
             .thenAcceptAsync(
                 verdict -> {
                   finishing.remove(intent.attempt());
                   finishingParts -= intent.spans().size();
                   strandedBy.put(intent.attempt(), node.silent().among(intent.spans()));
                   since.put(intent.attempt(), nanoTime.getAsLong());
-                  if (verdict instanceof Answer.Logged && !intent.committed()) {
+                  Prepared yes = intent.knowsAllParts() ? verdict.as(Prepared.class) : null;
+                  if (yes != null) {
+                    commit(intent, yes);
+                  }
+                  if ((yes != null || verdict.is(Refused.class)) && !intent.committed()) {
                     node.counts().finished().increment();
                   }
                 },
                 node.loop()::execute);
+  }
+
+  private CompletableFuture<Answer> inquire(Intent intent) {
+    return intent.knowsAllParts()
+        ? node.decisions().inquire(intent.attempt(), intent.spans())
+        : node.decisions()
+            .inquireAtRoot(
+                intent.attempt(), intent.spans().get(0), List.copyOf(intent.parts().values()));
+  }
+
+  /**
+   * A coordinator that is only slow finds the versions of a call without a session nowhere but in
+   * the marks. So those are left to the next try.
+   */
+  private void commit(Intent intent, Prepared yes) {
+    Attempt attempt = intent.attempt();
+    Decisions decisions = node.decisions();
+    var unused =
+        decisions
+            .commit(Decisions.commitOf(attempt, intent.spans().get(0).first(), yes, false), intent.spans())
+            .thenAccept(
+                written -> {
+                  if (intent.committed() || !written.hasAllVersions() || written.home().isPresent()) {
+                    decisions.tidy(attempt, intent.spans(), written);
+                  }
+                });
   }
 }

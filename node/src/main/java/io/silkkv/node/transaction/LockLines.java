@@ -1,6 +1,5 @@
 package io.silkkv.node.transaction;
 
-import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.transaction.Access;
@@ -60,10 +59,10 @@ final class LockLines {
   /** The place of a prepare; not yet in the line. */
   Place placeOf(long shardId, Command prepare, long beganNanos) {
     Access access = Access.of(prepare);
-    List<Slice> mustNotChange =
+    List<Access.Keys> mustNotChange =
         prepare.conditions().stream()
             .filter(condition -> !(condition instanceof Condition.Present))
-            .map(Condition::key)
+            .map(Access::of)
             .toList();
     return new Place(
         shardId,
@@ -71,7 +70,7 @@ final class LockLines {
         beganNanos,
         true,
         access.wouldBlock(),
-        Access.reading(mustNotChange).wouldBlock());
+        new Access(mustNotChange).wouldBlock());
   }
 
   /** One write's rank in the line of its shard. */

@@ -1,4 +1,5 @@
 package io.silkkv.node.transaction;
+import io.silkkv.raftsm.command.Stretch;
 
 import io.silkkv.node.runtime.EventLoops;
 import io.silkkv.node.transaction.LockLines.Place;
@@ -225,20 +226,21 @@ public final class LockQueue {
 
     /** The later keys that its attempt holds. Waits in key order cannot deadlock; this one can. */
     private List<Span> heldOutOfOrder() {
-      return prepare != null && prepare.decides()
-          ? prepare.spans().subList(prepare.part() + 1, prepare.spans().size())
-          : List.of();
+      if (prepare == null || !prepare.decides() || prepare.part() == prepare.partCount() - 1) {
+        return List.of();
+      }
+      return prepare.knowsAllParts()
+          ? prepare.spans().subList(prepare.part() + 1, prepare.partCount())
+          : List.of(Span.before(prepare.span().end(), Stretch.BEHIND_ALL_KEYS));
     }
 
     /** Finds a deadlock of two at once. The first check of the route ends a longer cycle. */
     private boolean mayWaitForThis(Held lock) {
       return heldOutOfOrder().stream()
-          .anyMatch(held -> lock.spans().stream().anyMatch(wanted -> overlap(held, wanted)));
+          .anyMatch(held -> lock.spans().stream().anyMatch(held::overlaps));
     }
 
-    private static boolean overlap(Span one, Span other) {
-      return one.first().compareTo(other.last()) <= 0 && other.first().compareTo(one.last()) <= 0;
-    }
+
 
     private void refuse(String addition) {
       List<Held> locks = replica.locks().heldAgainst(place.access());

@@ -95,7 +95,8 @@ public final class LockReport {
         Collections.max(
             locks, Comparator.comparing(each -> ages.atLeast(each.attempt()).toSeconds()));
     ByteString key = ByteString.copyFrom(lock.key().toByteBuffer());
-    return (namesKey ? "key " + KeyText.show(key) : "a key")
+    String named = (lock.end() == null ? "key " : "the range from ") + KeyText.show(key);
+    return (namesKey ? named : "a key")
         + " in shard "
         + shardId
         + (ages.lingers(lock)

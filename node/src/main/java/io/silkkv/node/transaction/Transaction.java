@@ -1,4 +1,5 @@
 package io.silkkv.node.transaction;
+import io.silkkv.v1.Session;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.Attempt;
@@ -22,11 +23,7 @@ import io.silkkv.v1.PartRequest;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.WriteRequest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,6 +51,12 @@ final class Transaction {
 
   private static final int RETRY_MILLIS = 20;
 
+  /**
+   * So many parts that met a lock in one attempt are asked one by one from then on. Two rivals for
+   * hundreds of shards need to queue only at the first.
+   */
+  private static final int CONTENDED_PER_ATTEMPT = 8;
+
   /** From another shard's node, these would make a client avoid this one, or route wrongly. */
   private static final Set<Reason> OF_A_NODE =
       Set.of(Reason.NOT_LEADER, Reason.SHUTTING_DOWN, Reason.UNAVAILABLE, Reason.TOO_MANY_HOPS);
@@ -71,7 +74,7 @@ final class Transaction {
 
   private int attempts;
 
-  /** Whether an earlier attempt may have been committed, and forgotten, by others. */
+  /** Whether an attempt is committed, or may have been committed and forgotten by others. */
   private boolean doubt;
 
   /**
@@ -91,12 +94,8 @@ final class Transaction {
     }
   }
 
-  /** Completes with the outcome, with {@code Moved} when the plan is outdated, or with an error. */
+  /** Completes as {@link Transactions#commit} says. */
   CompletableFuture<Answer> run() {
-    ErrorDetail refusal = plan.refusal();
-    if (refusal != null) {
-      return fail(refusal);
-    }
     if (attempts == MOST_ATTEMPTS || (attempts > 0 && calls.patienceNanos() <= 0)) {
       return fail(
           KvErrors.retryLater(
@@ -112,7 +111,7 @@ final class Transaction {
       }
     }
     attempts++;
-    return ask(node.attempts().next(), new TreeMap<>(), contended.nextSetBit(0));
+    return ask(node.attempts().next(), new Votes(plan), 0);
   }
 
   /**
@@ -145,21 +144,28 @@ final class Transaction {
                         "the transaction needs " + SilentShards.describe(silent.shardOf(key)))));
   }
 
-  /** Asks a contended part, or after the last of them all others. */
-  private CompletableFuture<Answer> ask(Attempt attempt, Map<Integer, Answer> votes, int next) {
-    if (next >= 0) {
-      return then(
-          prepare(attempt, next, false),
-          vote -> {
-            votes.put(next, vote);
-            return conditionsHold(vote)
-                ? ask(attempt, votes, contended.nextSetBit(next + 1))
-                : count(attempt, votes);
-          });
+  /** Asks the next contended part from an index on, or after the last of them all others. */
+  private CompletableFuture<Answer> ask(Attempt attempt, Votes votes, int from) {
+    int next = contended.nextSetBit(from);
+    while (next >= 0 && !votes.needs(next)) {
+      next = contended.nextSetBit(next + 1);
     }
+    if (next < 0) {
+      return askTogether(attempt, votes);
+    }
+    int part = next;
+    return then(
+        prepare(attempt, part, false),
+        vote -> {
+          votes.add(part, vote);
+          return ask(attempt, votes, part + 1);
+        });
+  }
+
+  private CompletableFuture<Answer> askTogether(Attempt attempt, Votes votes) {
     Map<Integer, CompletableFuture<Answer>> asked = new TreeMap<>();
     for (int part = 0; part < plan.parts().size(); part++) {
-      if (!contended.get(part) && part != plan.decider()) {
+      if (votes.needs(part) && part != plan.decider()) {
         CompletableFuture<Answer> vote = prepare(attempt, part, false);
         asked.put(part, vote);
         if (vote.isDone() && vote.join().is(Locked.class)) {
@@ -168,33 +174,28 @@ final class Transaction {
         }
       }
     }
+    if (asked.isEmpty()) {
+      return askDecider(attempt, votes);
+    }
     return then(
         CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new)),
         all -> {
-          asked.forEach((part, vote) -> votes.put(part, vote.join()));
+          asked.forEach((part, vote) -> votes.add(part, vote.join()));
           return askDecider(attempt, votes);
         });
   }
 
-  /** After a rejected update it still votes, because a failed condition would outrank that. */
-  private CompletableFuture<Answer> askDecider(Attempt attempt, Map<Integer, Answer> votes) {
+  private CompletableFuture<Answer> askDecider(Attempt attempt, Votes votes) {
     int decider = plan.decider();
-    if (decider < 0
-        || votes.containsKey(decider)
-        || !votes.values().stream().allMatch(Transaction::conditionsHold)) {
+    if (decider < 0 || !votes.needs(decider)) {
       return count(attempt, votes);
     }
-    boolean decides = votes.values().stream().allMatch(vote -> vote.is(Prepared.class));
     return then(
-        prepare(attempt, decider, decides),
+        prepare(attempt, decider, votes.areYes()),
         vote -> {
-          votes.put(decider, vote);
+          votes.add(decider, vote);
           return count(attempt, votes);
         });
-  }
-
-  private static boolean conditionsHold(Answer vote) {
-    return vote.is(Prepared.class) || vote.is(Rejected.class);
   }
 
   private CompletableFuture<Answer> prepare(Attempt attempt, int index, boolean decides) {
@@ -210,24 +211,22 @@ final class Transaction {
             .setHoldsLocks(holdsLocks));
   }
 
-  private CompletableFuture<Answer> count(Attempt attempt, Map<Integer, Answer> votes) {
-    List<Span> held = new ArrayList<>();
-    boolean certain = true;
-    for (Map.Entry<Integer, Answer> vote : votes.entrySet()) {
-      boolean unknown = isUnknown(vote.getValue());
-      certain &= !unknown;
+  private CompletableFuture<Answer> count(Attempt attempt, Votes votes) {
+    for (Map.Entry<Integer, Answer> vote : votes.byPart().entrySet()) {
       if (vote.getValue() instanceof Answer.Failed failed && lacksLeader(failed.error())) {
         node.silent().asked(plan.spans().get(vote.getKey()).first());
       }
-      if (unknown || vote.getValue().is(Prepared.class)) {
-        held.add(plan.spans().get(vote.getKey()));
-      }
     }
-    if (held.size() == plan.parts().size() && certain) {
-      return plan.writes() ? commit(attempt, votes.values()) : readAndRelease(attempt);
+    List<Span> held = votes.held();
+    boolean writes = plan.wishes().writes();
+    if (held.size() == plan.parts().size() && votes.areYes()) {
+      return writes
+          ? commit(attempt, Decisions.joined(votes.byPart().values()))
+          : readAndRelease(attempt);
     }
-    if (held.size() == plan.parts().size() && plan.writes()) {
-      return then(node.decisions().finish(attempt, plan.spans()), this::finished);
+    if (held.size() == plan.parts().size() && writes) {
+      return then(
+          node.decisions().inquire(attempt, plan.spans()), verdict -> inquired(attempt, verdict));
     }
     var unused = node.decisions().abort(attempt, held);
     return refused(attempt, votes);
@@ -237,15 +236,30 @@ final class Transaction {
     return error.getReason() == Reason.NO_LEADER || OF_A_NODE.contains(error.getReason());
   }
 
-  private static boolean isUnknown(Answer vote) {
-    return vote instanceof Answer.Failed failed && failed.error().getApplied() != Applied.NEVER;
-  }
 
-  private CompletableFuture<Answer> commit(Attempt attempt, Collection<Answer> votes) {
-    Commit decision = Decisions.commitOf(attempt, plan.homeKey(), votes);
-    var unused = node.decisions().commit(decision, plan.spans());
+
+  /** The attempt is committed. Only its versions are still to come, from the second phase. */
+  private CompletableFuture<Answer> commit(Attempt attempt, Prepared yes) {
     node.counts().commits().increment();
-    return answer(decision.outcome());
+    Commit decision =
+        Decisions.commitOf(attempt, plan.wishes().homeKey(), yes, plan.wantsVersions());
+    CompletableFuture<Decisions.Written> written = node.decisions().commit(decision, plan.spans());
+    var unused = written.thenAccept(each -> node.decisions().tidy(attempt, plan.spans(), each));
+    if (!plan.wantsVersions()) {
+      return answer(decision.outcome());
+    }
+    doubt = true;
+    return then(
+        written,
+        each -> {
+          if (each.hasAllVersions()) {
+            return answer(new CommandResult.Written(0, decision.counters(), each.versions()));
+          }
+          // A finisher that has dropped the marks has first put the versions into the session.
+          return each.isEverywhere() && plan.wishes().session() != null
+              ? run()
+              : fail(Transactions.versionsPending());
+        });
   }
 
   /** What was read counts only if no finisher has taken the locks away meanwhile. */
@@ -268,86 +282,77 @@ final class Transaction {
   }
 
   /** After a no, only the session can tell an attempt that failed from one that is forgotten. */
-  private CompletableFuture<Answer> finished(Answer verdict) {
-    if (verdict instanceof Answer.Logged && !verdict.is(Refused.class)) {
-      node.counts().commits().increment();
-      return CompletableFuture.completedFuture(verdict);
+  private CompletableFuture<Answer> inquired(Attempt attempt, Answer verdict) {
+    Prepared yes = verdict.as(Prepared.class);
+    if (yes != null) {
+      return commit(attempt, yes);
     }
     doubt = true;
-    return verdict.is(Refused.class) && plan.session() != null
+    return verdict.is(Refused.class) && plan.wishes().session() != null
         ? run()
         : fail(KvErrors.refused(Reason.UNAVAILABLE, "a shard's vote on the commit got lost"));
   }
 
-  /** Goes by the most final of the reasons why an attempt has failed. */
-  private CompletableFuture<Answer> refused(Attempt attempt, Map<Integer, Answer> votes) {
-    var strongest =
-        Collections.min(
-            votes.entrySet(),
-            Map.Entry.comparingByValue(Comparator.comparingInt(Transaction::rank)));
-    Answer vote = strongest.getValue();
-    if (vote instanceof Answer.Failed failed && !isUnknown(vote)) {
+  private CompletableFuture<Answer> refused(Attempt attempt, Votes votes) {
+    Answer vote = votes.strongestNo();
+    if (vote instanceof Answer.Failed failed && !Votes.isUnknown(vote)) {
       return fail(failed.error());
     }
     CommandResult result = vote.as(CommandResult.class);
     if (result instanceof Repeated repeated) {
       return answer(repeated.outcome());
     } else if (result instanceof ConditionFailed || result instanceof Rejected) {
-      return record(attempt, plan.parts().get(strongest.getKey()).inWhole(result));
+      return record(attempt, result);
     } else if (result instanceof SessionExpired || result instanceof Moved) {
       return answer(result);
     }
-    votes.forEach(this::learn);
+    learn(votes);
     return run();
   }
 
-  private static int rank(Answer vote) {
-    if (vote.is(Repeated.class) || vote.is(SessionExpired.class)) {
-      return 0;
-    } else if (vote.is(ConditionFailed.class)) {
-      return 1;
-    } else if (vote.is(Prepared.class)) {
-      return 5;
-    }
-    // A rejected update counts only when all conditions hold.
-    else if (vote.is(Rejected.class)) {
-      return 4;
-    }
-    return vote.is(Locked.class) || vote.is(Refused.class) || isUnknown(vote) ? 3 : 2;
-  }
 
-  private void learn(int part, Answer vote) {
-    Refused refused = vote.as(Refused.class);
-    if (refused != null) {
-      node.attempts().pass(refused.floor());
-    } else if (vote.is(Locked.class)) {
-      node.counts().conflicts().increment();
-      contended.set(part);
+
+  private void learn(Votes votes) {
+    int locked = 0;
+    for (Map.Entry<Integer, Answer> vote : votes.byPart().entrySet()) {
+      Refused refused = vote.getValue().as(Refused.class);
+      if (refused != null) {
+        node.attempts().pass(refused.floor());
+      } else if (vote.getValue().is(Locked.class)) {
+        node.counts().conflicts().increment();
+        if (locked++ < CONTENDED_PER_ATTEMPT) {
+          contended.set(vote.getKey());
+        }
+      }
     }
   }
 
   /** A caller may hear of a failure only once no other attempt of its call can succeed. */
   private CompletableFuture<Answer> record(Attempt attempt, CommandResult failure) {
-    if (plan.session() == null) {
+    Session session = plan.wishes().session();
+    if (session == null) {
       return answer(failure);
     }
     PartRequest.Builder request =
-        request().setWrite(WriteRequest.newBuilder().setSession(plan.session()));
+        request().setWrite(WriteRequest.newBuilder().setSession(session));
     return then(
-        calls.send(new Abort(attempt, plan.homeKey(), failure), request),
+        calls.send(new Abort(attempt, plan.wishes().homeKey(), failure), request),
         stands -> {
           if (stands instanceof Answer.Failed failed) {
             return fail(failed.error());
           }
-          return stands.is(Locked.class) ? run() : CompletableFuture.completedFuture(stands);
+          return stands.is(Locked.class) ? run() : answer(((Answer.Logged) stands).result());
         });
   }
 
   private CompletableFuture<Answer> answer(CommandResult result) {
-    // A new start of the call would not know of the doubt.
-    return doubt && result instanceof Moved
-        ? fail(KvErrors.refused(Reason.UNAVAILABLE, "a shard of the commit has moved"))
-        : CompletableFuture.completedFuture(new Answer.Logged(result));
+    // After these the call would start anew, and not know of the doubt.
+    if (doubt && result instanceof Moved) {
+      return fail(KvErrors.refused(Reason.UNAVAILABLE, "a shard of the commit has moved"));
+    } else if (doubt && result instanceof CommandResult.Unsettled) {
+      return fail(Transactions.versionsPending());
+    }
+    return CompletableFuture.completedFuture(new Answer.Logged(result));
   }
 
   private CompletableFuture<Answer> fail(ErrorDetail cause) {

@@ -1,4 +1,8 @@
 package io.silkkv.node.transaction;
+import io.silkkv.v1.Applied;
+import org.jspecify.annotations.Nullable;
+import io.silkkv.router.FeatureLevel;
+import io.silkkv.router.Limits;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.node.runtime.ControlLoop;
@@ -78,7 +82,21 @@ public final class Transactions {
 
   /** Whether a batch is so large that it needs two phases even within one shard. */
   public static boolean needsSeveralEntries(ShardMap map, WriteRequest request) {
-    return !Plan.cuts(map, request).isEmpty();
+    return request.getMutationsCount() + request.getConditionsCount() > 1
+        && Limits.bytes(request) > Limits.DEFAULT.batchBytes()
+        && !Planner.cuts(map, request).isEmpty();
+  }
+
+  /** For a batch that is committed, while some shard has yet to tell its versions. */
+  public static ErrorDetail versionsPending() {
+    return KvErrors.retryLater(
+            Reason.NO_LEADER,
+            KvErrors.OVERLOADED_RETRY_MILLIS,
+            "the batch is committed, but not all its shards have told their versions; to get them,"
+                + " send it again with the same session and sequence")
+        .toBuilder()
+        .setApplied(Applied.MAYBE)
+        .build();
   }
 
   /** Refuses what some node of the cluster may not understand yet. */
@@ -88,20 +106,40 @@ public final class Transactions {
   }
 
   /**
-   * Coordinates a commit that has passed its checks; on the call's event loop.
+   * Coordinates a batch that has passed its checks; on the call's event loop.
    *
-   * @return its outcome, {@code Moved} when it changed nothing and needs a newer map, or an error
+   * @return its outcome, or an error. {@code Moved} when it changed nothing and needs a newer map; {@code Unsettled} when an earlier copy of it is committed, whose versions are still to come
    */
   public CompletableFuture<Answer> commit(
       Calls.ForClient calls, ShardMap map, WriteRequest request) {
-    return new Transaction(this, calls, Plan.ofCommit(map, request), null).run();
+    Plan plan = Planner.ofBatch(map, request);
+    return plan == null
+        ? refuse(
+            KvErrors.badField(
+                Reason.BATCH_TOO_LARGE,
+                "mutations",
+                "too many ranges of the batch overlap across shards: join them, or split it"))
+        : run(calls, map, plan, null);
   }
 
   /** The same for a snapshot get of at least one key. */
   public CompletableFuture<Answer> snapshotGet(
       Calls.ForClient calls, ShardMap map, List<ByteString> keys) {
     SnapshotGet get = new SnapshotGet(calls, map, replicas, keys);
-    return get.run(() -> new Transaction(this, calls, Plan.ofReads(map, keys), get::read).run());
+    return get.run(() -> run(calls, map, Planner.ofReads(map, keys), get::read));
+  }
+
+  private CompletableFuture<Answer> run(
+      Calls.ForClient calls,
+      ShardMap map,
+      Plan plan,
+      @Nullable Supplier<CompletableFuture<Answer>> read) {
+    ErrorDetail refusal = plan.refusal(FeatureLevel.isCurrent(map));
+    return refusal == null ? new Transaction(this, calls, plan, read).run() : refuse(refusal);
+  }
+
+  private static CompletableFuture<Answer> refuse(ErrorDetail why) {
+    return CompletableFuture.completedFuture(new Answer.Failed(why));
   }
 
   public Counts counts() {

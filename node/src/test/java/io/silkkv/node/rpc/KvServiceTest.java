@@ -1,4 +1,5 @@
 package io.silkkv.node.rpc;
+import io.silkkv.router.FeatureLevel;
 
 import static io.silkkv.node.rpc.Requests.bytes;
 import static io.silkkv.node.rpc.Requests.errorOf;
@@ -261,13 +262,16 @@ class KvServiceTest {
   }
 
   @Test
-  void aWriteOverTwoShardsIsRefused() {
-    WriteRequest request = write("a", "1").toBuilder().addMutations(put("z", "2")).build();
+  void duringAnUpgradeWritesStayWithinAShardAndHaveNoRangeConditions() {
+    node.maps.update(cluster.map.withFeatureLevel(FeatureLevel.CURRENT - 1));
+    WriteRequest across = write("a", "1").toBuilder().addMutations(put("z", "2")).build();
+    WriteRequest.Builder ranged = write("a", "1").toBuilder();
+    ranged.addConditionsBuilder().getNoneNewerBuilder().setEnd(ByteString.copyFromUtf8("b"));
 
-    ErrorDetail error = errorOf(() -> node.kv().write(request));
-
-    assertThat(error.getReason()).isEqualTo(Reason.CROSS_SHARD_BATCH);
-    assertThat(error.getApplied()).isEqualTo(Applied.NEVER);
+    assertThat(errorOf(() -> node.kv().write(across)).getReason())
+        .isEqualTo(Reason.CROSS_SHARD_BATCH);
+    assertThat(errorOf(() -> node.kv().commit(ranged.build())).getMessage())
+        .isEqualTo("a range condition needs all nodes on this release: finish the upgrade");
     assertThat(cluster.shard(2).engine.applied().sequence()).isZero();
   }
 

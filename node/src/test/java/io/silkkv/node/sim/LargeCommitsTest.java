@@ -1,4 +1,5 @@
 package io.silkkv.node.sim;
+import io.silkkv.router.Limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -104,7 +105,7 @@ class LargeCommitsTest extends TransactionFixture {
   @Test
   void aCommitOfManyItemsIsAppliedOrRefusedForGood() {
     WriteRequest.Builder many = write(put("b", VALUE), put("c", VALUE));
-    IntStream.range(2, 65_536).forEach(i -> many.addConditions(absent("a")));
+    IntStream.range(2, Limits.TRANSACTION_ITEMS).forEach(i -> many.addConditions(absent("a" + i % 2)));
     var applied = call(commit(many));
     assertThat(applied.hasWrite()).as("%s", applied).isTrue();
 

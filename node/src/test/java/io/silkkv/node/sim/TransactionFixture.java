@@ -1,4 +1,9 @@
 package io.silkkv.node.sim;
+import io.silkkv.v1.WriteResponse;
+import io.silkkv.v1.GetResponse;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -111,16 +116,39 @@ abstract class TransactionFixture {
 
   /** Plays a coordinator that asks one part to put its key, and dies. */
   CompletableFuture<CommandResult> prepare(Attempt attempt, List<Span> spans, int part) {
-    byte[] step =
-        StepCodec.encode(
-            new TransactionStep.Prepare(
-                attempt, spans, part, 0, List.of(), TransactionStep.Prepare.Mode.BUDGETED));
+    return sendPart(vote(attempt, spans, part), write(put(spans.get(part).first().toUtf8(), "voted")));
+  }
+
+  static TransactionStep.Prepare vote(Attempt attempt, List<Span> spans, int part) {
+    return new TransactionStep.Prepare(
+        attempt, spans, part, 0, List.of(), TransactionStep.Prepare.Mode.BUDGETED);
+  }
+
+  CompletableFuture<CommandResult> sendPart(TransactionStep step, WriteRequest.Builder write) {
     PartRequest.Builder request =
-        PartRequest.newBuilder()
-            .setStep(ByteString.copyFrom(step))
-            .setWrite(write(put(spans.get(part).first().toUtf8(), "voted")));
+        PartRequest.newBuilder().setStep(ByteString.copyFrom(StepCodec.encode(step))).setWrite(write);
     return send(StreamCall.newBuilder().setPart(request))
         .thenApply(reply -> ResultCodec.decode(reply.getPart().getResult().toByteArray()));
+  }
+
+  /** Sends a {@code Write} that must be applied. */
+  @CanIgnoreReturnValue
+  WriteResponse applied(WriteRequest.Builder batch) {
+    StreamReply reply = call(StreamCall.newBuilder().setWrite(batch));
+    assertThat(reply.getWrite().getApplied()).as("%s", reply).isTrue();
+    return reply.getWrite();
+  }
+
+  List<Long> versions(String... keys) {
+    return call(StreamCall.newBuilder().setBatchGet(keys(keys))).getBatchGet().getValuesList().stream()
+        .map(GetResponse::getVersion)
+        .toList();
+  }
+
+  void assertRefused(StreamCall.Builder call, Reason reason, String field) {
+    assertThat(call(call).getError())
+        .extracting(ErrorDetail::getReason, ErrorDetail::getField, ErrorDetail::getApplied)
+        .containsExactly(reason, field, Applied.NEVER);
   }
 
   long intents() {
@@ -221,6 +249,17 @@ abstract class TransactionFixture {
   static Mutation.Builder touch(String key) {
     return Mutation.newBuilder()
         .setTouch(Mutation.Touch.newBuilder().setKey(bytes(key)).setTtlMillis(60_000));
+  }
+
+  /** An empty bound is none. */
+  static Mutation.Builder deleteRange(String start, String end) {
+    return Mutation.newBuilder()
+        .setDeleteRange(
+            Mutation.DeleteRange.newBuilder()
+                .setStart(bytes(start))
+                .setFromFirst(start.isEmpty())
+                .setEnd(bytes(end))
+                .setToLast(end.isEmpty()));
   }
 
   static Condition.Builder absent(String key) {

@@ -10,9 +10,7 @@ import io.silkkv.raftsm.command.Span;
 import io.silkkv.router.Limits;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
-import io.silkkv.v1.Applied;
 import io.silkkv.v1.Entry;
-import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.MergeShardsRequest;
 import io.silkkv.v1.Mutation;
@@ -83,8 +81,7 @@ class TransactionsTest extends TransactionFixture {
   void aCommitThatIsRefusedNamesItsFaultAndChangesNothing() {
     call(commit(write(put("z", "text"))));
     WriteRequest.Builder many = write();
-    IntStream.rangeClosed(0, Limits.TRANSACTION_KEYS)
-        .forEach(i -> many.addMutations(put("a" + i, "")));
+    IntStream.rangeClosed(0, Limits.TRANSACTION_ITEMS).forEach(i -> many.addMutations(put("a", "")));
     Mutation.Builder third = put("a", "x".repeat(Limits.TRANSACTION_BYTES / 3));
 
     assertRefused(commit(write(put("a", "1"), add("z", 1))), Reason.NOT_A_NUMBER, "mutations[1]");
@@ -95,19 +92,15 @@ class TransactionsTest extends TransactionFixture {
         commit(
             write(Mutation.newBuilder().setDeleteRange(Mutation.DeleteRange.getDefaultInstance()))),
         Reason.INVALID_ARGUMENT,
-        "mutations[0].delete_range");
+        "mutations[0].delete_range.start");
     assertRefused(
         StreamCall.newBuilder().setPart(PartRequest.newBuilder().setStep(bytes("junk"))),
         Reason.INVALID_ARGUMENT,
         "step");
-    assertThat(snapshot("a", "a0", "z")).containsExactly("", "", "text");
+    assertThat(snapshot("a", "z")).containsExactly("", "text");
   }
 
-  private void assertRefused(StreamCall.Builder call, Reason reason, String field) {
-    assertThat(call(call).getError())
-        .extracting(ErrorDetail::getReason, ErrorDetail::getField, ErrorDetail::getApplied)
-        .containsExactly(reason, field, Applied.NEVER);
-  }
+
 
   @Test
   void everyKindOfReadSeesACommitWhoseCoordinatorDiedAfterTheVotes() {

@@ -1,4 +1,8 @@
 package io.silkkv.node.transaction;
+import io.silkkv.router.FeatureLevel;
+import io.silkkv.raftsm.command.Stretch;
+import io.silkkv.raftsm.command.Attempt;
+import static org.assertj.core.api.Assertions.tuple;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PlanTest {
+  private static final Attempt ATTEMPT = new Attempt(1, 1, 1);
   private static final String LONG = "x".repeat(16_000);
 
   @Test
@@ -26,35 +31,98 @@ class PlanTest {
     commit.addMutationsBuilder().getIncrementBuilder().setKey(keys.get(5));
     commit.addMutationsBuilder().getPutBuilder().setKey(keys.get(0));
 
-    assertThat(Plan.ofCommit(map, commit.build()).decider()).isEqualTo(1);
+    assertThat(Planner.ofBatch(map, commit.build()).decider()).isEqualTo(1);
     commit.addMutationsBuilder().getIncrementBuilder().setKey(keys.get(9));
-    assertThat(Plan.ofCommit(map, commit.build()).decider()).isEqualTo(-1);
+    assertThat(Planner.ofBatch(map, commit.build()).decider()).isEqualTo(-1);
   }
 
   @Test
   void longKeysGetShortSpans() {
-    Plan plan = Plan.ofReads(map(keys(Integer::toString)), keys(i -> i + LONG));
+    Plan plan = Planner.ofReads(map(keys(Integer::toString)), keys(i -> i + LONG));
 
     String prefix = "10" + "x".repeat(125);
     assertThat(plan.spans())
         .hasSize(64)
         .startsWith(new Span(Slice.utf8(prefix + "x"), Slice.utf8(prefix + "y")));
-    assertThat(plan.refusal()).isNull();
+    assertThat(plan.refusal(true)).isNull();
   }
 
   @Test
   void spansStayWithinTheirShardsAndHaveALimit() {
     List<ByteString> keys = keys(i -> LONG + i);
-    Plan two = Plan.ofReads(map(keys), keys.subList(0, 2));
+    Plan two = Planner.ofReads(map(keys), keys.subList(0, 2));
 
     assertThat(two.spans()).startsWith(new Span(Plan.slice(keys.get(0)), Plan.slice(keys.get(0))));
-    assertThat(two.refusal()).isNull();
-    assertThat(Plan.ofReads(map(keys), keys).refusal().getReason())
+    assertThat(two.refusal(true)).isNull();
+    assertThat(Planner.ofReads(map(keys), keys).refusal(true)).isNull();
+    List<ByteString> more = keys(100, i -> LONG + (100 + i));
+    assertThat(Planner.ofReads(map(more), more).refusal(true).getReason())
         .isEqualTo(Reason.BATCH_TOO_LARGE);
   }
 
+  @Test
+  void onlyTheFirstOfManyPartsKeepsAllSpans() {
+    List<ByteString> keys = keys(65, Integer::toString);
+    Plan plan = Planner.ofReads(map(keys), keys);
+
+    assertThat(plan.prepare(ATTEMPT, 0, false).spans()).hasSize(65);
+    assertThat(plan.prepare(ATTEMPT, 64, false).spans())
+        .containsExactly(plan.spans().get(0), plan.spans().get(64));
+    assertThat(plan.refusal(false).getReason()).isEqualTo(Reason.UNSUPPORTED);
+  }
+
+  @Test
+  void duringAnUpgradeNoStepHasANewFormat() {
+    List<ByteString> keys = keys(Integer::toString);
+    ShardMap old = map(keys).withFeatureLevel(FeatureLevel.CURRENT - 1);
+    WriteRequest.Builder batch = WriteRequest.newBuilder();
+    keys.forEach(key -> batch.addMutationsBuilder().getPutBuilder().setKey(key));
+    Plan plan = Planner.ofBatch(old, batch.build());
+
+    assertThat(plan.refusal(false)).isNull();
+    assertThat(plan.prepare(ATTEMPT, 63, false).needsOneKeySpace()).isFalse();
+
+    batch.addMutationsBuilder().getDeleteRangeBuilder().setStart(keys.get(0)).setEnd(keys.get(2));
+    assertThat(Planner.ofBatch(old, batch.build()).refusal(false).getMessage())
+        .endsWith("finish the upgrade");
+  }
+
+  @Test
+  void aRangeIsCutWhereAShardGetsAFurtherPart() {
+    WriteRequest.Builder batch = WriteRequest.newBuilder();
+    batch.addMutationsBuilder().getDeleteRangeBuilder().setFromFirst(true).setToLast(true);
+    for (String key : List.of("a", "b")) {
+      batch
+          .addMutationsBuilder()
+          .getPutBuilder()
+          .setKey(ByteString.copyFromUtf8(key))
+          .setValue(ByteString.copyFrom(new byte[2 << 20]));
+    }
+
+    assertThat(Planner.ofBatch(map(List.of(ByteString.copyFromUtf8("m"))), batch.build()).parts())
+        .extracting(Plan.Part::span, Plan.Part::mutations)
+        .containsExactly(
+            tuple(Span.before(Slice.EMPTY, Slice.utf8("b")), List.of(0, 1)),
+            tuple(Span.before(Slice.utf8("b"), Slice.utf8("m")), List.of(0, 2)),
+            tuple(Span.before(Slice.utf8("m"), Stretch.BEHIND_ALL_KEYS), List.of(0)));
+  }
+
+  @Test
+  void overlappingRangesCannotMultiplyWithoutBound() {
+    WriteRequest.Builder batch = WriteRequest.newBuilder();
+    for (int i = 0; i < 10_000; i++) {
+      batch.addMutationsBuilder().getDeleteRangeBuilder().setFromFirst(true).setToLast(true);
+    }
+
+    assertThat(Planner.ofBatch(map(keys(Integer::toString)), batch.build())).isNull();
+  }
+
   private static List<ByteString> keys(IntFunction<String> name) {
-    return IntStream.range(10, 74).mapToObj(name).map(ByteString::copyFromUtf8).toList();
+    return keys(64, name);
+  }
+
+  private static List<ByteString> keys(int count, IntFunction<String> name) {
+    return IntStream.range(10, 10 + count).mapToObj(name).map(ByteString::copyFromUtf8).toList();
   }
 
   private static ShardMap map(List<ByteString> bounds) {

@@ -122,8 +122,9 @@ public record TransactionPath(
       return;
     }
     Shard shard = map.find(Bytes.byteString(step.key()));
+    ByteString end = shard.end();
     if (step instanceof TransactionStep.Prepare prepare
-        && !shard.contains(Bytes.byteString(prepare.span().last()))) {
+        && end != null && prepare.span().reaches(Bytes.slice(end))) {
       // One of the two nodes has an old map.
       locator.refreshSoon();
       StepProposer.reply(call, new CommandResult.Moved(), null);
@@ -165,7 +166,7 @@ public record TransactionPath(
                 call.fail(failed.error());
               } else if (answer instanceof Answer.Logged logged
                   && !answer.is(CommandResult.Moved.class)) {
-                WriteReplies.answer(call, logged.result(), home.shardId());
+                WriteReplies.answer(call, logged.result(), home.shardId(), locator);
               } else if (failure == null) {
                 locator.moved(call, home.shardId());
               } else if (!call.isAnswered()) {

@@ -158,6 +158,11 @@ public final class ShardLocator {
     }
   }
 
+  /** Retries a batch whose earlier copy is committed, until its session has the versions. */
+  public void awaitVersions(PendingCall call, ErrorDetail refusal) {
+    retries.retry(call, Stage.LOCK, refusal);
+  }
+
   /** Retries a read once its shard has logged the present time. */
   public void awaitTime(PendingCall call, Replica leader) {
     leader.logTime(retries::wake);

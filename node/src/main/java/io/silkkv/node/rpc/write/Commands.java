@@ -1,4 +1,5 @@
 package io.silkkv.node.rpc.write;
+import io.silkkv.raftsm.command.Stretch;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
@@ -147,9 +148,14 @@ public final class Commands {
       return List.of();
     }
     return Stream.concat(
-            request.getConditionsList().stream().map(io.silkkv.v1.Condition::getKey),
+            keyConditions(request).map(io.silkkv.v1.Condition::getKey),
             request.getMutationsList().stream().filter(Commands::readsItsKey).map(Routing::key))
         .toList();
+  }
+
+  /** Those that are not on ranges. */
+  static Stream<io.silkkv.v1.Condition> keyConditions(WriteRequest request) {
+    return request.getConditionsList().stream().filter(condition -> !condition.hasNoneNewer());
   }
 
   static boolean readsItsKey(Mutation mutation) {
@@ -179,15 +185,15 @@ public final class Commands {
     return switch (mutation.getKindCase()) {
       case PUT -> new WriteBatch.Put(key, Bytes.slice(mutation.getPut().getValue()));
       case DELETE -> new WriteBatch.Delete(key);
-      case DELETE_RANGE -> new WriteBatch.DeleteRange(key, end(mutation.getDeleteRange()));
+      case DELETE_RANGE -> new WriteBatch.DeleteRange(key, end(mutation.getDeleteRange().getEnd()));
       case EXPIRING_PUT, PUT_KEEPING_TTL, TOUCH, INCREMENT, KIND_NOT_SET ->
           throw new IllegalArgumentException("not a plain mutation: " + mutation.getKindCase());
     };
   }
 
   /** The wire has no end where the last shard ends. */
-  private static Slice end(Mutation.DeleteRange range) {
-    return Bytes.slice(range.getEnd().isEmpty() ? Limits.BEHIND_ALL_KEYS : range.getEnd());
+  static Slice end(ByteString end) {
+    return end.isEmpty() ? Stretch.BEHIND_ALL_KEYS : Bytes.slice(end);
   }
 
   private static SessionStamp stamp(Session session) {
@@ -216,8 +222,12 @@ public final class Commands {
             case VALUE_EQUALS ->
                 new Condition.ValueEquals(
                     Bytes.slice(key), Bytes.slice(condition.getValueEquals()));
-            case NONE_NEWER, KIND_NOT_SET ->
-                throw new IllegalArgumentException(
+            case NONE_NEWER ->
+                new Condition.NoneNewer(
+                    Bytes.slice(key),
+                    end(condition.getNoneNewer().getEnd()),
+                    condition.getNoneNewer().getSequence());
+            case KIND_NOT_SET -> throw new IllegalArgumentException(
                     "the condition on " + Bytes.slice(key) + " says nothing");
           });
     }

@@ -49,7 +49,7 @@ record Prefetch(PendingCall call, StorageEngine engine, String noRoom) {
    */
   void run(RequestQueues workers) {
     List<Runnable> reads = new ArrayList<>();
-    call.write().getConditionsList().forEach(condition -> reads.add(() -> read(condition)));
+    Commands.keyConditions(call.write()).forEach(condition -> reads.add(() -> read(condition)));
     workers.readTogether(List.copyOf(reads));
     // Afterwards, because mutations mostly name the same keys, whose blocks are cached by now.
     reads.clear();

@@ -1,4 +1,5 @@
 package io.silkkv.node.rpc.write;
+import io.silkkv.router.FeatureLevel;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
@@ -63,7 +64,9 @@ public class WriteProposer {
 
   /** Makes the command of a held call, and proposes it now or in its turn. */
   protected void begin(PendingCall call, Shard shard, Replica replica) {
-    Command command = meantFor(replica, Commands.ofBatch(call.write()));
+    Command asked = meantFor(replica, Commands.ofBatch(call.write()));
+    Command command =
+        asked.touches() && FeatureLevel.isCurrent(locator.map()) ? asked.reportingTouches() : asked;
     // A retry has mostly met a lock before. Another entry would only say so again.
     if (call.retries() > 0 && !replica.locks().isEmpty()) {
       inTurn(call, shard, replica, command);
@@ -100,7 +103,7 @@ public class WriteProposer {
     } else if (result instanceof CommandResult.Locked) {
       locks.routeAgain(call);
     } else {
-      WriteReplies.answer(call, result, shard.shardId());
+      WriteReplies.answer(call, result, shard.shardId(), locator);
     }
   }
 

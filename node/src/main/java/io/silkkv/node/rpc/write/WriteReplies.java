@@ -1,4 +1,10 @@
 package io.silkkv.node.rpc.write;
+import io.silkkv.node.transaction.Transactions;
+import io.silkkv.node.rpc.route.ShardLocator;
+import java.util.stream.LongStream;
+import io.silkkv.v1.Mutation;
+import io.silkkv.v1.WriteRequest;
+import io.silkkv.router.FeatureLevel;
 
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.raftsm.command.CommandResult;
@@ -8,26 +14,22 @@ import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteResponse;
 
-/** Turns the log's result of a write or commit into its reply. */
+/** Turns the log's result of a batch into its reply. */
 public final class WriteReplies {
   private WriteReplies() {}
 
-  public static void answer(PendingCall call, CommandResult outcome, long shardId) {
-    // A commit has a version only by the luck of lying in one shard.
-    boolean versioned = call.call().hasWrite();
+  public static void answer(
+      PendingCall call, CommandResult outcome, long shardId, ShardLocator locator) {
     if (outcome instanceof CommandResult.Applied applied) {
-      reply(
-          call,
-          WriteResponse.newBuilder()
-              .setApplied(true)
-              .setVersion(versioned ? applied.version() : 0));
+      reply(call, consecutive(call.write(), applied.version(), locator));
     } else if (outcome instanceof CommandResult.Counted counted) {
       reply(
           call,
-          WriteResponse.newBuilder()
-              .setApplied(true)
-              .setVersion(versioned ? counted.version() : 0)
-              .addAllCounters(counted.values()));
+          consecutive(call.write(), counted.version(), locator).addAllCounters(counted.values()));
+    } else if (outcome instanceof CommandResult.Written written) {
+      reply(call, placed(call.write(), written).addAllCounters(written.counters()));
+    } else if (outcome instanceof CommandResult.Unsettled) {
+      locator.awaitVersions(call, Transactions.versionsPending());
     } else if (outcome instanceof CommandResult.Rejected rejected) {
       call.fail(UpdateErrors.rejection(call.write(), rejected));
     } else if (outcome instanceof CommandResult.ConditionFailed failed) {
@@ -49,7 +51,39 @@ public final class WriteReplies {
     }
   }
 
-  static void reply(PendingCall call, WriteResponse.Builder response) {
+  /**
+   * Of a batch whose changes each took one sequence of one shard.
+   *
+   * @param last 0 after a second phase that nobody has waited for
+   */
+  private static WriteResponse.Builder consecutive(
+      WriteRequest batch, long last, ShardLocator locator) {
+    int count = batch.getMutationsCount();
+    WriteResponse.Builder response =
+        WriteResponse.newBuilder().setApplied(true).setVersion(count == 0 ? 0 : last);
+    // A touch that finds no key takes no sequence, and only an upgraded cluster reports that.
+    if (last != 0
+        && KeyVersions.areWanted(batch)
+        && (FeatureLevel.isCurrent(locator.map())
+            || batch.getMutationsList().stream().noneMatch(Mutation::hasTouch))) {
+      KeyVersions.add(batch, LongStream.rangeClosed(last - count + 1, last).toArray(), response);
+    }
+    return response;
+  }
+
+  private static WriteResponse.Builder placed(WriteRequest batch, CommandResult.Written written) {
+    long[] given = written.versions().toArray(batch.getMutationsCount());
+    WriteResponse.Builder response =
+        WriteResponse.newBuilder()
+            .setApplied(true)
+            .setVersion(written.version() != 0 ? written.version() : given[given.length - 1]);
+    if (KeyVersions.areWanted(batch)) {
+      KeyVersions.add(batch, given, response);
+    }
+    return response;
+  }
+
+  private static void reply(PendingCall call, WriteResponse.Builder response) {
     call.answer(StreamReply.newBuilder().setWrite(response));
   }
 }

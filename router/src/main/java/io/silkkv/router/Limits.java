@@ -174,8 +174,6 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
     return fault != null || items <= TRANSACTION_RANGES ? fault : checkRangeReads(request);
   }
 
-
-
   /** What a batch counts against its limit. */
   public static long bytes(WriteRequest request) {
     long bytes = 0;

@@ -51,8 +51,6 @@ public final class Routing {
     return groups;
   }
 
-
-
   /**
    * Whether the routing in a header still fits the map, for a request about the keys {@code [start,
    * end)}; for a single key, {@code end} is {@link KeyOrder#next} of it. A header without a shard
@@ -195,6 +193,4 @@ public final class Routing {
     List<Shard> span = map.overlapping(from, KeyOrder.largerEnd(named.end(), end));
     return span.size() <= MOST_ATTACHED ? span : asked;
   }
-
-
 }

@@ -1,5 +1,4 @@
 package io.silkkv.router;
-import java.util.List;
 
 import static io.silkkv.router.TestMaps.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import io.silkkv.v1.Reason;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.Session;
 import io.silkkv.v1.WriteRequest;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LimitsTest {

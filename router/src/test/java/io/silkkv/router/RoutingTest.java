@@ -1,6 +1,4 @@
 package io.silkkv.router;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 
 import static io.silkkv.router.TestMaps.key;
 import static io.silkkv.router.TestMaps.keys;
@@ -16,6 +14,8 @@ import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.WriteRequest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RoutingTest {
   private final ShardMap map = map("i", "r");

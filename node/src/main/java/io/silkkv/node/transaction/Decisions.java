@@ -1,7 +1,4 @@
 package io.silkkv.node.transaction;
-import io.silkkv.raftsm.command.TransactionStep.Settle;
-import io.silkkv.raftsm.command.Versions;
-import java.util.Optional;
 
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -18,6 +15,8 @@ import io.silkkv.raftsm.command.TransactionStep.Abort;
 import io.silkkv.raftsm.command.TransactionStep.Commit;
 import io.silkkv.raftsm.command.TransactionStep.Forget;
 import io.silkkv.raftsm.command.TransactionStep.Inquire;
+import io.silkkv.raftsm.command.TransactionStep.Settle;
+import io.silkkv.raftsm.command.Versions;
 import io.silkkv.router.ShardMap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -107,8 +107,8 @@ final class Decisions {
   /**
    * Asks all parts for their votes, and aborts the attempt after a no.
    *
-   * @return the yes of all parts; {@code Refused} when a part has no vote, which may be because
-   *     it has forgotten the commit; or the error of a part that did not answer
+   * @return the yes of all parts; {@code Refused} when a part has no vote, which may be because it
+   *     has forgotten the commit; or the error of a part that did not answer
    */
   CompletableFuture<Answer> inquire(Attempt attempt, List<Span> spans) {
     List<CompletableFuture<Answer>> votes =
@@ -175,7 +175,10 @@ final class Decisions {
         .thenApply(
             answers -> {
               List<Ended> ends =
-                  answers.stream().map(each -> each.as(Ended.class)).filter(Objects::nonNull).toList();
+                  answers.stream()
+                      .map(each -> each.as(Ended.class))
+                      .filter(Objects::nonNull)
+                      .toList();
               return new Written(ends, ends.size() == answers.size());
             });
   }
@@ -192,7 +195,8 @@ final class Decisions {
         .home()
         .ifPresentOrElse(
             home -> {
-              Settle settle = new Settle(List.of(new Settle.Call(attempt, home, written.versions())));
+              Settle settle =
+                  new Settle(List.of(new Settle.Call(attempt, home, written.versions())));
               var unused =
                   calls
                       .send(settle)

@@ -1,10 +1,9 @@
 package io.silkkv.node.transaction;
-import io.silkkv.raftsm.command.CommandResult.Refused;
-import io.silkkv.raftsm.command.CommandResult.Prepared;
-import java.util.concurrent.CompletableFuture;
 
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.raftsm.command.CommandResult.Prepared;
+import io.silkkv.raftsm.command.CommandResult.Refused;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.router.Shard;
@@ -16,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -151,10 +151,14 @@ final class Finisher {
     Decisions decisions = node.decisions();
     var unused =
         decisions
-            .commit(Decisions.commitOf(attempt, intent.spans().get(0).first(), yes, false), intent.spans())
+            .commit(
+                Decisions.commitOf(attempt, intent.spans().get(0).first(), yes, false),
+                intent.spans())
             .thenAccept(
                 written -> {
-                  if (intent.committed() || !written.hasAllVersions() || written.home().isPresent()) {
+                  if (intent.committed()
+                      || !written.hasAllVersions()
+                      || written.home().isPresent()) {
                     decisions.tidy(attempt, intent.spans(), written);
                   }
                 });

@@ -1,11 +1,11 @@
 package io.silkkv.node.transaction;
-import io.silkkv.raftsm.command.Stretch;
 
 import io.silkkv.node.runtime.EventLoops;
 import io.silkkv.node.transaction.LockLines.Place;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.Stretch;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.transaction.Access;
@@ -239,8 +239,6 @@ public final class LockQueue {
       return heldOutOfOrder().stream()
           .anyMatch(held -> lock.spans().stream().anyMatch(held::overlaps));
     }
-
-
 
     private void refuse(String addition) {
       List<Held> locks = replica.locks().heldAgainst(place.access());

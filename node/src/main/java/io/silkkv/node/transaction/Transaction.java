@@ -1,5 +1,4 @@
 package io.silkkv.node.transaction;
-import io.silkkv.v1.Session;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.Attempt;
@@ -21,6 +20,7 @@ import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.PartRequest;
 import io.silkkv.v1.Reason;
+import io.silkkv.v1.Session;
 import io.silkkv.v1.WriteRequest;
 import java.time.Duration;
 import java.util.BitSet;
@@ -236,8 +236,6 @@ final class Transaction {
     return error.getReason() == Reason.NO_LEADER || OF_A_NODE.contains(error.getReason());
   }
 
-
-
   /** The attempt is committed. Only its versions are still to come, from the second phase. */
   private CompletableFuture<Answer> commit(Attempt attempt, Prepared yes) {
     node.counts().commits().increment();
@@ -310,8 +308,6 @@ final class Transaction {
     return run();
   }
 
-
-
   private void learn(Votes votes) {
     int locked = 0;
     for (Map.Entry<Integer, Answer> vote : votes.byPart().entrySet()) {
@@ -333,8 +329,7 @@ final class Transaction {
     if (session == null) {
       return answer(failure);
     }
-    PartRequest.Builder request =
-        request().setWrite(WriteRequest.newBuilder().setSession(session));
+    PartRequest.Builder request = request().setWrite(WriteRequest.newBuilder().setSession(session));
     return then(
         calls.send(new Abort(attempt, plan.wishes().homeKey(), failure), request),
         stands -> {

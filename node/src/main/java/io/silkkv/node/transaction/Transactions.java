@@ -1,15 +1,14 @@
 package io.silkkv.node.transaction;
-import io.silkkv.v1.Applied;
-import org.jspecify.annotations.Nullable;
-import io.silkkv.router.FeatureLevel;
-import io.silkkv.router.Limits;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.WriteRequest;
@@ -18,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A node's part in transactions across shards. Thread-safe; nothing here blocks. */
 public final class Transactions {
@@ -108,7 +108,8 @@ public final class Transactions {
   /**
    * Coordinates a batch that has passed its checks; on the call's event loop.
    *
-   * @return its outcome, or an error. {@code Moved} when it changed nothing and needs a newer map; {@code Unsettled} when an earlier copy of it is committed, whose versions are still to come
+   * @return its outcome, or an error. {@code Moved} when it changed nothing and needs a newer map;
+   *     {@code Unsettled} when an earlier copy of it is committed, whose versions are still to come
    */
   public CompletableFuture<Answer> commit(
       Calls.ForClient calls, ShardMap map, WriteRequest request) {

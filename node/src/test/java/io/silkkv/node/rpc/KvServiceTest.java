@@ -1,5 +1,4 @@
 package io.silkkv.node.rpc;
-import io.silkkv.router.FeatureLevel;
 
 import static io.silkkv.node.rpc.Requests.bytes;
 import static io.silkkv.node.rpc.Requests.errorOf;
@@ -13,6 +12,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.node.rpc.write.Commands;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.Applied;

@@ -1,5 +1,4 @@
 package io.silkkv.node.shard;
-import io.silkkv.raftsm.transaction.RecentChanges;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
@@ -24,6 +23,7 @@ import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Intents;
 import io.silkkv.raftsm.transaction.Locks;
+import io.silkkv.raftsm.transaction.RecentChanges;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -184,9 +184,13 @@ class BatchesTest extends TransactionFixture {
   void aRetryGetsTheVersionsOfABatchWhoseCoordinatorDiedAfterTheVotes() {
     List<Span> spans = List.of(span("a"), span("z"));
     Attempt attempt = new Attempt(1, 1, 1);
-    var home = sendPart(vote(attempt, spans, 0).placed(List.of(0)), write(put("a", "1")).setSession(session(1)));
+    var home =
+        sendPart(
+            vote(attempt, spans, 0).placed(List.of(0)),
+            write(put("a", "1")).setSession(session(1)));
     var other = sendPart(vote(attempt, spans, 1).placed(List.of(1)), write(put("z", "1")));
-    assertThat(List.of(await(home), await(other))).allMatch(CommandResult.Prepared.class::isInstance);
+    assertThat(List.of(await(home), await(other)))
+        .allMatch(CommandResult.Prepared.class::isInstance);
 
     WriteResponse retry = applied(write(put("a", "1"), put("z", "1")).setSession(session(1)));
 

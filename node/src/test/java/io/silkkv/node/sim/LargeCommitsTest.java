@@ -1,8 +1,8 @@
 package io.silkkv.node.sim;
-import io.silkkv.router.Limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.router.Limits;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.MergeShardsRequest;
@@ -105,7 +105,8 @@ class LargeCommitsTest extends TransactionFixture {
   @Test
   void aCommitOfManyItemsIsAppliedOrRefusedForGood() {
     WriteRequest.Builder many = write(put("b", VALUE), put("c", VALUE));
-    IntStream.range(2, Limits.TRANSACTION_ITEMS).forEach(i -> many.addConditions(absent("a" + i % 2)));
+    IntStream.range(2, Limits.TRANSACTION_ITEMS)
+        .forEach(i -> many.addConditions(absent("a" + i % 2)));
     var applied = call(commit(many));
     assertThat(applied.hasWrite()).as("%s", applied).isTrue();
 

@@ -1,9 +1,4 @@
 package io.silkkv.node.sim;
-import io.silkkv.v1.WriteResponse;
-import io.silkkv.v1.GetResponse;
-import io.silkkv.v1.Applied;
-import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.Reason;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,19 +19,24 @@ import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.StepCodec;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.sim.World;
+import io.silkkv.v1.Applied;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.Condition;
+import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetRequest;
+import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.PartRequest;
 import io.silkkv.v1.ReadMode;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.Session;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.StreamRequest;
 import io.silkkv.v1.WriteRequest;
+import io.silkkv.v1.WriteResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,7 +116,8 @@ abstract class TransactionFixture {
 
   /** Plays a coordinator that asks one part to put its key, and dies. */
   CompletableFuture<CommandResult> prepare(Attempt attempt, List<Span> spans, int part) {
-    return sendPart(vote(attempt, spans, part), write(put(spans.get(part).first().toUtf8(), "voted")));
+    return sendPart(
+        vote(attempt, spans, part), write(put(spans.get(part).first().toUtf8(), "voted")));
   }
 
   static TransactionStep.Prepare vote(Attempt attempt, List<Span> spans, int part) {
@@ -126,7 +127,9 @@ abstract class TransactionFixture {
 
   CompletableFuture<CommandResult> sendPart(TransactionStep step, WriteRequest.Builder write) {
     PartRequest.Builder request =
-        PartRequest.newBuilder().setStep(ByteString.copyFrom(StepCodec.encode(step))).setWrite(write);
+        PartRequest.newBuilder()
+            .setStep(ByteString.copyFrom(StepCodec.encode(step)))
+            .setWrite(write);
     return send(StreamCall.newBuilder().setPart(request))
         .thenApply(reply -> ResultCodec.decode(reply.getPart().getResult().toByteArray()));
   }
@@ -140,7 +143,10 @@ abstract class TransactionFixture {
   }
 
   List<Long> versions(String... keys) {
-    return call(StreamCall.newBuilder().setBatchGet(keys(keys))).getBatchGet().getValuesList().stream()
+    return call(StreamCall.newBuilder().setBatchGet(keys(keys)))
+        .getBatchGet()
+        .getValuesList()
+        .stream()
         .map(GetResponse::getVersion)
         .toList();
   }

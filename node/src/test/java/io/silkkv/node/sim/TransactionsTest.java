@@ -81,7 +81,8 @@ class TransactionsTest extends TransactionFixture {
   void aCommitThatIsRefusedNamesItsFaultAndChangesNothing() {
     call(commit(write(put("z", "text"))));
     WriteRequest.Builder many = write();
-    IntStream.rangeClosed(0, Limits.TRANSACTION_ITEMS).forEach(i -> many.addMutations(put("a", "")));
+    IntStream.rangeClosed(0, Limits.TRANSACTION_ITEMS)
+        .forEach(i -> many.addMutations(put("a", "")));
     Mutation.Builder third = put("a", "x".repeat(Limits.TRANSACTION_BYTES / 3));
 
     assertRefused(commit(write(put("a", "1"), add("z", 1))), Reason.NOT_A_NUMBER, "mutations[1]");
@@ -99,8 +100,6 @@ class TransactionsTest extends TransactionFixture {
         "step");
     assertThat(snapshot("a", "z")).containsExactly("", "text");
   }
-
-
 
   @Test
   void everyKindOfReadSeesACommitWhoseCoordinatorDiedAfterTheVotes() {

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class WideBatchesTest extends TransactionFixture {
 
   /** Each begins a shard. */
-  private static final List<String> KEYS = IntStream.range(100, 170).mapToObj(i -> "k" + i).toList();
+  private static final List<String> KEYS =
+      IntStream.range(100, 170).mapToObj(i -> "k" + i).toList();
 
   private static final String[] ALL = KEYS.toArray(String[]::new);
   private static final List<Span> SPANS = KEYS.stream().map(TransactionFixture::span).toList();

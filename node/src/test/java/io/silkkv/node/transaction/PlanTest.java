@@ -1,14 +1,14 @@
 package io.silkkv.node.transaction;
-import io.silkkv.router.FeatureLevel;
-import io.silkkv.raftsm.command.Stretch;
-import io.silkkv.raftsm.command.Attempt;
-import static org.assertj.core.api.Assertions.tuple;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.Stretch;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Reason;

@@ -1,5 +1,4 @@
 package io.silkkv.raftsm.replica;
-import io.silkkv.raftsm.transaction.RecentChanges;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
@@ -14,6 +13,7 @@ import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Locks;
+import io.silkkv.raftsm.transaction.RecentChanges;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,4 @@
 package io.silkkv.raftsm.shard;
-import io.silkkv.raftsm.transaction.RecentChanges;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.EngineClosedException;
@@ -17,6 +16,7 @@ import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Intents;
 import io.silkkv.raftsm.transaction.Locks;
 import io.silkkv.raftsm.transaction.PinnedShard;
+import io.silkkv.raftsm.transaction.RecentChanges;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

@@ -124,7 +124,8 @@ public record TransactionPath(
     Shard shard = map.find(Bytes.byteString(step.key()));
     ByteString end = shard.end();
     if (step instanceof TransactionStep.Prepare prepare
-        && end != null && prepare.span().reaches(Bytes.slice(end))) {
+        && end != null
+        && prepare.span().reaches(Bytes.slice(end))) {
       // One of the two nodes has an old map.
       locator.refreshSoon();
       StepProposer.reply(call, new CommandResult.Moved(), null);

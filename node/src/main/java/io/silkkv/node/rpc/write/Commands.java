@@ -1,5 +1,4 @@
 package io.silkkv.node.rpc.write;
-import io.silkkv.raftsm.command.Stretch;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
@@ -10,6 +9,7 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.Stretch;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
@@ -227,7 +227,8 @@ public final class Commands {
                     Bytes.slice(key),
                     end(condition.getNoneNewer().getEnd()),
                     condition.getNoneNewer().getSequence());
-            case KIND_NOT_SET -> throw new IllegalArgumentException(
+            case KIND_NOT_SET ->
+                throw new IllegalArgumentException(
                     "the condition on " + Bytes.slice(key) + " says nothing");
           });
     }

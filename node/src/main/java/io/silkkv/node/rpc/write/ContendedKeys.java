@@ -25,7 +25,8 @@ final class ContendedKeys {
     } else if (result instanceof CommandResult.Locked) {
       Routing.keys(write).distinct().limit(MOST_KEYS).forEach(keys::conflicted);
     } else if (result instanceof CommandResult.Applied
-        || result instanceof CommandResult.Counted || result instanceof CommandResult.Written
+        || result instanceof CommandResult.Counted
+        || result instanceof CommandResult.Written
         || result instanceof CommandResult.Prepared) {
       for (int i = 0; i < Math.min(conditions, MOST_KEYS); i++) {
         keys.changed(write.getConditions(i).getKey());

@@ -1,5 +1,4 @@
 package io.silkkv.node.rpc.write;
-import io.silkkv.router.FeatureLevel;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
@@ -18,6 +17,7 @@ import io.silkkv.raftsm.TimedOutcome;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Shard;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -1,18 +1,18 @@
 package io.silkkv.node.rpc.write;
-import io.silkkv.node.transaction.Transactions;
-import io.silkkv.node.rpc.route.ShardLocator;
-import java.util.stream.LongStream;
-import io.silkkv.v1.Mutation;
-import io.silkkv.v1.WriteRequest;
-import io.silkkv.router.FeatureLevel;
 
 import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.route.ShardLocator;
+import io.silkkv.node.transaction.Transactions;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.Applied;
+import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
+import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
+import java.util.stream.LongStream;
 
 /** Turns the log's result of a batch into its reply. */
 public final class WriteReplies {

@@ -1,10 +1,10 @@
 package io.silkkv.node.rpc.read;
-import io.silkkv.engine.api.ReadView;
 
 import static io.silkkv.node.rpc.Requests.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.ReadView;
 import io.silkkv.node.boot.Options;
 import io.silkkv.node.config.Configs;
 import io.silkkv.node.rpc.TestCluster;

@@ -2,6 +2,9 @@ package io.silkkv.router;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.router.Shard.Split;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Makes two shards of one, as functions from a shard map to the next. First the map says what is
@@ -26,12 +29,23 @@ public final class Splitting {
    * @throws IllegalArgumentException with what is wrong and what would be right
    */
   public static ShardMap plan(ShardMap map, long shardId, ByteString at) {
+    return plan(map, shardId, at, List.of(), true);
+  }
+
+  /**
+   * The same, with further splits in one version of the map.
+   *
+   * @param alsoAt left out unless their shards are at rest, and not split by an earlier key
+   * @param kept whether the cuts are kept
+   */
+  public static ShardMap plan(
+      ShardMap map, long shardId, ByteString at, List<ByteString> alsoAt, boolean kept) {
     Shard known = map.byId(shardId);
     if (known != null && known.split() != null && known.split().at().equals(at)) {
-      return Holds.keepCut(map, known.split().newShardId());
+      return kept ? Holds.keepCut(map, known.split().newShardId()) : map;
     }
     if (known != null && at.equals(known.end()) && map.merge(shardId) == null) {
-      return Holds.keepCut(map, map.find(at).shardId());
+      return kept ? Holds.keepCut(map, map.find(at).shardId()) : map;
     }
     Shard shard = Require.dataShardAtRest(map, shardId, "split");
     if (!shard.contains(at) || at.equals(shard.start())) {
@@ -46,7 +60,20 @@ public final class Splitting {
               + KeyText.show(shard.end()));
     }
     Draft next = new Draft(map);
-    next.keptCuts.add(next.split(shardId, at));
+    Map<Long, ByteString> cuts = new LinkedHashMap<>(Map.of(shardId, at));
+    for (ByteString key : alsoAt) {
+      Shard other = map.find(key);
+      if (map.atRest(other.shardId()) && !key.equals(other.start())) {
+        cuts.putIfAbsent(other.shardId(), key);
+      }
+    }
+    cuts.forEach(
+        (parent, key) -> {
+          long child = next.split(parent, key);
+          if (kept) {
+            next.keptCuts.add(child);
+          }
+        });
     return Require.withinLimits(next.finish());
   }
 

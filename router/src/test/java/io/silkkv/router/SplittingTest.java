@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.router.ReplicaRef.Role;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SplittingTest {
@@ -28,6 +29,22 @@ class SplittingTest {
     assertThat(split.byId(3).split()).isNull();
     assertThat(Splitting.done(split, 3)).isSameAs(split);
     assertThat(Splitting.plan(split, 2, key("b")).byId(2).split().newShardId()).isEqualTo(5);
+  }
+
+  @Test
+  void manyShardsAreSplitInOneVersionButNoneTwice() {
+    ShardMap map = Splitting.plan(TestMaps.map("g", "p", "t"), 5, key("w"));
+    var further = List.of(key("c"), key("g"), key("h"), key("i"), key("q"), key("x"));
+
+    ShardMap planned = Splitting.plan(map, 2, key("b"), further, false);
+
+    assertThat(planned.version()).isEqualTo(map.version() + 1);
+    assertThat(planned.splitting())
+        .extracting(shard -> shard.split().at())
+        .containsExactly(key("b"), key("h"), key("q"), key("w"));
+    assertThat(planned.splitting())
+        .extracting(shard -> planned.keepsCut(shard.split().newShardId()))
+        .containsExactly(false, false, false, true);
   }
 
   @Test

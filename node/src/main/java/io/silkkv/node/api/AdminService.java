@@ -146,7 +146,15 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   public void splitShard(SplitShardRequest request, StreamObserver<SplitShardResponse> out) {
     long shardId = request.getShardId();
     membership.answer(
-        membership.changeShard(shardId, map -> Splitting.plan(map, shardId, request.getAt())),
+        membership.changeShard(
+            shardId,
+            map ->
+                Splitting.plan(
+                    map,
+                    shardId,
+                    request.getAt(),
+                    request.getAlsoAtList(),
+                    !request.getMergeable())),
         out,
         map -> {
           Shard holder = map.find(request.getAt());

@@ -297,8 +297,11 @@ public final class AdminClient implements AutoCloseable {
    * @throws OpsException with what is wrong
    */
   public long splitShard(long shardId, ByteString at) {
-    SplitShardRequest request =
-        SplitShardRequest.newBuilder().setShardId(shardId).setAt(at).build();
+    return splitShard(SplitShardRequest.newBuilder().setShardId(shardId).setAt(at).build());
+  }
+
+  /** The same with all options. */
+  public long splitShard(SplitShardRequest request) {
     return decide(admin -> admin.splitShard(request), SplitShardResponse::getShardMapVersion)
         .getNewShardId();
   }

@@ -261,18 +261,16 @@ public final class RestoreCommand implements Callable<Integer> {
               + Plural.of(restore.keys(), "key that is restored", "keys that are restored")
               + " already");
     }
-    writing(
-        restore,
-        reader,
-        source.backup().bytes(),
+    resumably(
+        source,
         () -> {
-          Shaping shaping = new Shaping(admin, console.nanoClock(), this::tell);
+          Shaping shaping = new Shaping(admin, console);
           if (isNew) {
             shaping.spread(source.backup().shards());
           }
           shaping.split(source.starts());
-          restore.fill();
         });
+    writing(restore, reader, source.backup().bytes(), restore::fill);
   }
 
   private void tell(String text) {
@@ -353,11 +351,20 @@ public final class RestoreCommand implements Callable<Integer> {
         new ProgressLine(
             console,
             () -> progress.line(nanos.getAsLong(), reader.fetched() - before, restore.keys()));
-    try (line) {
+    resumably(
+        reader.source(),
+        () -> {
+          try (line) {
+            change.run();
+          }
+        });
+  }
+
+  private void resumably(Source source, Change change) throws IOException, InterruptedException {
+    try {
       change.run();
     } catch (OpsException | KvException | IOException e) {
       // The newest state may be another by then.
-      Source source = reader.source();
       String same =
           source.point() == null
               ? " with --backup " + source.backup().id()

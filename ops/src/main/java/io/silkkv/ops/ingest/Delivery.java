@@ -170,6 +170,9 @@ final class Delivery {
       NodeInfo node = upload.getKey();
       try {
         holders.put(node, upload.getValue().get());
+      } catch (InterruptedException e) {
+        uploads.values().forEach(other -> other.cancel(true));
+        throw e;
       } catch (ExecutionException e) {
         if (!(e.getCause() instanceof StatusRuntimeException failure)) {
           throw new IOException("cannot send " + table.file() + ": " + e.getCause(), e);

@@ -26,19 +26,27 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls {@code silkkv.v1.Ingest} of the nodes of a cluster. Thread-safe. */
-final class IngestClient implements IngestCalls {
+/**
+ * Calls {@code silkkv.v1.Ingest} of the nodes of a cluster. {@link Ingester}s share one, because
+ * each would read the whole shard map. Thread-safe.
+ */
+public final class IngestClient implements IngestCalls {
   private static final Logger LOG = LoggerFactory.getLogger(IngestClient.class);
   private static final long CALL_SECONDS = 10;
   private static final long MAP_MILLIS = 250;
 
   private final AdminClient admin;
-  private final ExecutorService threads;
+  private final Limits limits;
+
+  /** For uploads and probes. Idle ones end by themselves. */
+  private final ExecutorService threads = daemons();
+
   private final Map<NodeInfo, Channel> channels = new ConcurrentHashMap<>();
 
   /** Of silent nodes: whether the last question has run out too. */
@@ -50,25 +58,37 @@ final class IngestClient implements IngestCalls {
   @GuardedBy("this")
   private Deadline fresh = Deadline.after(0, TimeUnit.MILLISECONDS);
 
-  IngestClient(AdminClient admin, ExecutorService threads) {
+  /**
+   * @param admin is not closed
+   * @throws OpsException when the cluster cannot ingest, or the caller may not
+   */
+  public IngestClient(AdminClient admin) {
     this.admin = admin;
-    this.threads = threads;
     this.known = admin.map();
+    this.limits = askForLimits();
   }
 
-  /**
-   * Checks that this caller can ingest here, and gives the sizes that a put may have.
-   *
-   * @throws OpsException when not
-   */
-  Limits prepare() {
+  static ExecutorService daemons() {
+    return Executors.newCachedThreadPool(
+        task -> {
+          Thread thread = new Thread(task, "ingest");
+          thread.setDaemon(true);
+          return thread;
+        });
+  }
 
+  /** A table with a larger key or value is refused. */
+  public Limits limits() {
+    return limits;
+  }
+
+  private Limits askForLimits() {
     StatusRuntimeException failure = Status.UNAVAILABLE.asRuntimeException();
     for (NodeInfo node : shards().nodes()) {
       try {
-        GetIngestLimitsResponse limits =
+        GetIngestLimitsResponse said =
             stub(node).getLimits(GetIngestLimitsRequest.getDefaultInstance());
-        return new Limits(limits.getKeyBytes(), limits.getValueBytes(), limits.getBatchBytes());
+        return new Limits(said.getKeyBytes(), said.getValueBytes(), said.getBatchBytes());
       } catch (StatusRuntimeException e) {
         Refusals.check(e);
         failure = e;
@@ -78,7 +98,7 @@ final class IngestClient implements IngestCalls {
   }
 
   /** The newest map so far, without a call. */
-  ShardMap shards() {
+  private ShardMap shards() {
     return known.shards();
   }
 

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -82,20 +81,14 @@ public final class Ingester implements AutoCloseable {
     }
   }
 
-  /** One for each delivery, and one for each of its uploads. */
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "ingest");
-            thread.setDaemon(true);
-            return thread;
-          });
+  /** One for each delivery. */
+  private final ExecutorService threads = IngestClient.daemons();
 
   private final CompletionService<Piece> deliveries = new ExecutorCompletionService<>(threads);
   private final AtomicReference<Totals> done = new AtomicReference<>(Totals.NONE);
   private final Options options;
   private final IngestClient client;
-  private final Limits limits;
+
   private final Scratch scratch;
   private final TableCutter cutter;
   private int underWay;
@@ -105,17 +98,21 @@ public final class Ingester implements AutoCloseable {
    * @throws OpsException when the cluster cannot ingest, or the caller may not
    */
   public Ingester(AdminClient admin, Options options) {
+    this(new IngestClient(admin), options);
+  }
+
+  /** One of several for a cluster. */
+  public Ingester(IngestClient client, Options options) {
     NativeLibraries.load();
     this.options = options;
-    this.client = new IngestClient(admin, threads);
-    this.limits = client.prepare();
+    this.client = client;
     this.scratch = Scratch.inUsersDirectory(options.scratch());
     this.cutter = cutter(options.replaced());
   }
 
   /** A table with a larger key or value is refused. */
   public Limits limits() {
-    return limits;
+    return client.limits();
   }
 
   /** Copies a record. Keys must ascend strictly, and lie in the range that is replaced. */
@@ -137,7 +134,8 @@ public final class Ingester implements AutoCloseable {
   }
 
   private TableCutter cutter(@Nullable KeyRange replaced) {
-    return new TableCutter(scratch.directory(), options.tableBytes(), client::shards, replaced);
+    return new TableCutter(
+        scratch.directory(), options.tableBytes(), () -> client.map().shards(), replaced);
   }
 
   private void sendFinished() throws IOException, InterruptedException {

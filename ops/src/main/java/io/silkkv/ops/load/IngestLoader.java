@@ -1,6 +1,7 @@
 package io.silkkv.ops.load;
 
 import io.silkkv.ops.base.UserFiles;
+import io.silkkv.ops.ingest.IngestCuts;
 import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.ingest.SortedRecords;
 import io.silkkv.router.Limits;
@@ -22,6 +23,7 @@ public final class IngestLoader implements Closeable {
   private static final int PACE_BYTES = 256 << 10;
 
   private final Ingester ingester;
+  private final IngestCuts cuts;
   private final SortedRecords sorter;
   private final AtomicLong records = new AtomicLong();
   private final long bytesPerSecond;
@@ -32,15 +34,21 @@ public final class IngestLoader implements Closeable {
 
   /**
    * @param ingester is not closed
+   * @param cuts is told of each record
    * @param scratch needs room for all records
    * @param bytesPerSecond limits each of the two steps
    */
   public IngestLoader(
-      Ingester ingester, Path scratch, long bytesPerSecond, LongSupplier nanoClock) {
+      Ingester ingester,
+      IngestCuts cuts,
+      Path scratch,
+      long bytesPerSecond,
+      LongSupplier nanoClock) {
     this.bytesPerSecond = bytesPerSecond;
     this.nanoClock = nanoClock;
     this.pacedAt = nanoClock.getAsLong();
     this.ingester = ingester;
+    this.cuts = cuts;
     this.sorter = new SortedRecords(scratch, SortedRecords.MEMORY_BYTES);
   }
 
@@ -59,6 +67,7 @@ public final class IngestLoader implements Closeable {
       lines = line.number();
       if (line instanceof LoadLine.Entry entry) {
         sorter.put(entry.key(), entry.value());
+        cuts.add(entry.key(), entry.key().length + entry.value().length);
         pace(entry.key().length + entry.value().length);
         records.incrementAndGet();
         recordBytes += entry.key().length + entry.value().length;
@@ -107,6 +116,11 @@ public final class IngestLoader implements Closeable {
   /** Bytes of their keys and values. */
   public long recordBytes() {
     return recordBytes;
+  }
+
+  /** Of the records read so far. */
+  public IngestCuts cuts() {
+    return cuts;
   }
 
   /** Returns when all that was sorted is committed. */

@@ -12,7 +12,9 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.PriorityOption;
 import io.silkkv.ops.base.UserFiles;
+import io.silkkv.ops.ingest.IngestCuts;
 import io.silkkv.ops.ingest.Ingester;
+import io.silkkv.ops.ingest.Presplit;
 import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -211,13 +213,19 @@ public final class LoadCommand implements Callable<Integer> {
     try (AdminClient admin = cluster.admin(ADMIN_DEADLINE);
         Ingester ingester = new Ingester(admin, options);
         IngestLoader loader =
-            new IngestLoader(ingester, scratch, bytesPerSecond, console.nanoClock())) {
+            new IngestLoader(
+                ingester,
+                new IngestCuts(admin.map().shards()),
+                scratch,
+                bytesPerSecond,
+                console.nanoClock())) {
       BulkLoader.Totals totals;
       IngestWatch sorting =
           new IngestWatch(console, "sort", size, reader::bytesRead, loader::records);
       try (sorting) {
         totals = loader.sort(file, reader, this::skipOrStop);
       }
+      split(admin, loader.cuts(), options.patience());
       IngestWatch sending =
           new IngestWatch(
               console,
@@ -238,6 +246,16 @@ public final class LoadCommand implements Callable<Integer> {
               + UserFiles.reason(e)
               + "; name another directory with --temp-dir",
           e);
+    }
+  }
+
+  /** The ingest can do without: a shard that is being moved, for example, is split later. */
+  private void split(AdminClient admin, IngestCuts cuts, Duration patience)
+      throws InterruptedException {
+    try {
+      new Presplit(admin, console, patience, false).make(cuts.in(admin.map().shards()));
+    } catch (OpsException e) {
+      console.err().println("the cluster will split its shards later: " + e.getMessage());
     }
   }
 

@@ -6,6 +6,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.ingest.IngestClient;
 import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.ingest.KeyRange;
 import io.silkkv.router.KeyOrder;
@@ -28,7 +29,7 @@ public final class Restore {
   private static final long EXPIRED = -1;
 
   private final BackupReader reader;
-  private final AdminClient admin;
+  private final IngestClient cluster;
   private final KvClient client;
   private final Ingester.Options options;
   private final Supplier<Duration> age;
@@ -65,7 +66,7 @@ public final class Restore {
       Lanes lanes)
       throws IOException {
     this.reader = reader;
-    this.admin = admin;
+    this.cluster = new IngestClient(admin);
     this.client = client;
     this.options = options;
     this.age = age;
@@ -74,7 +75,7 @@ public final class Restore {
         reader.parts().stream()
             .map(part -> new Leftovers(part, millis -> leftNow(millis) == EXPIRED))
             .toList();
-    try (Ingester probe = new Ingester(admin, options)) {
+    try (Ingester probe = new Ingester(cluster, options)) {
       this.limits = probe.limits();
     }
   }
@@ -108,11 +109,11 @@ public final class Restore {
   /** Its tables carry no range tombstone, which saves a compaction and lets puts go beside them. */
   private void fillPart(KeyRange part) throws IOException, InterruptedException {
     // Puts, and shards that get no table, need the floor too.
-    try (Ingester floor = new Ingester(admin, options.replacing(part.start(), part.end()))) {
+    try (Ingester floor = new Ingester(cluster, options.replacing(part.start(), part.end()))) {
       var unused = floor.finish();
     }
     Batches batches = new Batches(client.async(), false);
-    try (Ingester ingester = new Ingester(admin, options)) {
+    try (Ingester ingester = new Ingester(cluster, options)) {
       reader.read(
           part,
           living(
@@ -175,7 +176,8 @@ public final class Restore {
   private void replacePart(KeyRange part, Renaming names) throws IOException, InterruptedException {
     KeyRange target = names.apply(part);
     AtomicReference<@Nullable KeyRange> expiring = new AtomicReference<>();
-    try (Ingester ingester = new Ingester(admin, options.replacing(target.start(), target.end()))) {
+    try (Ingester ingester =
+        new Ingester(cluster, options.replacing(target.start(), target.end()))) {
       KeySink tables = names.before(living((key, value, permanent) -> ingester.add(key, value)));
       reader.read(
           part,

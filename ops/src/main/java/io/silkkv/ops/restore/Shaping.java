@@ -3,10 +3,10 @@ package io.silkkv.ops.restore;
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.backup.catalog.Backup;
-import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.ingest.Presplit;
 import io.silkkv.router.KeyOrder;
-import io.silkkv.router.KeyText;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Plural;
 import io.silkkv.router.ReplicaRef;
@@ -36,18 +36,18 @@ public final class Shaping {
   private final AdminClient admin;
   private final LongSupplier nanoClock;
   private final Consumer<String> notes;
+  private final Presplit presplit;
 
-  public Shaping(AdminClient admin, LongSupplier nanoClock, Consumer<String> notes) {
+  public Shaping(AdminClient admin, Console console) {
     this.admin = admin;
-    this.nanoClock = nanoClock;
-    this.notes = notes;
+    this.nanoClock = console.nanoClock();
+    this.notes = console.err()::println;
+    this.presplit = new Presplit(admin, console, admin.deadline(), true);
   }
 
   /** Splits the cluster where the backup's shards began. */
   public void split(List<ByteString> starts) throws InterruptedException {
-    for (ByteString start : starts) {
-      splitAt(start);
-    }
+    presplit.make(starts);
   }
 
   /**
@@ -77,9 +77,10 @@ public final class Shaping {
     }
     NavigableMap<ByteString, Set<String>> wanted = new TreeMap<>(KeyOrder::compare);
     for (Spreading.Run run : Spreading.plan(shards, nodes, replicas)) {
-      splitAt(run.start());
+
       wanted.put(run.start(), run.nodes());
     }
+    split(List.copyOf(wanted.keySet()));
     notes.accept("spreading the shards over " + Plural.of(nodes.size(), "node"));
     move(wanted);
   }
@@ -124,32 +125,6 @@ public final class Shaping {
     if (open) {
       notes.accept("the cluster will spread the shards later: " + obstacle);
     }
-  }
-
-  private void splitAt(ByteString key) throws InterruptedException {
-    long deadline = nanoClock.getAsLong() + admin.deadline().toNanos();
-    String obstacle = "a change of the shard is pending; see 'silkkv shard list'";
-    while (nanoClock.getAsLong() - deadline < 0) {
-      ShardMap map = admin.map().shards();
-      Shard shard = map.find(key);
-      if (shard.start().equals(key) || map.shards().size() >= ShardMap.MAX_SHARDS) {
-        return;
-      }
-      try {
-        if (map.atRest(shard.shardId())) {
-          long unused = admin.splitShard(shard.shardId(), key);
-        }
-      } catch (OpsException e) {
-        if (e.exitCode() == ExitCode.DENIED) {
-          throw e;
-        }
-        // The cluster may have begun a handover since the map was read.
-        obstacle = e.getMessage();
-      }
-      pause();
-    }
-    throw new OpsException(
-        ExitCode.UNAVAILABLE, "cannot split at " + KeyText.show(key) + ": " + obstacle);
   }
 
   private static void pause() throws InterruptedException {

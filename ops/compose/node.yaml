@@ -3,8 +3,6 @@ cluster:
   # The three found a cluster if all their volumes are empty. Otherwise an empty one joins it.
   bootstrap: true
   shards: 4
-  # Automatic splits never separate keys that are equal up to their second "/".
-  keep-together: "2:/"
   nodes:
     - {id: n1, address: "n1:7400", raft-address: "n1:7401", http-address: "n1:7402"}
     - {id: n2, address: "n2:7400", raft-address: "n2:7401", http-address: "n2:7402"}

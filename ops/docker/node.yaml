@@ -3,7 +3,6 @@
 # /etc/silkkv/node.yaml. docs/containers.md has examples.
 cluster:
   bootstrap: true
-  keep-together: "2:/"
   # Clients stay with the address at which they reached the node, so any published port works.
   nodes:
     - {id: single, address: "127.0.0.1:7400", raft-address: "127.0.0.1:7401", http-address: "127.0.0.1:7402"}

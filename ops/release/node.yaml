@@ -24,9 +24,9 @@ cluster:
   # Shards of a new cluster.
   # shards: 1
 
-  # Large shards are split, but never between keys that are equal up to their second "/".
-  # So one write may change user/17/profile and user/17/cart. See docs/placement.md.
-  keep-together: "2:/"
+  # Splits avoid to part keys that are equal up to their second "/", such as user/17/profile and
+  # user/17/cart, so that transactions of them stay cheap. See docs/placement.md.
+  # keep-together: "2:/"
 
   # Copies of each shard, once there are nodes for them.
   # replicas: 3

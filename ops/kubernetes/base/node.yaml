@@ -2,8 +2,6 @@ cluster:
   # The founders found a cluster if all their volumes are empty. Otherwise an empty pod joins it.
   bootstrap: true
   shards: 4
-  # Keys that are equal up to their second / stay in one shard, so a batch of them stays atomic.
-  keep-together: "2:/"
   # The founders; later pods need no entry.
   # Names that resolve in all namespaces: clients connect to the leader of a shard directly.
   nodes:

@@ -16,8 +16,6 @@ cluster:
   # on an empty volume joins the cluster that it finds.
   bootstrap: true
   shards: 4
-  # Keys that are equal up to their second / stay in one shard, so a batch of them stays atomic.
-  keep-together: "2:/"
 
 # More of node.yaml, e.g. {requests: {slow-millis: 250}}. See docs/configuration.md.
 settings: {}

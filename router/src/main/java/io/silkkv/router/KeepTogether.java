@@ -6,12 +6,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which keys no automatic split separates, so that a batch of them stays within one shard. Keys
- * that are kept together share a prefix and are called a family. Immutable.
+ * Which keys automatic splits avoid to separate, so that a batch of them stays cheap. Such keys
+ * share a prefix and are called a family. Immutable.
  *
  * <pre>
- * rule = ""                    no rule is set, and nothing is split automatically
- *      | "none"                any cut is allowed
+ * rule = "" | "none"           there are no families
  *      | count ":" delimiter   equal up to and including that occurrence of the delimiter
  *      | "prefix:" count       equal in so many bytes
  * </pre>
@@ -19,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The delimiter is {@link KeyText}. A key that is too short for the rule is in no family.
  */
 public final class KeepTogether {
-  /** Programs may rely on any keys of a shard staying together. */
+  /** No families, and nobody has said so. */
   public static final KeepTogether UNSET = new KeepTogether("", 0, ByteString.EMPTY);
 
-  /** Programs rely on no keys staying together. */
+  /** No families. */
   public static final KeepTogether NONE = new KeepTogether("none", 0, ByteString.EMPTY);
 
   private static final Pattern PREFIX = Pattern.compile("prefix:([1-9][0-9]{0,3})");
@@ -67,17 +66,12 @@ public final class KeepTogether {
         "'"
             + text
             + "' is no keep-together rule; write 2:/ (keys that are equal up to the second /),"
-            + " prefix:8 (keys with the same first 8 bytes) or none (any cut is allowed)");
+            + " prefix:8 (keys with the same first 8 bytes) or none");
   }
 
   /** Whether shards may be split automatically. */
   public boolean isSet() {
     return !text.isEmpty();
-  }
-
-  /** Whether a shard may start at a key. */
-  public boolean allowsCut(ByteString key) {
-    return isSet() && cutBefore(key).size() == key.size();
   }
 
   /** The nearest cut at or before a key that leaves its family whole. */

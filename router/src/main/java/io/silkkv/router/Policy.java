@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * What automatic placement needs to be the same on all nodes. The map stores it.
  *
  * @param replicas copies of each shard, from 1 to {@link #MAX_REPLICAS}
- * @param keepTogether which keys no automatic split separates
+ * @param keepTogether which keys automatic splits avoid to separate
  * @param paused whether an operator has stopped automatic placement
  * @param settings the cluster's settings by key, for nodes that were not given them
  */

@@ -269,12 +269,6 @@ public record ClusterSettings(Map<String, String> texts) {
                         : "fewer nodes may fail")),
             loss(
                 next,
-                Setting.CLUSTER_KEEP_TOGETHER,
-                get(Setting.CLUSTER_KEEP_TOGETHER).isSet()
-                    && next.get(Setting.CLUSTER_KEEP_TOGETHER).isSet(),
-                "splits may part keys that stay together now, and a batch across them is refused"),
-            loss(
-                next,
                 Setting.PLACEMENT_AUTOMATIC,
                 get(Setting.PLACEMENT_AUTOMATIC),
                 "lost replicas are not replaced"),

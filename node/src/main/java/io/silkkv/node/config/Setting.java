@@ -108,8 +108,8 @@ public final class Setting<T> extends Declaration<T> {
           "cluster.keep-together",
           NodeTypes.KEEP_TOGETHER,
           "unset",
-          "Rule for which keys an automatic split must keep in one shard. `unset`: no"
-              + " automatic splits.");
+          "Keys that automatic splits keep in one shard where they can, so that transactions"
+              + " of them stay cheap.");
 
   public static final Setting<Integer> CLUSTER_REPLICAS =
       of(

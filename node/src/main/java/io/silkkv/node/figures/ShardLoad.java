@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +21,20 @@ final class ShardLoad {
   /** So many of the newer samples on one side of the older ones' middle show keys that move on. */
   private static final double DRIFT = 0.9;
 
+  /** A call on two shards costs several on one, so a cut may part one call in so many at most. */
+  private static final int PARTED_ONE_IN = 8;
+
+  /** The smallest and the largest key of a call. */
+  private record Span(ByteString first, ByteString last) {
+    boolean isPartedAt(ByteString cut) {
+      return KeyOrder.compare(first, cut) < 0 && KeyOrder.compare(cut, last) <= 0;
+    }
+  }
+
   private final AtomicLong reads = new AtomicLong();
   private final AtomicLong writes = new AtomicLong();
   private final AtomicLong sampled = new AtomicLong();
-  private final AtomicReferenceArray<@Nullable ByteString> ring =
-      new AtomicReferenceArray<>(SAMPLES);
+  private final AtomicReferenceArray<@Nullable Span> ring = new AtomicReferenceArray<>(SAMPLES);
 
   /** Every so many calls a key is kept; 0 for none. Written by the thread that looks. */
   private volatile long stride;
@@ -36,23 +47,31 @@ final class ShardLoad {
 
   /** Returns the number of reads so far. */
   @CanIgnoreReturnValue
-  long read(ByteString key) {
-    return sample(reads.incrementAndGet(), key);
+  long read(Supplier<Stream<ByteString>> keys) {
+    return sample(reads.incrementAndGet(), keys);
   }
 
   /** Returns the number of writes so far. */
   @CanIgnoreReturnValue
-  long written(ByteString key) {
-    return sample(writes.incrementAndGet(), key);
+  long written(Supplier<Stream<ByteString>> keys) {
+    return sample(writes.incrementAndGet(), keys);
   }
 
-  private long sample(long call, ByteString key) {
+  private long sample(long call, Supplier<Stream<ByteString>> keys) {
     long every = stride;
     if (every > 0 && call % every == 0) {
-      // A copy, because the key may share its array with a whole request.
-      ring.set((int) (sampled.getAndIncrement() % SAMPLES), ByteString.copyFrom(key.toByteArray()));
+      Span span =
+          new Span(
+              copy(keys.get().min(KeyOrder::compare).orElseThrow()),
+              copy(keys.get().max(KeyOrder::compare).orElseThrow()));
+      ring.set((int) (sampled.getAndIncrement() % SAMPLES), span);
     }
     return call;
+  }
+
+  /** A key may share its array with a whole request. */
+  private static ByteString copy(ByteString key) {
+    return ByteString.copyFrom(key.toByteArray());
   }
 
   /**
@@ -92,25 +111,36 @@ final class ShardLoad {
   }
 
   /**
-   * Keys of recent calls, oldest first. None before there are enough, and none while keys ascend or
-   * descend: all further calls would go to one half of a split, which would be split again.
+   * The smallest keys of recent calls, oldest first. None before there are enough, and none where a
+   * split would be followed by the next without any gain: while keys ascend or descend, all further
+   * calls go to one half, and a batch of keys from all over the shard goes to both.
    */
   List<ByteString> keys() {
     long next = sampled.get();
-    List<ByteString> keys = new ArrayList<>();
+    List<Span> spans = new ArrayList<>();
     for (int i = 0; i < SAMPLES && next >= SAMPLES; i++) {
-      ByteString key = ring.get((int) ((next + i) % SAMPLES));
-      if (key != null) {
-        keys.add(key);
+      Span span = ring.get((int) ((next + i) % SAMPLES));
+      if (span != null) {
+        spans.add(span);
       }
     }
-    return keys.size() < SAMPLES || drifts(keys) ? List.of() : keys;
+    List<ByteString> keys = spans.stream().map(Span::first).toList();
+    return keys.size() < SAMPLES || drifts(keys) || isPartedAt(middle(keys), spans)
+        ? List.of()
+        : keys;
+  }
+
+  private static ByteString middle(List<ByteString> keys) {
+    return keys.stream().sorted(KeyOrder::compare).toList().get(keys.size() / 2);
+  }
+
+  private static boolean isPartedAt(ByteString cut, List<Span> spans) {
+    return spans.stream().filter(span -> span.isPartedAt(cut)).count() > SAMPLES / PARTED_ONE_IN;
   }
 
   private static boolean drifts(List<ByteString> keys) {
     int half = keys.size() / 2;
-    ByteString middle =
-        keys.subList(0, half).stream().sorted(KeyOrder::compare).toList().get(half / 2);
+    ByteString middle = middle(keys.subList(0, half));
     int side =
         keys.subList(half, keys.size()).stream()
             .mapToInt(key -> Integer.signum(KeyOrder.compare(key, middle)))

@@ -1,10 +1,14 @@
 package io.silkkv.node.figures;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.WriteRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Counts the calls that this node serves, by shard. A split starts the count anew. Thread-safe. */
 public final class ShardLoads {
@@ -17,12 +21,22 @@ public final class ShardLoads {
 
   /** A read, with its first key. */
   public void read(Shard shard, ByteString key) {
-    hotKeys.called(of(shard).read(key), key);
+    hotKeys.called(of(shard).read(() -> Stream.of(key)), key);
+  }
+
+  /** A read of one key or more. */
+  public void read(Shard shard, List<ByteString> keys) {
+    hotKeys.called(of(shard).read(keys::stream), keys.get(0));
   }
 
   /** A write, with its first key. */
   public void written(Shard shard, ByteString key) {
-    hotKeys.called(of(shard).written(key), key);
+    hotKeys.called(of(shard).written(() -> Stream.of(key)), key);
+  }
+
+  /** A write of one key or more. */
+  public void written(Shard shard, WriteRequest write) {
+    hotKeys.called(of(shard).written(() -> Routing.keys(write)), Routing.homeKey(write));
   }
 
   public HotKeys hotKeys() {

@@ -1,7 +1,6 @@
 package io.silkkv.node.placement;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.router.KeepTogether;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
@@ -85,24 +84,6 @@ final class Explanation {
     for (Note note : round.plan().notes()) {
       boolean ofShard = note.kind() == Note.Kind.TOO_LARGE || note.kind() == Note.Kind.TOO_HOT;
       notes.add(note(ofShard ? note.id() : 0, note.text(), ofShard));
-    }
-    KeepTogether rule = map.policy().keepTogether();
-    List<Shard> apart =
-        map.shards().stream()
-            .skip(1)
-            .filter(shard -> rule.isSet() && !rule.allowsCut(shard.start()))
-            .toList();
-    if (!apart.isEmpty()) {
-      long first = apart.get(0).shardId();
-      notes.add(
-          note(
-              first,
-              "shard "
-                  + first
-                  + (apart.size() == 1 ? " begins" : " and " + (apart.size() - 1) + " more begin")
-                  + " among keys that cluster.keep-together joins; a batch across such a cut is"
-                  + " refused until 'silkkv shard merge' removes it",
-              true));
     }
     return notes;
   }

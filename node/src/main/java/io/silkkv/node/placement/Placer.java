@@ -88,7 +88,7 @@ public final class Placer {
       toldDown.clear();
     }
     ClusterSettings stored = new ClusterSettings(map.policy().settings());
-    Soundings soundings = polls.poll(map, seen.statuses.keySet(), question(map, stored), now);
+    Soundings soundings = polls.poll(map, seen.statuses.keySet(), question(stored), now);
     ClusterSettings.Agreement agreement = stored.hear(given(soundings, seen), members(map));
     PlacementSettings settings =
         settings(agreement.settings(), polls.hasAsked(seen.statuses.keySet()));
@@ -139,17 +139,13 @@ public final class Placer {
     return journal;
   }
 
-  private static GetFiguresRequest question(ShardMap map, ClusterSettings settings) {
-    GetFiguresRequest.Builder question =
-        GetFiguresRequest.newBuilder()
-            .setWindowMillis(settings.get(Setting.PLACEMENT_WINDOW_MILLIS));
-    if (map.policy().keepTogether().isSet()) {
-      // Early, so that the keys are there when the limit is reached.
-      question
-          .setKeysFromBytes(settings.get(Setting.PLACEMENT_SPLIT_BYTES) / 10 * 9)
-          .setKeysFromCallsPerSecond(settings.get(Setting.PLACEMENT_SPLIT_LOAD));
-    }
-    return question.build();
+  private static GetFiguresRequest question(ClusterSettings settings) {
+    return GetFiguresRequest.newBuilder()
+        .setWindowMillis(settings.get(Setting.PLACEMENT_WINDOW_MILLIS))
+        // Early, so that the keys are there when the limit is reached.
+        .setKeysFromBytes(settings.get(Setting.PLACEMENT_SPLIT_BYTES) / 10 * 9)
+        .setKeysFromCallsPerSecond(settings.get(Setting.PLACEMENT_SPLIT_LOAD))
+        .build();
   }
 
   /** Nobody's word counts until all that are up have spoken: the quickest must not decide. */

@@ -75,7 +75,6 @@ class ClusterSettingsTest {
   @CsvSource({
     "'', cluster.replicas=2",
     "cluster.replicas=5, cluster.replicas=3",
-    "cluster.keep-together=1:/, cluster.keep-together=none",
     "'', cluster.lease-reads=true",
     "'', placement.automatic=false",
     "'', placement.dead-after-millis=7d",

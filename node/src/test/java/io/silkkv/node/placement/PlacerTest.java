@@ -202,7 +202,7 @@ class PlacerTest {
   @Test
   void figuresOfAnotherRangeSplitNothingAndALostPlanLeavesNoTrace() {
     long version = map.shards().get(0).epoch().rangeVersion();
-    up.forEach(node -> says(node).putSettings("cluster.keep-together", "none"));
+
     ReplicaFigures.Builder figures =
         says("n1")
             .addReplicasBuilder()

@@ -10,15 +10,15 @@ import org.junit.jupiter.api.Test;
 
 /** The effects of {@code placement.*}, {@code cluster.replicas} and {@code node.zone}. */
 class PlacementSettingsTest extends SettingsFixture {
-  private static final String ANYWHERE = "cluster.keep-together=none";
+
   private static final String SHORT_WINDOW = "placement.window-millis=2s";
   private static final String LOW_LOAD = "placement.split-load=5";
 
   @Test
   void aShardIsSplitOnceItHasHadTheSplitLoadForAWindow() {
-    assertThat(shardsUnderLoad(ANYWHERE, SHORT_WINDOW)).isOne();
-    assertThat(shardsUnderLoad(ANYWHERE, LOW_LOAD)).isOne();
-    assertThat(shardsUnderLoad(ANYWHERE, SHORT_WINDOW, LOW_LOAD)).isGreaterThan(1);
+    assertThat(shardsUnderLoad(SHORT_WINDOW)).isOne();
+    assertThat(shardsUnderLoad(LOW_LOAD)).isOne();
+    assertThat(shardsUnderLoad(SHORT_WINDOW, LOW_LOAD)).isGreaterThan(1);
   }
 
   /** After 20 seconds of 50 calls each. */
@@ -35,9 +35,8 @@ class PlacementSettingsTest extends SettingsFixture {
   @Test
   void splitsStopAtMaxShards() {
     String small = "placement.split-bytes=16KiB";
-    assertThat(shardsOf256KiB(ANYWHERE, SHORT_WINDOW, small)).isGreaterThan(2);
-    assertThat(shardsOf256KiB(ANYWHERE, SHORT_WINDOW, small, "placement.max-shards=2"))
-        .isEqualTo(2);
+    assertThat(shardsOf256KiB(SHORT_WINDOW, small)).isGreaterThan(2);
+    assertThat(shardsOf256KiB(SHORT_WINDOW, small, "placement.max-shards=2")).isEqualTo(2);
   }
 
   private int shardsOf256KiB(String... settings) {

@@ -48,11 +48,10 @@ class PlacementCommandsIT {
   }
 
   @Test
-  void withoutARuleNothingIsSplitAndStatusSaysWhy(@TempDir Path dir) throws Exception {
+  void withoutARuleALargeShardIsSplit(@TempDir Path dir) throws Exception {
     try (TestCluster cluster = start(dir, "unset")) {
       fill(cluster, 300, 1);
-      awaitText("is not split: cluster.keep-together is not set", "status", cluster);
-      assertThat(cluster.admin().map().shards().shards()).hasSize(2);
+      awaitMap(cluster, map -> map.shards().size() > 2);
     }
   }
 

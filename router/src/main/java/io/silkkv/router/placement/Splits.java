@@ -1,6 +1,7 @@
 package io.silkkv.router.placement;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KeepTogether;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
@@ -12,9 +13,13 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Splits shards that are too large or too hot, or says why not. */
+/**
+ * Splits shards that are too large or too hot, or says why not. It cuts within a family of {@link
+ * KeepTogether} only where no cut between two families would do.
+ */
 final class Splits {
   /** Pending splits of one group: each flushes a shard. */
   private static final int AT_ONCE_PER_GROUP = 2;
@@ -77,7 +82,7 @@ final class Splits {
       limit *= 2;
     }
     String has = "has " + Words.bytes((double) figures.bytes());
-    String obstacle = obstacle(shard);
+    String obstacle = obstacle(shard, figures);
     if (obstacle == null && figures.bytes() <= limit) {
       obstacle =
           fill >= 1
@@ -94,10 +99,7 @@ final class Splits {
         split(shard, at, "it " + has + ", more than " + Words.bytes(limit));
         return;
       }
-      obstacle =
-          keys.isEmpty()
-              ? "no key to cut at is known yet"
-              : "nearly all of it belongs together: " + rule.describe();
+      obstacle = keys.isEmpty() ? "no key to cut at is known yet" : "nearly all of it is one key";
     }
     refuse(Note.Kind.TOO_LARGE, shard, has, obstacle);
   }
@@ -105,12 +107,14 @@ final class Splits {
   private void byLoad(Shard shard, ShardFigures figures, double fill) {
     String has = "has " + Words.load(figures.load());
     List<ByteString> keys = figures.keysByLoad();
-    String obstacle = obstacle(shard);
+    String obstacle = obstacle(shard, figures);
     if (obstacle == null && fill >= 0.5) {
       obstacle = "the shard map is more than half full";
     }
     if (obstacle == null && keys.size() < LEAST_SAMPLE) {
-      obstacle = "too few of its calls were sampled yet";
+      obstacle =
+          "no cut is known that spreads its calls: their keys may ascend, or each call may have"
+              + " keys all over it";
     }
     if (obstacle == null) {
       ByteString at =
@@ -119,18 +123,20 @@ final class Splits {
         split(shard, at, "it " + has + ", more than " + Words.load(round.settings.splitLoad()));
         return;
       }
-      obstacle = "most calls are for one key, or for keys that belong together";
+      obstacle = "most calls are for one key";
     }
     refuse(Note.Kind.TOO_HOT, shard, has, obstacle);
   }
 
-  private @Nullable String obstacle(Shard shard) {
+  private @Nullable String obstacle(Shard shard, ShardFigures figures) {
     if (halt != null) {
       return halt;
     }
-    if (!rule.isSet()) {
-      return "cluster.keep-together is not set; set it to say which keys a split must not"
-          + " separate, or to none";
+    if (!FeatureLevel.isCurrent(round.map())) {
+      return "a node of the last release would refuse batches across the cut; finish the upgrade";
+    }
+    if (lacksRoom(shard, figures)) {
+      return "a disk that holds it is nearly full, and no other node has room for a half";
     }
     if (!round.canSplit(shard)) {
       return round.map().atRest(shard.shardId()) && !round.isReserved(shard.groupNumber())
@@ -144,15 +150,35 @@ final class Splits {
         : null;
   }
 
-  /** The allowed cut near one of the keys whose smaller side is largest, if that is enough. */
+  /**
+   * Both halves keep the files that they share until each has rewritten its part of them. On a full
+   * disk that only pays if a half can move away.
+   */
+  private boolean lacksRoom(Shard shard, ShardFigures figures) {
+    long shared = Math.min(figures.bytes(), round.settings.splitBytes());
+    return shard.replicas().stream()
+            .anyMatch(
+                replica ->
+                    round.nodes.says(
+                        replica.nodeId(), node -> node.full() || node.freeBytes() < shared))
+        && round.nodes.candidates(shard, shared / 2).isEmpty();
+  }
+
+  /** The cut near one of the keys whose smaller side is largest, if that is enough. */
   private @Nullable ByteString best(
       Shard shard, List<ByteString> sample, ToLongFunction<ByteString> smallerSide, int least) {
     List<ByteString> keys = sample.stream().filter(shard::contains).toList();
-    return keys.stream()
-        .map(rule::cutBefore)
-        .filter(cut -> shard.contains(cut) && !cut.equals(shard.start()))
-        .filter(cut -> cut.size() <= Limits.MAX_KEY_BYTES && smallerSide.applyAsLong(cut) >= least)
-        .max(Comparator.comparingLong(smallerSide))
+    return Stream.of(rule, KeepTogether.NONE)
+        .flatMap(
+            each ->
+                keys.stream()
+                    .map(each::cutBefore)
+                    .filter(cut -> shard.contains(cut) && !cut.equals(shard.start()))
+                    .filter(cut -> cut.size() <= Limits.MAX_KEY_BYTES)
+                    .filter(cut -> smallerSide.applyAsLong(cut) >= least)
+                    .max(Comparator.comparingLong(smallerSide))
+                    .stream())
+        .findFirst()
         // Without a key below it, a shorter cut may leave nothing on that side, again and again.
         .map(cut -> below(keys, cut) == 0 ? cut : shortened(cut, keys))
         .orElse(null);
@@ -160,7 +186,7 @@ final class Splits {
 
   /**
    * No more of a cut than tells it from the other keys. Every user reads the boundaries, and a
-   * whole key may be a secret, such as a session's. A prefix of an allowed cut is allowed too.
+   * whole key may be a secret, such as a session's. A prefix of a cut parts no further family.
    */
   private static ByteString shortened(ByteString cut, List<ByteString> keys) {
     int shared =

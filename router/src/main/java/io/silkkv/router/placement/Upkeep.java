@@ -108,8 +108,8 @@ final class Upkeep {
   /** A group needs a shard, so a busy cluster that never splits by load leaves CPUs unused. */
   private static void noteTooFewShards(Round round, int wantedGroups) {
     List<Shard> shards = round.map().shards();
-    boolean hasRule = round.map().policy().keepTogether().isSet();
-    if (shards.size() >= wantedGroups || (hasRule && round.settings.splitLoad() > 0)) {
+
+    if (shards.size() >= wantedGroups || round.settings.splitLoad() > 0) {
       return;
     }
     for (Shard shard : shards) {
@@ -121,11 +121,11 @@ final class Upkeep {
             String.format(
                 Locale.ROOT,
                 "shard %d limits the cluster: the nodes could run %d Raft groups, but there are"
-                    + " shards for only %d; set %s, or run 'silkkv shard split'",
+                    + " shards for only %d; set placement.split-load above 0, or run 'silkkv shard"
+                    + " split'",
                 shard.shardId(),
                 wantedGroups,
-                shards.size(),
-                hasRule ? "placement.split-load above 0" : "cluster.keep-together"));
+                shards.size()));
         return;
       }
     }

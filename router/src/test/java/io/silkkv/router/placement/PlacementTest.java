@@ -4,6 +4,7 @@ import static io.silkkv.router.placement.SimulatedCluster.MIB;
 import static io.silkkv.router.placement.SimulatedCluster.founded;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Group;
 import io.silkkv.router.Holds;
 import io.silkkv.router.KeepTogether;
@@ -26,11 +27,15 @@ class PlacementTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   static PlacementSettings settings(boolean automatic, int mostShards) {
+    return settings(automatic, PlacementSettings.DEFAULT.splitLoad(), mostShards);
+  }
+
+  private static PlacementSettings settings(boolean automatic, double splitLoad, int mostShards) {
     PlacementSettings usual = PlacementSettings.DEFAULT;
     return new PlacementSettings(
         automatic,
         usual.splitBytes(),
-        usual.splitLoad(),
+        splitLoad,
         usual.deadAfter(),
         usual.window(),
         usual.rest(),
@@ -87,26 +92,68 @@ class PlacementTest {
         .noneMatch(shard -> cluster.map.keepsCut(shard.shardId()));
   }
 
-  @Test
-  void withoutARuleOrWithinOneFamilyALargeShardStaysAndANoteSaysWhy() {
+  @ParameterizedTest
+  @ValueSource(strings = {"", "none", "1:/", "prefix:1"})
+  void withoutARuleAndWithinOneFamilyALargeShardIsSplitToo(String rule) {
     SimulatedCluster cluster = founded(3, 1, 2_000 * MIB, 1);
-    cluster.map = cluster.map.withPolicy(cluster.map.policy().withKeepTogether(KeepTogether.UNSET));
-    assertThat(withoutLeads(cluster.run(minutes(5)))).isEmpty();
-    assertThat(notes(cluster))
-        .startsWith("shard 2 has 2.0 GiB and is not split: cluster.keep-together is not set");
-
     cluster.map =
-        cluster.map.withPolicy(cluster.map.policy().withKeepTogether(KeepTogether.parse("1:/")));
+        cluster.map.withPolicy(cluster.map.policy().withKeepTogether(KeepTogether.parse(rule)));
+
+    cluster.run(minutes(5));
+
+    assertThat(cluster.map.shards()).hasSize(4);
+    assertThat(notes(cluster)).isEmpty();
+  }
+
+  @Test
+  void aBusyFamilyIsPartedOnlyIfNoCutBetweenFamiliesSpreadsTheCalls() {
+    long family = 1 << 16;
+    SimulatedCluster two = founded(3, 1, MIB, 1);
+    two.data.heat.add(new Heat(family, 2 * family, 2_400));
+    two.data.heat.add(new Heat(2 * family, 3 * family, 1_200));
+    two.run(minutes(10));
+    assertThat(two.map.shards())
+        .extracting(shard -> shard.start().toStringUtf8())
+        .containsExactly("", "t/00000002");
+
+    SimulatedCluster one = founded(3, 1, MIB, 1);
+    one.mayPartFamilies = true;
+    one.data.heat.add(new Heat(family, 2 * family, 3_600));
+    one.run(minutes(10));
+    assertThat(one.map.shards()).hasSize(2).allMatch(shard -> one.data.load(shard) < 2_500);
+  }
+
+  @Test
+  void nothingIsSplitBeforeAnUpgradeIsFinished() {
+    SimulatedCluster cluster = founded(3, 1, 600 * MIB, 1);
+    cluster.map =
+        ShardMap.fromProto(
+            cluster.map.toProto().toBuilder().setFeatureLevel(FeatureLevel.CURRENT - 1).build());
     assertThat(withoutLeads(cluster.run(minutes(5)))).isEmpty();
-    assertThat(notes(cluster)).contains("belongs together: cluster.keep-together=1:/");
+    assertThat(notes(cluster)).contains("600 MiB and is not split", "finish the upgrade");
+
+    cluster.map = FeatureLevel.raised(cluster.map);
+    cluster.run(minutes(1));
+    assertThat(cluster.map.shards()).hasSize(2);
+  }
+
+  @Test
+  void onANearlyFullDiskAShardIsSplitOnlyIfAHalfCanLeave() {
+    SimulatedCluster cluster = founded(3, 1, 600 * MIB, 1);
+    cluster.capacities.put("n3", 700 * MIB);
+    assertThat(withoutLeads(cluster.run(minutes(5)))).isEmpty();
+    assertThat(notes(cluster)).contains("is not split: a disk that holds it is nearly full");
+
+    cluster.join("n4", "");
+    cluster.run(minutes(5));
+    assertThat(cluster.map.shards()).hasSize(2);
   }
 
   @Test
   void aBusyShardThatKeepsCpusUnusedIsNamedWithItsRemedy() {
     SimulatedCluster cluster = founded(3, 1, MIB, 1);
     cluster.processors = 16;
-    ShardMap splitting = cluster.map;
-    cluster.map = splitting.withPolicy(splitting.policy().withKeepTogether(KeepTogether.UNSET));
+    cluster.settings = settings(true, 0, ShardMap.MAX_SHARDS);
     cluster.run(minutes(2));
     assertThat(notes(cluster)).isEmpty();
 
@@ -114,9 +161,9 @@ class PlacementTest {
     cluster.run(minutes(2));
     assertThat(notes(cluster))
         .contains("shard 2 limits the cluster: the nodes could run 12 Raft groups")
-        .contains("only 1; set cluster.keep-together");
+        .contains("only 1; set placement.split-load above 0");
 
-    cluster.map = cluster.map.withPolicy(splitting.policy());
+    cluster.settings = PlacementSettings.DEFAULT;
     cluster.run(HOUR);
     assertThat(notes(cluster)).doesNotContain("limits the cluster");
     assertThat(cluster.map.groups()).hasSize(1 + 12);

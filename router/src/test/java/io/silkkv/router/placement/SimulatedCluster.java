@@ -63,6 +63,7 @@ final class SimulatedCluster {
   Plan plan;
   long copiedBytes;
   int processors = 2;
+  boolean mayPartFamilies;
 
   /** Runs before each round. */
   Runnable clients = () -> {};
@@ -151,7 +152,9 @@ final class SimulatedCluster {
 
   private void check(Step step) {
     if (step instanceof Step.Split split) {
-      assertThat(split.at().toStringUtf8()).as("%s", step).matches("t/[0-9a-f]{1,8}");
+      assertThat(split.at().toStringUtf8())
+          .as("%s", step)
+          .matches(mayPartFamilies ? "t/[0-9a-f/]+" : "t/[0-9a-f]{1,8}");
     } else if (step instanceof Step.MoveShard move) {
       assertThat(map.held(move.shardId()) || map.pinned(move.shardId())).as("%s", step).isFalse();
       checkZones(Objects.requireNonNull(map.byId(move.shardId())), move.from(), move.to(), step);

@@ -51,13 +51,13 @@ final class SimulatedData {
     return key == null ? END : position(key);
   }
 
-  /** Of a cut, which is the beginning of a family's prefix. */
+  /** Of a cut, which is the beginning of a key. */
   private static long position(ByteString cut) {
     if (cut.isEmpty()) {
       return 0;
     }
-    String digits = (cut.toStringUtf8() + "00000000").substring(2, 10);
-    return Long.parseLong(digits, 16) << MEMBER_BITS;
+    String digits = cut.toStringUtf8().replace("/", "") + "0".repeat(12);
+    return Long.parseLong(digits.substring(1, 13), 16);
   }
 
   private Range range(long shardId) {

@@ -1,4 +1,5 @@
 package io.silkkv.node.rpc;
+import io.silkkv.router.ShardMap;
 
 import static io.silkkv.node.rpc.Requests.bytes;
 import static io.silkkv.node.rpc.Requests.errorOf;
@@ -263,7 +264,7 @@ class KvServiceTest {
 
   @Test
   void duringAnUpgradeWritesStayWithinAShardAndHaveNoRangeConditions() {
-    node.maps.update(cluster.map.withFeatureLevel(FeatureLevel.CURRENT - 1));
+    node.maps.update(ShardMap.fromProto(cluster.map.toProto().toBuilder().setVersion(cluster.map.version() + 1).setFeatureLevel(FeatureLevel.PREVIOUS).build()));
     WriteRequest across = write("a", "1").toBuilder().addMutations(put("z", "2")).build();
     WriteRequest.Builder ranged = write("a", "1").toBuilder();
     ranged.addConditionsBuilder().getNoneNewerBuilder().setEnd(ByteString.copyFromUtf8("b"));

@@ -12,7 +12,6 @@ import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.KvErrors;
-import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.WriteRequest;
 import java.util.List;
@@ -58,7 +57,7 @@ public record WritePath(
       return;
     }
     if (request.getMutationsCount() > 0) {
-      loads.written(shard, Routing.key(request.getMutations(0)));
+      loads.written(shard, request);
     }
     List<ByteString> keys = Commands.keysRead(request);
     if (keys.isEmpty() && !call.givesWay()) {

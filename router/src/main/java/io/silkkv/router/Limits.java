@@ -161,7 +161,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
       return KvErrors.badField(
           Reason.INVALID_ARGUMENT,
           "mutations",
-          "the batch is empty: give it a mutation or a condition");
+          "the batch is empty: it needs mutations or conditions");
     }
     if (items > TRANSACTION_ITEMS) {
       return tooMany("mutations", items, "mutations and conditions", TRANSACTION_ITEMS);
@@ -227,9 +227,10 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
         : KvErrors.badField(
             Reason.BATCH_TOO_LARGE,
             field,
-            "a transaction may read "
+            field
+                + " names more keys than the "
                 + TRANSACTION_KEYS
-                + " keys, and this one reads more: split it");
+                + " that a transaction may read: split it");
   }
 
   private @Nullable ErrorDetail checkItems(WriteRequest request) {
@@ -343,7 +344,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
         : KvErrors.badField(
             Reason.INVALID_ARGUMENT,
             field + ".end",
-            field + " ends before it starts: give an end behind its first key");
+            field + " ends before it starts: give " + field + ".end a later key");
   }
 
   private static ErrorDetail badBound(String field, boolean flagged, String flag, String reach) {

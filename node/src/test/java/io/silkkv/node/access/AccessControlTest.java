@@ -142,6 +142,8 @@ class AccessControlTest {
       bob ann commit {mutations {put {key: 'w/1'}} conditions {key: 'r/1' absent: true}}
       root bob commit {mutations {put {key: 'rw/1'}} mutations {put {key: 'r/1'}}}
       root bob commit {conditions {key: 'w/1' absent: true}}
+      bob guest commit {conditions {key: 'r/' none_newer {end: 'r0'}}}
+      root bob commit {conditions {key: 'r/' none_newer {end: 'x'}}}
       bob guest snapshot_get {keys: ['r/1', 'rw/1']}
       ann bob snapshot_get {keys: ['r/1', 'w/1']}
       node root part {step: '\\006\\000\\001k'}

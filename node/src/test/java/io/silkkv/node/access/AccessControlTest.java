@@ -151,6 +151,8 @@ class AccessControlTest {
       node root get {header {hops: 1} key: 'k'}
       node root release_view {header {user: 'ann'} view {node_id: 'n0' id: 1}}
       node root read_index {header {shard_id: 2}}
+      node root open_view {header {user: 'ann'}}
+      node root pin {free {node_id: 'n0'}}
       """;
 
   private static SecureNodes nodes;

@@ -4,16 +4,26 @@ import static io.silkkv.node.rpc.Requests.bytes;
 import static io.silkkv.node.rpc.Requests.scan;
 import static io.silkkv.node.rpc.Requests.scanCall;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.rpc.call.RequestPathOptions;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.view.ViewOptions;
+import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.PreparedWrite;
+import io.silkkv.router.FeatureLevel;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Entry;
 import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.OpenViewRequest;
 import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ReleaseViewRequest;
@@ -24,6 +34,8 @@ import io.silkkv.v1.StreamReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -232,6 +244,49 @@ class ScanViewTest {
     assertThat(refusal(stream, pinned("k", "l"))).isEqualTo(Reason.OVERLOADED);
     assertThat(page(stream, pinned("k", "l").setPin(false)).getMore()).isTrue();
     assertThat(page(stream, next(page, "l")).getEntriesCount()).isPositive();
+  }
+
+  @Test
+  void duringAnUpgradeASnapshotStaysWithinAShard() throws Exception {
+    var earlier =
+        cluster.map.toProto().toBuilder()
+            .setVersion(cluster.map.version() + 1)
+            .setFeatureLevel(FeatureLevel.CURRENT - 1);
+    cluster.node(1).maps.update(ShardMap.fromProto(earlier.build()));
+
+    ScanPage within = page(stream, pinned("k", "l"));
+    assertThat(within.hasView()).isTrue();
+    assertThat(within.hasSequence()).isFalse();
+    assertThat(refusal(stream, pinned("k", "zz"))).isEqualTo(Reason.UNSUPPORTED);
+    assertThatThrownBy(() -> cluster.node(1).kv().openView(OpenViewRequest.getDefaultInstance()))
+        .hasMessageContaining("finish the rolling upgrade");
+  }
+
+  @Test
+  void aPageTellsTheSequenceOfItsState() throws Exception {
+    long sequence = shard.engine.put("k5", "new");
+    assertThat(page(stream, scan("k", "l").toBuilder()).getSequence()).isEqualTo(sequence);
+  }
+
+  @Test
+  void aSnapshotWaitsForALockThatCameJustBeforeItsPin() throws Exception {
+    Slice key = Slice.utf8("k5");
+    var writes = List.of(PreparedWrite.of(new WriteBatch.Delete(key)));
+    var spans = List.of(new Span(key, key));
+    var intent =
+        new Intent(new Attempt(1, 1, 1), spans, 1, false, null, List.of(), writes, Map.of(), 0);
+    shard.engine.readGate =
+        new CountDownLatch(0) {
+          @Override
+          public void await() {
+            shard.engine.readGate = null;
+            shard.intents.put(intent);
+          }
+        };
+    ScanRequest.Builder hasty = pinned("k", "l");
+    hasty.getHeaderBuilder().setTimeoutMillis(500);
+
+    assertThat(refusal(stream, hasty)).isEqualTo(Reason.DEADLINE_EXCEEDED);
   }
 
   @Test

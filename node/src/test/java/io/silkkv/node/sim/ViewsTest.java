@@ -86,6 +86,20 @@ class ViewsTest extends TransactionFixture {
   }
 
   @Test
+  void aViewThatBeginsAfterATtlLacksTheKey() {
+    var brief = Mutation.ExpiringPut.newBuilder().setKey(bytes("e")).setValue(bytes("1"));
+    for (int i = 0; i < 4; i++) {
+      call(commit(write(Mutation.newBuilder().setExpiringPut(brief.setTtlMillis(20)))));
+      world.run(Duration.ofMillis(21));
+      if (i % 2 == 0) {
+        assertThat(values(read(open(PinnedView.getDefaultInstance()), "e"))).containsExactly("");
+      } else {
+        assertThat(keysOf(await(scan(snapshot())))).isEmpty();
+      }
+    }
+  }
+
+  @Test
   void aViewShowsACommitThatIsStillLocks() {
     var spans = List.of(span("a"), span("z"));
     await(prepare(new Attempt(1, 1, 1), spans, 0));
@@ -133,6 +147,44 @@ class ViewsTest extends TransactionFixture {
     for (int i = 0; i < writers.size(); i++) {
       assertThat(applied(writers.get(i))).isGreaterThan(before.get(i));
     }
+  }
+
+  @Test
+  void aLineOfWritersStarvesNoSnapshotAndNoSnapshotDelaysOtherKeys() {
+    for (int i = 0; i < 12; i++) {
+      repeat(() -> commit(write(add("h", -1), add("n", 1))));
+    }
+    List<StreamReply> others = repeat(() -> StreamCall.newBuilder().setWrite(write(put("g", ""))));
+    world.run(Duration.ofMillis(300));
+
+    for (int i = 0; i < 3; i++) {
+      int before = others.size();
+      assertThat(sum(await(scan(snapshot().setStart(bytes("h")))))).isZero();
+      assertThat(others.size()).isGreaterThan(before + 3);
+    }
+  }
+
+  @Test
+  void aTokenThatMovesByPlainWritesIsInEverySnapshot() {
+    set("token", "a");
+    move("a", "z");
+    for (int i = 0; i < 40; i++) {
+      assertThat(keysOf(await(scan(snapshot())))).isNotEmpty();
+    }
+  }
+
+  /** Puts it before it deletes it, so it is always in one place at least. */
+  private void move(String from, String to) {
+    var delete = Mutation.newBuilder().setDelete(Mutation.Delete.newBuilder().setKey(bytes(from)));
+    var unused =
+        send(commit(write(put(to, "token"))))
+            .thenCompose(put -> send(commit(write(delete))))
+            .thenRun(
+                () -> {
+                  if (repeating) {
+                    move(to, from);
+                  }
+                });
   }
 
   @Test
@@ -188,15 +240,18 @@ class ViewsTest extends TransactionFixture {
         scan(snapshot().setPageBytes(1))
             .thenAccept(
                 pages -> {
-                  sums.add(
-                      pages.stream()
-                          .flatMap(page -> page.getEntriesList().stream())
-                          .mapToLong(entry -> Long.parseLong(entry.getValue().toStringUtf8()))
-                          .sum());
+                  sums.add(sum(pages));
                   if (repeating) {
                     scanOn(sums);
                   }
                 });
+  }
+
+  private static long sum(List<ScanPage> pages) {
+    return pages.stream()
+        .flatMap(page -> page.getEntriesList().stream())
+        .mapToLong(entry -> Long.parseLong(entry.getValue().toStringUtf8()))
+        .sum();
   }
 
   private void splitAndMerge() {

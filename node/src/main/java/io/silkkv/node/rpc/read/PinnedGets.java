@@ -62,11 +62,11 @@ public record PinnedGets(
    * The time that a pinned key has left. No key expires within a pin. But if the call tells its
    * view's age, a key that was overdue by then ends the pin, as soon as a new one would lack it.
    */
-  static LongUnaryOperator millisLeft(PendingCall call, Pinned pin) {
+  static LongUnaryOperator millisLeft(PendingCall call, Pinned pin, long nowNanos) {
     Replica replica = pin.replica();
     long age = StreamCalls.view(call.call()).getAgeNanos();
     return expiresAt -> {
-      if (expiresAt != 0 && age != 0 && replica.isOverdue(expiresAt, call.arrivalNanos() - age)) {
+      if (expiresAt != 0 && age != 0 && replica.isOverdue(expiresAt, nowNanos - age)) {
         try (ReadView present = replica.engine().view()) {
           throw VersionedValue.isOver(expiresAt, present.clock())
               ? new CallRefusedException(Failures.viewOutdated())
@@ -85,7 +85,7 @@ public record PinnedGets(
     Values(PendingCall call, Pinned pin) {
       this.call = call;
       this.pin = pin;
-      this.millisLeft = millisLeft(call, pin);
+      this.millisLeft = millisLeft(call, pin, work.now());
     }
 
     @Override

@@ -469,12 +469,14 @@ public final class ScanPath {
   /** A further page of a view. */
   private final class PinnedPage extends PageOfView {
     private final Pinned taken;
+    private final LongUnaryOperator millisLeft;
     private boolean begun;
 
     PinnedPage(PendingCall call, Pinned taken) {
       // A caller whose page failed may come back for it.
       super(call, true);
       this.taken = taken;
+      this.millisLeft = PinnedGets.millisLeft(call, taken, work.now());
     }
 
     @Override
@@ -485,7 +487,7 @@ public final class ScanPath {
     @Override
     PageRead begin() {
       begun = true;
-      return begin(taken, PinnedGets.millisLeft(call, taken));
+      return begin(taken, millisLeft);
     }
 
     @Override

@@ -26,8 +26,8 @@ final class Opening {
   private static final int HOLD_DOUBLINGS = 3;
   private static final int PAUSE_DOUBLINGS = 4;
 
-  /** By then writes to other keys are in the way, being more than a shard can remember. */
-  private static final int WHOLE_SHARDS_FROM = 8;
+  /** After so many blind attempts it holds all writes of its shards. */
+  private static final int WHOLE_SHARDS_FROM = 3;
 
   private final Pins pins;
   private final RangeSet<Slice> ranges;
@@ -35,6 +35,10 @@ final class Opening {
   private final long holdId;
   private final Set<String> holders = new TreeSet<>();
   private int failures;
+
+  /** Failures in which a shard could vouch for no key, as after more writes than it remembers. */
+  private int blind;
+
   private long holdsSinceNanos;
 
   /**
@@ -71,6 +75,9 @@ final class Opening {
               if (moment.shows(needed)) {
                 return CompletableFuture.completedFuture(moment);
               }
+              if (moment.pins().stream().anyMatch(pin -> !moment.valid().intersects(pin.range()))) {
+                blind++;
+              }
               pins.node().release(moment.pins());
               return again();
             });
@@ -106,7 +113,7 @@ final class Opening {
   }
 
   private CompletableFuture<Moment> take() {
-    boolean wide = failures >= WHOLE_SHARDS_FROM;
+    boolean wide = blind >= WHOLE_SHARDS_FROM;
     RangeSet<Slice> held = wide ? Ranges.wholeShards(pins.map(), needed, 0) : needed;
     PinRequest.Hold hold = hold();
     return pins.take(Ranges.plus(ranges, held), held, hold)

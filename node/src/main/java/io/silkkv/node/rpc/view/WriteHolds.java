@@ -27,9 +27,9 @@ import java.util.function.Consumer;
  * The keys whose writes this node holds back while views open. A hold lives in memory and ends by
  * itself, because no view relies on it for its result.
  *
- * <p>A write yields only to holds that are older than it, so views cannot starve it. A transaction
- * that may have locks elsewhere is told that the keys are locked, since the view may be waiting for
- * those.
+ * <p>A write yields only to holds that are older than it, so views cannot starve it. A background
+ * write, which may have been delayed for long, yields to all. A transaction that may have locks
+ * elsewhere is told that the keys are locked, since the view may be waiting for those.
  *
  * <p>Thread-safe. The lock is a leaf.
  */
@@ -135,7 +135,7 @@ public final class WriteHolds {
     }
     long began = LockWaits.beganNanos(call);
     for (Hold hold : holds.values()) {
-      if (began - hold.beganNanos() >= 0
+      if ((began - hold.beganNanos() >= 0 || call.header().getBackground())
           && now - hold.endNanos() < 0
           && call.write().getMutationsList().stream()
               .anyMatch(mutation -> hold.keys().intersects(keys(mutation)))) {

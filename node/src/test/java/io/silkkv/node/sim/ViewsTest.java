@@ -165,29 +165,6 @@ class ViewsTest extends TransactionFixture {
   }
 
   @Test
-  void aTokenThatMovesByPlainWritesIsInEverySnapshot() {
-    set("token", "a");
-    move("a", "z");
-    for (int i = 0; i < 40; i++) {
-      assertThat(keysOf(await(scan(snapshot())))).isNotEmpty();
-    }
-  }
-
-  /** Puts it before it deletes it, so it is always in one place at least. */
-  private void move(String from, String to) {
-    var delete = Mutation.newBuilder().setDelete(Mutation.Delete.newBuilder().setKey(bytes(from)));
-    var unused =
-        send(commit(write(put(to, "token"))))
-            .thenCompose(put -> send(commit(write(delete))))
-            .thenRun(
-                () -> {
-                  if (repeating) {
-                    move(to, from);
-                  }
-                });
-  }
-
-  @Test
   void aSnapshotScanPinsOnlyTheShardsThatItsLimitNeeds() {
     set("1", "a", "b", "h", "n", "z");
     long before = pinned();

@@ -60,6 +60,7 @@ import io.silkkv.node.transport.GrpcEndpoint;
 import io.silkkv.node.view.PinnedViews;
 import io.silkkv.node.view.ViewFigures;
 import io.silkkv.raftsm.WriteLanes;
+import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.read.ReadFigures;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
@@ -190,7 +191,7 @@ public final class DataPlane implements AutoCloseable {
     this.readTotals = new FollowerReadTotals(replicas);
     this.views =
         new PinnedViews(options.views(), nanoTime, new SplittableRandom(nanoTime.getAsLong()));
-    this.holds = new WriteHolds(work, channels.threads(), this::dispatch);
+    this.holds = new WriteHolds(work, channels.threads(), this::dispatch, DataPlane::locked);
     this.background =
         new BackgroundCalls(
             foreground, inFlight, channels.threads().loops(), nanoTime, this::begin);
@@ -251,6 +252,10 @@ public final class DataPlane implements AutoCloseable {
 
   private void dispatch(PendingCall call) {
     path.dispatch(call);
+  }
+
+  private static void locked(PendingCall step) {
+    StepProposer.reply(step, new CommandResult.Locked(), null);
   }
 
   private void begin(PendingCall call) {

@@ -162,7 +162,13 @@ final class RequestPath {
       case OPEN_VIEW -> branches.views().open(call);
       case PIN -> branches.pins().step(call);
       case READ_INDEX -> branches.gets().readIndex(call);
-      case SNAPSHOT_GET -> branches.transactions().snapshotGet(call);
+      case SNAPSHOT_GET -> {
+        if (call.call().getSnapshotGet().hasView()) {
+          call.fail(Failures.badField("view", "SnapshotGet takes none: use BatchGet"));
+        } else {
+          branches.transactions().snapshotGet(call);
+        }
+      }
       case PART -> branches.transactions().part(call);
       case CALL_NOT_SET ->
           call.fail(

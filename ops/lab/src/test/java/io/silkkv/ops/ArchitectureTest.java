@@ -230,7 +230,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule eachPackageOfTheRequestPathUsesOnlyThoseBelowIt =
-      layers(REQUEST_PATH, "", "commit", "read write", "wait", "route count", "call");
+      layers(REQUEST_PATH, "", "commit", "read write", "view", "wait", "route count", "call");
 
   /** The two exceptions are for calls that have met a lock. */
   @ArchTest

@@ -7,11 +7,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.rpc.call.PendingCall;
-import io.silkkv.node.rpc.commit.StepProposer;
 import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.rpc.wait.LockWaits;
 import io.silkkv.node.runtime.EventLoops;
-import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.router.Routing;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.PartRequest;
@@ -37,6 +35,7 @@ public final class WriteHolds {
   private final CallWork work;
   private final EventLoops threads;
   private final Consumer<PendingCall> route;
+  private final Consumer<PendingCall> locked;
 
   @GuardedBy("this")
   private final Map<Long, Hold> holds = new HashMap<>();
@@ -52,8 +51,14 @@ public final class WriteHolds {
 
   /**
    * @param route takes a write on that has waited
+   * @param locked tells the step of a transaction that its keys are locked
    */
-  public WriteHolds(CallWork work, EventLoops threads, Consumer<PendingCall> route) {
+  public WriteHolds(
+      CallWork work,
+      EventLoops threads,
+      Consumer<PendingCall> route,
+      Consumer<PendingCall> locked) {
+    this.locked = locked;
     this.threads = threads;
     this.work = work;
     this.route = route;
@@ -112,7 +117,7 @@ public final class WriteHolds {
     }
     PartRequest part = call.call().getPart();
     if (call.call().hasPart() && (!part.getWait() || part.getHoldsLocks())) {
-      StepProposer.reply(call, new CommandResult.Locked(), null);
+      locked.accept(call);
     } else if (work.admit(call) && call.hold()) {
       work.enter(call, Stage.LOCK);
       if (!waits(call)) {

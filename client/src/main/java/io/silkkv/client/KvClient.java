@@ -83,6 +83,11 @@ public final class KvClient implements AutoCloseable {
     return get(utf8(key));
   }
 
+  /** The newest value of a key. */
+  public Optional<KvEntry> get(Key key) {
+    return get(key.bytes());
+  }
+
   /** The newest values of several keys, one for each, in their order. */
   public List<Optional<KvEntry>> batchGet(List<byte[]> keys) {
     return keys.isEmpty()
@@ -107,6 +112,16 @@ public final class KvClient implements AutoCloseable {
   /** Sets the value of a key. */
   public long put(String key, String value) {
     return put(utf8(key), utf8(value));
+  }
+
+  /** Sets the value of a key. */
+  public long put(Key key, byte[] value) {
+    return put(key.bytes(), value);
+  }
+
+  /** Sets the value of a key, as UTF-8. */
+  public long put(Key key, String value) {
+    return put(key.bytes(), utf8(value));
   }
 
   /**
@@ -182,10 +197,15 @@ public final class KvClient implements AutoCloseable {
     return delete(utf8(key));
   }
 
+  /** Removes a key. */
+  public long delete(Key key) {
+    return delete(key.bytes());
+  }
+
   /**
-   * Removes all keys of a range. What lies in one shard goes at one moment; the parts of several
-   * shards go one after the other, each within the client's deadline, so when this fails some parts
-   * may be gone and others not. Trying again does no harm.
+   * Removes all keys of a range, in ascending steps that lock nothing. It is not atomic: a reader
+   * may see a part of the range gone, and a failed call may leave the rest. Each step has the
+   * client's deadline. {@link KvBatch#deleteRange(byte[], byte[])} is atomic.
    *
    * @param start first key, inclusive
    * @param end last key, exclusive
@@ -201,7 +221,10 @@ public final class KvClient implements AutoCloseable {
     deleteRange(utf8(start), utf8(end));
   }
 
-  /** Removes all keys that start with a prefix, which must not be empty; see {@link #deleteAll}. */
+  /**
+   * Removes all keys that start with a prefix, which must not be empty, in steps like {@link
+   * #deleteRange(byte[], byte[])}.
+   */
   public void deletePrefix(byte[] prefix) {
     core.call(Requests.deletePrefix(prefix, deadline(), deadlineNanos));
   }
@@ -231,24 +254,20 @@ public final class KvClient implements AutoCloseable {
     deleteBefore(utf8(end));
   }
 
-  /** Removes every key of the cluster, shard by shard like {@link #deleteRange(byte[], byte[])}. */
+  /** Removes every key of the cluster, in steps like {@link #deleteRange(byte[], byte[])}. */
   public void deleteAll() {
     core.call(Requests.deleteAll(deadline(), deadlineNanos));
   }
 
   /**
-   * Makes all changes of a batch if all its conditions hold, else none. Its keys must lie in one
-   * shard; those of {@link #commit} need not.
+   * Makes all changes of a batch at one moment if all its conditions hold, else none, wherever its
+   * keys lie. It may have 5 MiB.
    */
   public WriteResult write(KvBatch batch) {
     return core.call(Requests.write(batch, deadline()));
   }
 
-  /**
-   * Makes all changes of a batch at one moment if all its conditions hold, else none, wherever its
-   * keys lie. It may have 10,000 keys and 5 MiB, in 64 shards. Within one shard, and up to 2 MiB,
-   * it costs what {@link #write} does.
-   */
+  /** Another name of {@link #write}. */
   public CommitResult commit(KvBatch batch) {
     return core.call(Requests.commit(batch, deadline()));
   }
@@ -271,7 +290,8 @@ public final class KvClient implements AutoCloseable {
   /**
    * Runs a function as if nothing else happened meanwhile, and commits its writes. After a conflict
    * the function runs again, so it must have no other effects. If it throws, nothing is written. It
-   * has the limits of {@link #commit}, where the keys that it reads count too.
+   * has the limits of {@link #write}, where the keys that it reads count too, and those of {@link
+   * KvTransaction#scan}.
    *
    * @return what the last run returned, which may be null
    * @throws KvException.DeadlineExceeded when conflicts lasted until the deadline, or a call of a
@@ -279,6 +299,16 @@ public final class KvClient implements AutoCloseable {
    */
   public <T> T transact(Function<KvTransaction, T> function) {
     return new TransactCall.Blocking<>(core, deadlineNanos, function).await();
+  }
+
+  /**
+   * Runs a function on a view, whose reads show all shards at one moment between this call and its
+   * return. The function may run again, so it must have no side effects; writers cannot starve it.
+   * Its reads go to the leaders, whatever the client's read mode. No new run starts after the
+   * deadline, and each call within a run has a whole one.
+   */
+  public <T> T read(Function<KvView, T> function) {
+    return new ViewCall.Blocking<>(core, deadlineNanos, function).await();
   }
 
   /** The entries of a range, in order. Close it when you stop before its end. */
@@ -290,6 +320,20 @@ public final class KvClient implements AutoCloseable {
   /** The entries of a range as a stream. Close it when you stop before its end. */
   public Stream<KvEntry> stream(ScanOptions options) {
     return scan(options).stream();
+  }
+
+  /**
+   * The first entries of a range, and a token for {@link ScanOptions#after} if there are more. A
+   * page also ends with the entry that reaches 4 MiB.
+   *
+   * @param options without a limit
+   * @param size the most entries, 1 or more
+   */
+  public KvPage page(ScanOptions options, int size) {
+    PageReader reader = new PageReader(options, size);
+    try (KvScan scan = scan(reader.scan())) {
+      return reader.read(scan);
+    }
   }
 
   /**

@@ -17,6 +17,7 @@ import io.silkkv.raftsm.TimedOutcome;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Shard;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +64,9 @@ public class WriteProposer {
 
   /** Makes the command of a held call, and proposes it now or in its turn. */
   protected void begin(PendingCall call, Shard shard, Replica replica) {
-    Command command = meantFor(replica, Commands.of(call.call()));
+    Command asked = meantFor(replica, Commands.ofBatch(call.write()));
+    Command command =
+        asked.touches() && FeatureLevel.isCurrent(locator.map()) ? asked.reportingTouches() : asked;
     // A retry has mostly met a lock before. Another entry would only say so again.
     if (call.retries() > 0 && !replica.locks().isEmpty()) {
       inTurn(call, shard, replica, command);
@@ -100,7 +103,7 @@ public class WriteProposer {
     } else if (result instanceof CommandResult.Locked) {
       locks.routeAgain(call);
     } else {
-      WriteReplies.answer(call, result, shard.shardId());
+      WriteReplies.answer(call, result, shard.shardId(), locator);
     }
   }
 
@@ -181,7 +184,7 @@ public class WriteProposer {
 
   /** Whether a close missed the session's copy in a new shard that the map does not show yet. */
   private static boolean missedSplit(PendingCall call, Shard shard, Replica replica) {
-    Slice end = call.call().getWrite().hasCloseSession() ? replica.end() : null;
+    Slice end = call.write().hasCloseSession() ? replica.end() : null;
     return end != null && shard.contains(ByteString.copyFrom(end.toByteArray()));
   }
 

@@ -4,14 +4,18 @@ import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.CommandResult.Prepared;
 import io.silkkv.raftsm.command.CommandResult.Refused;
+import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.TransactionStep.Commit;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.router.Shard;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,6 +63,28 @@ final class Finisher {
   /** When each attempt was first seen here, or last tried. */
   private Map<Attempt, Long> since = new HashMap<>();
 
+  /** The intents of one attempt in the shards that this node leads. */
+  private record Leftover(Attempt attempt, List<Intent> intents) {
+
+    /** The one that knows most: that of the root, if only the root knows all parts. */
+    Intent guide() {
+      return intents.stream().filter(Intent::knowsAllParts).findFirst().orElse(intents.get(0));
+    }
+
+    List<Span> voted() {
+      return intents.stream().flatMap(intent -> intent.parts().values().stream()).toList();
+    }
+
+    boolean holdsLocks() {
+      return intents.stream().anyMatch(intent -> !intent.committed());
+    }
+
+    /** How many parts a try sends steps to. */
+    int width() {
+      return Math.max(guide().spans().size(), intents.size());
+    }
+  }
+
   Finisher(Transactions node, ReplicaDirectory replicas, LongSupplier nanoTime) {
     this.node = node;
     this.replicas = replicas;
@@ -68,29 +94,39 @@ final class Finisher {
   void step() {
     long now = nanoTime.getAsLong();
     Map<Attempt, Long> seen = new HashMap<>();
-    List<Intent> due = new ArrayList<>();
-    for (Replica replica : replicas.withIntents()) {
-      for (Intent intent : replica.leads() ? replica.intents() : List.<Intent>of()) {
-        long from = since.getOrDefault(intent.attempt(), now);
-        seen.put(intent.attempt(), from);
-        if (now - from >= patienceNanos(intent)) {
-          due.add(intent);
-        }
+    List<Leftover> due = new ArrayList<>();
+    for (Leftover left : leftovers()) {
+      long from = since.getOrDefault(left.attempt(), now);
+      seen.put(left.attempt(), from);
+      if (left.intents().stream().anyMatch(intent -> now - from >= patienceNanos(intent))) {
+        due.add(left);
       }
     }
     since = seen;
     strandedBy.keySet().retainAll(seen.keySet());
     // Those that wait for a group without a majority must not keep the others from their turn.
-    due.sort(Comparator.comparingLong(intent -> seen.getOrDefault(intent.attempt(), now) - now));
+    due.sort(Comparator.comparingLong(left -> seen.getOrDefault(left.attempt(), now) - now));
     Set<List<Shard>> probed = new HashSet<>();
     finishing.forEach(attempt -> probed.add(strandedBy.getOrDefault(attempt, List.of())));
-    for (Intent intent : due) {
+    for (Leftover left : due) {
       if (finishingParts < PARTS_AT_ONCE
-          && !finishing.contains(intent.attempt())
-          && isWorthATry(intent, probed)) {
-        finish(intent);
+          && !finishing.contains(left.attempt())
+          && isWorthATry(left.guide(), probed)) {
+        finish(left);
       }
     }
+  }
+
+  private Collection<Leftover> leftovers() {
+    Map<Attempt, Leftover> all = new LinkedHashMap<>();
+    for (Replica replica : replicas.withIntents()) {
+      for (Intent intent : replica.leads() ? replica.intents() : List.<Intent>of()) {
+        all.computeIfAbsent(intent.attempt(), attempt -> new Leftover(attempt, new ArrayList<>()))
+            .intents()
+            .add(intent);
+      }
+    }
+    return all.values();
   }
 
   /**
@@ -112,54 +148,49 @@ final class Finisher {
         + NANOS_PER_PART * Math.max(0, intent.partCount() - FEW_PARTS);
   }
 
-  private void finish(Intent intent) {
-    finishing.add(intent.attempt());
-    finishingParts += intent.spans().size();
+  private void finish(Leftover left) {
+    Attempt attempt = left.attempt();
+    Intent guide = left.guide();
+    finishing.add(attempt);
+    finishingParts += left.width();
+    CompletableFuture<Answer> asked =
+        guide.knowsAllParts()
+            ? node.decisions().inquire(attempt, guide.spans())
+            : node.decisions().inquireAtRoot(attempt, guide.spans().get(0), left.voted());
     var unused =
-        inquire(intent)
-            .thenAcceptAsync(
-                verdict -> {
-                  finishing.remove(intent.attempt());
-                  finishingParts -= intent.spans().size();
-                  strandedBy.put(intent.attempt(), node.silent().among(intent.spans()));
-                  since.put(intent.attempt(), nanoTime.getAsLong());
-                  Prepared yes = intent.knowsAllParts() ? verdict.as(Prepared.class) : null;
-                  if (yes != null) {
-                    commit(intent, yes);
-                  }
-                  if ((yes != null || verdict.is(Refused.class)) && !intent.committed()) {
-                    node.counts().finished().increment();
-                  }
-                },
-                node.loop()::execute);
-  }
-
-  private CompletableFuture<Answer> inquire(Intent intent) {
-    return intent.knowsAllParts()
-        ? node.decisions().inquire(intent.attempt(), intent.spans())
-        : node.decisions()
-            .inquireAtRoot(
-                intent.attempt(), intent.spans().get(0), List.copyOf(intent.parts().values()));
+        asked.thenAcceptAsync(
+            verdict -> {
+              finishing.remove(attempt);
+              finishingParts -= left.width();
+              strandedBy.put(attempt, node.silent().among(guide.spans()));
+              since.put(attempt, nanoTime.getAsLong());
+              Prepared yes = guide.knowsAllParts() ? verdict.as(Prepared.class) : null;
+              if (yes != null) {
+                commit(left, yes);
+              }
+              if ((yes != null || verdict.is(Refused.class)) && left.holdsLocks()) {
+                node.counts().finished().increment();
+              }
+            },
+            node.loop()::execute);
   }
 
   /**
    * A coordinator that is only slow finds the versions of a call without a session nowhere but in
    * the marks. So those are left to the next try.
    */
-  private void commit(Intent intent, Prepared yes) {
-    Attempt attempt = intent.attempt();
-    Decisions decisions = node.decisions();
+  private void commit(Leftover left, Prepared yes) {
+    List<Span> spans = left.guide().spans();
+    Commit decision = Decisions.commitOf(left.attempt(), spans.get(0).first(), yes, false);
     var unused =
-        decisions
-            .commit(
-                Decisions.commitOf(attempt, intent.spans().get(0).first(), yes, false),
-                intent.spans())
+        node.decisions()
+            .commit(decision, spans)
             .thenAccept(
                 written -> {
-                  if (intent.committed()
+                  if (!left.holdsLocks()
                       || !written.hasAllVersions()
                       || written.home().isPresent()) {
-                    decisions.tidy(attempt, intent.spans(), written);
+                    node.decisions().tidy(left.attempt(), spans, written);
                   }
                 });
   }

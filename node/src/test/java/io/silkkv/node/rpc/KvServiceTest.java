@@ -232,14 +232,14 @@ class KvServiceTest {
   void anOversizeBatchIsRefusedWithItsSizeAndLimit() {
     WriteRequest.Builder request = WriteRequest.newBuilder();
     for (int i = 0; i < 3; i++) {
-      request.addMutations(put("a" + i, "v".repeat(1 << 20)));
+      request.addMutations(put("a" + i, "v".repeat(2 << 20)));
     }
 
     ErrorDetail error = errorOf(() -> node.kv().write(request.build()));
 
     assertThat(error.getReason()).isEqualTo(Reason.BATCH_TOO_LARGE);
     assertThat(error.getField()).isEqualTo("mutations");
-    assertThat(error.getMessage()).contains(String.valueOf(Limits.DEFAULT.batchBytes()));
+    assertThat(error.getMessage()).contains(String.valueOf(Limits.TRANSACTION_BYTES));
   }
 
   @Test

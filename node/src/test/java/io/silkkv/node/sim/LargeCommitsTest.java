@@ -104,7 +104,7 @@ class LargeCommitsTest extends TransactionFixture {
 
   @Test
   void aCommitOfManyItemsIsAppliedOrRefusedForGood() {
-    WriteRequest.Builder many = write(put("b", VALUE), put("c", VALUE));
+    WriteRequest.Builder many = write(put("b", VALUE), put("c", ""));
     IntStream.range(2, Limits.TRANSACTION_ITEMS)
         .forEach(i -> many.addConditions(absent("a" + i % 2)));
     var applied = call(commit(many));

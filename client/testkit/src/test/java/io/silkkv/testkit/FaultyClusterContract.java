@@ -8,8 +8,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
+import io.silkkv.client.ScanOptions;
 import io.silkkv.testkit.cluster.FaultyCluster;
 import io.silkkv.testkit.cluster.Links;
 import java.time.Duration;
@@ -68,6 +70,15 @@ abstract class FaultyClusterContract {
   private void assertNoWrite(KvClient caller) {
     assertThatThrownBy(() -> caller.withDeadline(HASTY).put("key", "lost"))
         .isInstanceOf(KvException.DeadlineExceeded.class);
+  }
+
+  @Test
+  void aSplitPartsKeysThatStillChangeTogether() {
+    cluster.split("split/m");
+
+    client.write(KvBatch.create().put("split/a", "1").put("split/z", "1"));
+
+    assertThat(client.count(ScanOptions.prefix("split/"))).isEqualTo(2);
   }
 
   @Test

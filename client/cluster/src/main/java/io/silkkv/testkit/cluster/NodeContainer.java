@@ -37,6 +37,8 @@ final class NodeContainer extends PeerContainer<NodeContainer> {
           "SILKKV_NODE_WARM_UP_MILLIS", "0",
           "SILKKV_IO_PROBE_MILLIS", "0");
 
+  private volatile boolean hasTls;
+
   /**
    * @param relayed whether clients come through a relay, and get no port here
    */
@@ -49,6 +51,7 @@ final class NodeContainer extends PeerContainer<NodeContainer> {
    * @param files settings that name files of this machine
    */
   void configure(String config, Map<String, Path> files, Map<String, String> settings) {
+    hasTls = files.containsKey("tls.cert");
     Map<String, String> all = new LinkedHashMap<>();
     files.forEach(
         (key, file) -> {
@@ -66,13 +69,15 @@ final class NodeContainer extends PeerContainer<NodeContainer> {
     return "/etc/silkkv/" + setting + ".pem";
   }
 
-  /** Runs a command of the launcher with the node's certificate, which has all rights. */
+  /** Runs a command of the launcher with all rights: under TLS, with the node's certificate. */
   void runAsNode(String... arguments) {
     List<String> command = new ArrayList<>(List.of("silkkv"));
     command.addAll(List.of(arguments));
     command.addAll(List.of("--endpoint", "127.0.0.1:" + CLIENT_PORT, "--deadline", "60"));
-    command.addAll(List.of("--cacert", copyOf("tls.ca")));
-    command.addAll(List.of("--cert", copyOf("tls.cert"), "--key", copyOf("tls.key")));
+    if (hasTls) {
+      command.addAll(List.of("--cacert", copyOf("tls.ca")));
+      command.addAll(List.of("--cert", copyOf("tls.cert"), "--key", copyOf("tls.key")));
+    }
     String failed = "'silkkv " + String.join(" ", arguments) + "' has failed";
     try {
       ExecResult result = execInContainer(command.toArray(String[]::new));

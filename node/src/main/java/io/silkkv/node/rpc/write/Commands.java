@@ -5,11 +5,11 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.rpc.call.Bytes;
 import io.silkkv.node.rpc.call.Failures;
-import io.silkkv.node.rpc.call.StreamCalls;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.Stretch;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
@@ -17,7 +17,6 @@ import io.silkkv.v1.CloseSession;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Session;
-import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.WriteRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,21 +32,11 @@ public final class Commands {
   private Commands() {}
 
   /** Why a request cannot become a command; null when all is well. */
-  static @Nullable ErrorDetail check(WriteRequest request, Limits limits) {
+  public static @Nullable ErrorDetail check(WriteRequest request, Limits limits) {
     if (request.hasCloseSession()) {
       return checkClose(request);
     }
-    return checkConditions(request, limits.check(request));
-  }
-
-  /** Why a commit, or a part of one, cannot become a command; null when all is well. */
-  public static @Nullable ErrorDetail checkCommit(WriteRequest request, Limits limits) {
-    return checkConditions(request, limits.checkCommit(request));
-  }
-
-  private static @Nullable ErrorDetail checkConditions(
-      WriteRequest request, @Nullable ErrorDetail earlier) {
-    ErrorDetail fault = earlier;
+    ErrorDetail fault = limits.check(request);
     for (int i = 0; fault == null && i < request.getConditionsCount(); i++) {
       fault = check(i, request.getConditions(i));
     }
@@ -59,7 +48,7 @@ public final class Commands {
    * value at the default. The wire's numbers are unsigned.
    */
   private static @Nullable ErrorDetail check(int index, io.silkkv.v1.Condition condition) {
-    long version = condition.getVersionEquals();
+
     return switch (condition.getKindCase()) {
       case ABSENT ->
           condition.getAbsent()
@@ -69,15 +58,18 @@ public final class Commands {
           condition.getPresent()
               ? null
               : badCondition(index, "present", "false: set either present or absent to true");
-      case VERSION_EQUALS ->
-          version >= 0
-              ? null
-              : badCondition(
-                  index,
-                  "version_equals",
-                  Long.toUnsignedString(version) + ": no version is larger than 2^63-1");
-      case VALUE_EQUALS, NONE_NEWER, KIND_NOT_SET -> null;
+      case VERSION_EQUALS -> checkVersion(index, "version_equals", condition.getVersionEquals());
+      case NONE_NEWER ->
+          checkVersion(index, "none_newer.sequence", condition.getNoneNewer().getSequence());
+      case VALUE_EQUALS, KIND_NOT_SET -> null;
     };
+  }
+
+  private static @Nullable ErrorDetail checkVersion(int index, String kind, long version) {
+    return version >= 0
+        ? null
+        : badCondition(
+            index, kind, Long.toUnsignedString(version) + ": no version is larger than 2^63-1");
   }
 
   private static ErrorDetail badCondition(int index, String kind, String what) {
@@ -124,16 +116,13 @@ public final class Commands {
     return false;
   }
 
-  /** Of a write or commit that has passed its checks. */
-  public static Command of(StreamCall call) {
-    WriteRequest request = StreamCalls.write(call);
-
+  /** Of a whole batch. One that changes nothing needs no session: it may simply run again. */
+  static Command ofBatch(WriteRequest request) {
     return of(
-        call.hasCommit() && request.getMutationsCount() == 0
-            ? request.toBuilder().clearSession().build()
-            : request);
+        request.getMutationsCount() == 0 ? request.toBuilder().clearSession().build() : request);
   }
 
+  /** Of a request that has passed its checks. */
   public static Command of(WriteRequest request) {
     if (request.hasCloseSession()) {
       CloseSession close = request.getCloseSession();
@@ -159,9 +148,14 @@ public final class Commands {
       return List.of();
     }
     return Stream.concat(
-            request.getConditionsList().stream().map(io.silkkv.v1.Condition::getKey),
+            keyConditions(request).map(io.silkkv.v1.Condition::getKey),
             request.getMutationsList().stream().filter(Commands::readsItsKey).map(Routing::key))
         .toList();
+  }
+
+  /** Those that are not on ranges. */
+  static Stream<io.silkkv.v1.Condition> keyConditions(WriteRequest request) {
+    return request.getConditionsList().stream().filter(condition -> !condition.hasNoneNewer());
   }
 
   static boolean readsItsKey(Mutation mutation) {
@@ -191,15 +185,15 @@ public final class Commands {
     return switch (mutation.getKindCase()) {
       case PUT -> new WriteBatch.Put(key, Bytes.slice(mutation.getPut().getValue()));
       case DELETE -> new WriteBatch.Delete(key);
-      case DELETE_RANGE -> new WriteBatch.DeleteRange(key, end(mutation.getDeleteRange()));
+      case DELETE_RANGE -> new WriteBatch.DeleteRange(key, end(mutation.getDeleteRange().getEnd()));
       case EXPIRING_PUT, PUT_KEEPING_TTL, TOUCH, INCREMENT, KIND_NOT_SET ->
           throw new IllegalArgumentException("not a plain mutation: " + mutation.getKindCase());
     };
   }
 
   /** The wire has no end where the last shard ends. */
-  private static Slice end(Mutation.DeleteRange range) {
-    return Bytes.slice(range.getEnd().isEmpty() ? Limits.BEHIND_ALL_KEYS : range.getEnd());
+  static Slice end(ByteString end) {
+    return end.isEmpty() ? Stretch.BEHIND_ALL_KEYS : Bytes.slice(end);
   }
 
   private static SessionStamp stamp(Session session) {
@@ -228,7 +222,12 @@ public final class Commands {
             case VALUE_EQUALS ->
                 new Condition.ValueEquals(
                     Bytes.slice(key), Bytes.slice(condition.getValueEquals()));
-            case NONE_NEWER, KIND_NOT_SET ->
+            case NONE_NEWER ->
+                new Condition.NoneNewer(
+                    Bytes.slice(key),
+                    end(condition.getNoneNewer().getEnd()),
+                    condition.getNoneNewer().getSequence());
+            case KIND_NOT_SET ->
                 throw new IllegalArgumentException(
                     "the condition on " + Bytes.slice(key) + " says nothing");
           });

@@ -26,6 +26,7 @@ final class ContendedKeys {
       Routing.keys(write).distinct().limit(MOST_KEYS).forEach(keys::conflicted);
     } else if (result instanceof CommandResult.Applied
         || result instanceof CommandResult.Counted
+        || result instanceof CommandResult.Written
         || result instanceof CommandResult.Prepared) {
       for (int i = 0; i < Math.min(conditions, MOST_KEYS); i++) {
         keys.changed(write.getConditions(i).getKey());

@@ -4,6 +4,7 @@ import io.silkkv.node.version.Version;
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Table;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Plural;
@@ -16,6 +17,7 @@ import io.silkkv.v1.RepairStatus;
 import io.silkkv.v1.ReplicaStatus;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,6 +71,7 @@ public final class StatusText {
                 HealthText.notes(status),
                 garbage(),
                 regrowth(),
+                upgrade(),
                 groupChanges(),
                 shardChanges(shown),
                 new ChangeWaits(status).notes(),
@@ -284,6 +287,21 @@ public final class StatusText {
         .filter(shard -> !map.atRest(shard.shardId()))
         .map(shard -> "pending in " + ShardText.describe(map, shard))
         .toList();
+  }
+
+  private List<String> upgrade() {
+    Map<String, NodeStatus> answers = new HashMap<>();
+    status.nodes().values().stream()
+        .map(StatusOrFailure::status)
+        .filter(Objects::nonNull)
+        .forEach(node -> answers.put(node.getNodeId(), node));
+    List<String> awaited = FeatureLevel.awaited(map, answers);
+    return FeatureLevel.isCurrent(map) || awaited.isEmpty()
+        ? List.of()
+        : List.of(
+            "the upgrade ends once this release runs on "
+                + String.join(", ", awaited)
+                + " (docs/upgrade.md#feature-levels)");
   }
 
   private List<String> outdated() {

@@ -5,11 +5,16 @@ import io.silkkv.node.admission.Overload;
 import io.silkkv.node.admission.Shed;
 import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.call.StreamCalls;
 import io.silkkv.node.rpc.commit.TransactionPath;
 import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.node.rpc.count.CallWaits;
 import io.silkkv.node.rpc.read.GetPath;
+import io.silkkv.node.rpc.read.PinPath;
+import io.silkkv.node.rpc.read.PinnedGets;
 import io.silkkv.node.rpc.read.ScanPath;
+import io.silkkv.node.rpc.view.ViewPath;
+import io.silkkv.node.rpc.view.WriteHolds;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Shard;
@@ -37,7 +42,14 @@ final class RequestPath {
   private volatile boolean shuttingDown;
 
   /** Where the kinds of calls go. */
-  record Branches(GetPath gets, ScanPath scans, TransactionPath transactions) {}
+  record Branches(
+      GetPath gets,
+      ScanPath scans,
+      TransactionPath transactions,
+      PinnedGets pinnedGets,
+      ViewPath views,
+      PinPath pins,
+      WriteHolds holds) {}
 
   RequestPath(
       String nodeId,
@@ -75,7 +87,7 @@ final class RequestPath {
     waits.arrived(call, now);
     if (shuttingDown) {
       call.fail(
-          call.call().getScan().getView().getNodeId().equals(nodeId)
+          !call.call().hasOpenView() && StreamCalls.view(call.call()).getNodeId().equals(nodeId)
               ? Failures.viewLost(nodeId)
               : Failures.shuttingDown(nodeId));
     } else if (!maps.usable()) {
@@ -132,14 +144,24 @@ final class RequestPath {
   }
 
   private void serve(PendingCall call) {
+    if (!branches.holds().lets(call)) {
+      return;
+    }
     switch (call.call().getCallCase()) {
       case GET -> branches.gets().get(call);
-      case BATCH_GET -> branches.gets().batchGet(call);
+      case BATCH_GET -> {
+        if (call.call().getBatchGet().hasView()) {
+          branches.pinnedGets().batchGet(call);
+        } else {
+          branches.gets().batchGet(call);
+        }
+      }
       case WRITE, COMMIT -> branches.transactions().write(call);
       case SCAN -> branches.scans().page(call);
       case RELEASE_VIEW -> branches.scans().release(call);
+      case OPEN_VIEW -> branches.views().open(call);
+      case PIN -> branches.pins().step(call);
       case READ_INDEX -> branches.gets().readIndex(call);
-
       case SNAPSHOT_GET -> branches.transactions().snapshotGet(call);
       case PART -> branches.transactions().part(call);
       case CALL_NOT_SET ->

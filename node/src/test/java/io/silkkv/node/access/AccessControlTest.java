@@ -91,7 +91,7 @@ class AccessControlTest {
       node silkkv.v1.Founders/ Meet
       nobody grpc.health.v1.Health/ Check Watch
       nobody grpc.reflection.v1.ServerReflection/ ServerReflectionInfo
-      ann silkkv.v1.Kv/ Get BatchGet Write Commit SnapshotGet Scan Stream
+      ann silkkv.v1.Kv/ Get BatchGet Write Commit SnapshotGet Scan Stream OpenView ReleaseView
       ann silkkv.v1.Watch/ Stream
       node silkkv.v1.History/ Keep Read
       ann silkkv.v1.Admin/ GetShardMap
@@ -401,7 +401,8 @@ class AccessControlTest {
       case SCAN -> kv.scan(call.getScan()).next();
       case COMMIT -> kv.commit(call.getCommit());
       case SNAPSHOT_GET -> kv.snapshotGet(call.getSnapshotGet());
-      case READ_INDEX, RELEASE_VIEW, PART, CALL_NOT_SET -> streamed(caller, 0, call);
+      case READ_INDEX, OPEN_VIEW, PIN, RELEASE_VIEW, PART, CALL_NOT_SET ->
+          streamed(caller, 0, call);
     };
   }
 
@@ -518,6 +519,23 @@ class AccessControlTest {
       assertThatThrownBy(() -> streamed("bob", node, page)).hasMessageContaining("is gone");
       assertThat(patiently(() -> pages(node, first))).flatMap(ScanPage::getEntriesList).hasSize(4);
     }
+  }
+
+  @Test
+  void anOpenedViewIsItsUsersAndShowsOnlyWhatThatUserMayRead() {
+    PinnedView view = streamed("bob", 0, Protos.call("open_view {}")).getOpenView().getView();
+    StreamCall read = Protos.call("batch_get {keys: 'r/none' view {" + view + "}}");
+    for (int node : List.of(0, 1)) {
+      for (StreamCall call : List.of(read, Protos.call("open_view {previous {" + view + "}}"))) {
+        assertThatThrownBy(() -> streamed("ann", node, call))
+            .hasMessageContaining("does not belong to user ann");
+      }
+      assertThat(streamed("bob", node, read).getBatchGet().getValuesCount()).isEqualTo(1);
+    }
+    StreamCall secret = Protos.call("batch_get {keys: 'secret' view {" + view + "}}");
+    assertThatThrownBy(() -> streamed("bob", 0, secret)).hasMessageContaining("needs read");
+    assertThatThrownBy(() -> streamed("bob", 0, Protos.call("pin {take {}}")))
+        .hasMessageContaining("only nodes");
   }
 
   private static String metrics(int node) throws Exception {

@@ -146,12 +146,7 @@ public class WriteProposer {
     work.enter(call, Stage.OTHER);
     try {
       call.awaitsEntry();
-      CompletableFuture<CommandResult> outcome = append(call, replica, command);
-      if (outcome.isDone()) {
-        // After a refusal it may be forwarded, and giving up would no longer keep it out of a log.
-        boolean unused = call.claim();
-      }
-      return outcome;
+      return append(call, replica, command);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -189,6 +184,8 @@ public class WriteProposer {
   }
 
   private void refused(PendingCall call, Shard shard, Throwable failure) {
+    // From here it may be forwarded, and giving up would no longer keep it out of a log.
+    boolean unused = call.claim();
     if (failure instanceof CallRefusedException refused) {
       call.fail(refused.error());
     } else if (!(failure instanceof ProposalException refusal)) {

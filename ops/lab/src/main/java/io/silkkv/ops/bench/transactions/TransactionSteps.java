@@ -1,5 +1,4 @@
 package io.silkkv.ops.bench.transactions;
-import java.util.stream.Stream;
 
 import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvBatch;
@@ -13,7 +12,6 @@ import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Result;
 import io.silkkv.ops.bench.generator.ClusterLoad.ClusterOp;
 import io.silkkv.ops.bench.generator.Drive;
-import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.load.figures.ProcessFigures;
 import io.silkkv.ops.bench.report.LoadReport;
 import io.silkkv.ops.bench.report.Loads;
@@ -36,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Puts and commits of two keys, alone and many at a time, on four shards in two groups.
@@ -60,13 +59,15 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
   }
 
   public List<Step<OwnClients, Measurement>> round() {
-    var writes = Stream.of( step("put", 1, Kind.PUT, true),
-        step("commit within a group", 1, Kind.TWO_PUTS, true),
-        step("commit across groups", 1, Kind.TWO_PUTS, false),
-        step("puts", inFlight, Kind.PUT, true),
-        step("transfers within a group", inFlight, Kind.TRANSFER, true),
-        step("transfers across groups", inFlight, Kind.TRANSFER, false));
-return Stream.concat(writes, new ReadSteps(this).round().stream()).toList();
+    var writes =
+        Stream.of(
+            step("put", 1, Kind.PUT, true),
+            step("commit within a group", 1, Kind.TWO_PUTS, true),
+            step("commit across groups", 1, Kind.TWO_PUTS, false),
+            step("puts", inFlight, Kind.PUT, true),
+            step("transfers within a group", inFlight, Kind.TRANSFER, true),
+            step("transfers across groups", inFlight, Kind.TRANSFER, false));
+    return Stream.concat(writes, new ReadSteps(this).round().stream()).toList();
   }
 
   private Step<OwnClients, Measurement> step(String name, int calls, Kind kind, boolean sameGroup) {
@@ -74,23 +75,26 @@ return Stream.concat(writes, new ReadSteps(this).round().stream()).toList();
       AsyncKvClient client = cluster.client(0).async();
       String other = partner(cluster, sameGroup);
       String workload = name + ", " + calls + " in flight";
-      return measured(cluster, workload, round,
-              Drive.closed(ClusterOp.PUT, calls, seconds),
-              (n, value) ->
-                  switch (kind) {
-                    case PUT -> client.put(key(n % 2 == 0 ? HOME : other, "v", n >> 1), value);
-                    case TWO_PUTS ->
-                        client.commit(
-                            KvBatch.create()
-                                .put(key(HOME, "v", n), value)
-                                .put(key(other, "v", n), value));
-                    case TRANSFER ->
-                        client.commit(
-                            KvBatch.create()
-                                .increment(key(n % 2 == 0 ? HOME : other, "n", n >> 1), -1)
-                                .increment(key(n % 2 == 0 ? other : HOME, "n", n >> 32), 1));
-                  });
-      };
+      return measured(
+          cluster,
+          workload,
+          round,
+          Drive.closed(ClusterOp.PUT, calls, seconds),
+          (n, value) ->
+              switch (kind) {
+                case PUT -> client.put(key(n % 2 == 0 ? HOME : other, "v", n >> 1), value);
+                case TWO_PUTS ->
+                    client.commit(
+                        KvBatch.create()
+                            .put(key(HOME, "v", n), value)
+                            .put(key(other, "v", n), value));
+                case TRANSFER ->
+                    client.commit(
+                        KvBatch.create()
+                            .increment(key(n % 2 == 0 ? HOME : other, "n", n >> 1), -1)
+                            .increment(key(n % 2 == 0 ? other : HOME, "n", n >> 32), 1));
+              });
+    };
   }
 
   static List<Measurement> measured(

@@ -67,7 +67,7 @@ final class Decisions {
    * @param ends of those that have applied it
    * @param isEverywhere whether all have
    */
-  record Written(List<Ended> ends, boolean isEverywhere) {
+  record SecondPhase(List<Ended> ends, boolean isEverywhere) {
 
     /** False also when some shard has dropped its mark, and its versions with it. */
     boolean hasAllVersions() {
@@ -168,7 +168,7 @@ final class Decisions {
   }
 
   /** Has all shards write what they have prepared. Their marks stay until {@link #tidy}. */
-  CompletableFuture<Written> commit(Commit decision, List<Span> spans) {
+  CompletableFuture<SecondPhase> commit(Commit decision, List<Span> spans) {
     return tell(
             spans,
             key -> new Commit(decision.attempt(), key, decision.counters(), decision.awaited()))
@@ -179,7 +179,7 @@ final class Decisions {
                       .map(each -> each.as(Ended.class))
                       .filter(Objects::nonNull)
                       .toList();
-              return new Written(ends, ends.size() == answers.size());
+              return new SecondPhase(ends, ends.size() == answers.size());
             });
   }
 
@@ -187,7 +187,7 @@ final class Decisions {
    * Drops the marks of a commit, if every shard has it: without them its parts would say no. They
    * also hold the versions, so those go into the session first.
    */
-  void tidy(Attempt attempt, List<Span> spans, Written written) {
+  void tidy(Attempt attempt, List<Span> spans, SecondPhase written) {
     if (!written.isEverywhere()) {
       return;
     }

@@ -9,9 +9,11 @@ import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.Session;
 import io.silkkv.v1.WriteRequest;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,9 @@ final class Plan {
 
   /** Of the copies of all spans that all parts keep. Beyond it, only the first part keeps them. */
   private static final long COPIED_SPAN_BYTES = 4 << 20;
+
+  /** From so many parts, mutations and conditions on, one more round costs little beside them. */
+  private static final int MANY_ITEMS = 1024;
 
   private final List<Part> parts;
   private final List<Span> spans;
@@ -108,6 +113,24 @@ final class Plan {
   }
 
   /**
+   * The parts that must be asked one by one, before all others. The {@link IntentBudget} must see
+   * those of one shard in order. And a large call begins at its home, so that a retry learns there
+   * of the first copy instead of doing all its work again.
+   */
+  BitSet askedSingly() {
+    boolean large =
+        parts.stream()
+                .mapToInt(part -> 1 + part.mutations().size() + part.conditions().size())
+                .sum()
+            >= MANY_ITEMS;
+    BitSet singly = new BitSet();
+    for (int i = 0; i < parts.size(); i++) {
+      singly.set(i, parts.get(i).sharesShard() || (large && parts.get(i).write().hasSession()));
+    }
+    return singly;
+  }
+
+  /**
    * The step that asks a part for its vote.
    *
    * @param decides only for the {@link #decider}, and only after the yes of all other parts
@@ -147,7 +170,7 @@ final class Plan {
   }
 
   private static boolean deletesRange(Part part) {
-    return part.write().getMutationsList().stream().anyMatch(each -> each.hasDeleteRange());
+    return part.write().getMutationsList().stream().anyMatch(Mutation::hasDeleteRange);
   }
 
   private long spanBytes() {

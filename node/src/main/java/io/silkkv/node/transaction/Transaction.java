@@ -66,11 +66,8 @@ final class Transaction {
   private final Plan plan;
   private final @Nullable Supplier<CompletableFuture<Answer>> read;
 
-  /**
-   * The parts that are asked one by one: those that have met a lock, and those that share a shard,
-   * which the {@link IntentBudget} must see in order.
-   */
-  private final BitSet contended = new BitSet();
+  /** The parts that are asked one by one: {@link Plan#askedSingly}, and those that met a lock. */
+  private final BitSet contended;
 
   private int attempts;
 
@@ -89,9 +86,7 @@ final class Transaction {
     this.calls = calls;
     this.plan = plan;
     this.read = read;
-    for (int part = 0; part < plan.parts().size(); part++) {
-      contended.set(part, plan.parts().get(part).sharesShard());
-    }
+    this.contended = plan.askedSingly();
   }
 
   /** Completes as {@link Transactions#commit} says. */
@@ -241,7 +236,8 @@ final class Transaction {
     node.counts().commits().increment();
     Commit decision =
         Decisions.commitOf(attempt, plan.wishes().homeKey(), yes, plan.wantsVersions());
-    CompletableFuture<Decisions.Written> written = node.decisions().commit(decision, plan.spans());
+    CompletableFuture<Decisions.SecondPhase> written =
+        node.decisions().commit(decision, plan.spans());
     var unused = written.thenAccept(each -> node.decisions().tidy(attempt, plan.spans(), each));
     if (!plan.wantsVersions()) {
       return answer(decision.outcome());

@@ -13,6 +13,7 @@ import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.WriteRequest;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.IntFunction;
@@ -34,6 +35,19 @@ class PlanTest {
     assertThat(Planner.ofBatch(map, commit.build()).decider()).isEqualTo(1);
     commit.addMutationsBuilder().getIncrementBuilder().setKey(keys.get(9));
     assertThat(Planner.ofBatch(map, commit.build()).decider()).isEqualTo(-1);
+  }
+
+  @Test
+  void aLargeBatchAsksItsHomeFirst() {
+    List<ByteString> keys = keys(Integer::toString);
+    WriteRequest.Builder batch = WriteRequest.newBuilder();
+    batch.getSessionBuilder().setSequence(1);
+    batch.addMutationsBuilder().getPutBuilder().setKey(keys.get(5));
+    keys.forEach(key -> batch.addMutationsBuilder().getPutBuilder().setKey(key));
+    assertThat(Planner.ofBatch(map(keys), batch.build()).askedSingly().stream()).isEmpty();
+
+    batch.addAllMutations(Collections.nCopies(1000, batch.getMutations(1)));
+    assertThat(Planner.ofBatch(map(keys), batch.build()).askedSingly().stream()).containsExactly(5);
   }
 
   @Test

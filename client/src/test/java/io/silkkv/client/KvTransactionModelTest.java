@@ -81,9 +81,14 @@ class KvTransactionModelTest {
     cluster.pageEntries(3);
     for (int round = 0; round < ROUNDS; round++) {
       List<Step> steps = steps(random);
-      String key = key(random);
       Model first = new Model(stored);
       steps.forEach(step -> step.expected().apply(first));
+      List<String> unread =
+          first.overwritten.stream().filter(each -> !first.read.contains(each)).sorted().toList();
+      String key =
+          unread.isEmpty() || random.nextBoolean()
+              ? key(random)
+              : unread.get(random.nextInt(unread.size()));
 
       int runs = transact(steps, steps.size(), () -> change(key, random));
 

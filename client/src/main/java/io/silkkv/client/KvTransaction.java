@@ -414,9 +414,12 @@ public final class KvTransaction {
         && now.get().timeLeft().isEmpty();
   }
 
+  synchronized boolean hasScanned() {
+    return reads.hasScanned();
+  }
+
   /** The next run. It reads from this one's snapshot, so writers cannot starve a reader. */
-  synchronized KvTransaction again() {
-    return new KvTransaction(source, Map.copyOf(nextSnapshot));
+  synchronized KvTransaction again(RunSource next) { return new KvTransaction(next, Map.copyOf(nextSnapshot));
   }
 
   private static List<byte[]> arrays(Collection<ByteString> keys) {

@@ -57,4 +57,37 @@ interface RunSource {
       return false;
     }
   }
+
+  /** The one moment of a view. */
+  record OfView(KvView view) implements RunSource {
+    @Override
+    public Optional<KvEntry> get(byte[] key) {
+      return view.get(key);
+    }
+
+    @Override
+    public CompletableFuture<Optional<KvEntry>> getAsync(byte[] key) {
+      return view.getAsync(key);
+    }
+
+    @Override
+    public List<Optional<KvEntry>> batchGet(List<byte[]> keys) {
+      return view.batchGet(keys);
+    }
+
+    @Override
+    public ScanPageOperation.Page firstPage(ScanOptions options) {
+      return view.firstPage(options);
+    }
+
+    @Override
+    public CompletableFuture<ScanPageOperation.Page> firstPageAsync(ScanOptions options) {
+      return view.firstPageAsync(options);
+    }
+
+    @Override
+    public boolean isOneMoment() {
+      return true;
+    }
+  }
 }

@@ -1,4 +1,5 @@
 package io.silkkv.client;
+import java.util.concurrent.CancellationException;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,8 +18,24 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class TransactCall<T> extends CompoundCall<T> {
   final KvClient client;
   final RunSource newest;
-  private final long callNanos;
+  final long callNanos;
   private final long deadlineNanos;
+
+  /**
+   * How the function has ended a run.
+   *
+   * @param batch its writes, on the condition of its reads
+   */
+  record Ending<T>(KvTransaction run, KvBatch batch, @Nullable T result, @Nullable Throwable thrown) {
+    boolean commits() {
+      return thrown == null && !batch.isEmpty();
+    }
+
+    /** Whether a conflict sends the next run to a view, where no writer can starve a reader. */
+    boolean wantsView() {
+      return !commits() && run.hasScanned();
+    }
+  }
 
   private TransactCall(ClientCore core, long deadlineNanos) {
     super(core, "transact");
@@ -26,6 +43,10 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
     this.newest = new RunSource.Newest(core, client, deadlineNanos);
     this.callNanos = deadlineNanos;
     this.deadlineNanos = core.deadlineAfter(deadlineNanos);
+  }
+
+  static KvTransaction runOn(KvView view) {
+    return new KvTransaction(new RunSource.OfView(view), Map.of());
   }
 
   final CheckOperation check(KvBatch batch) {
@@ -61,31 +82,41 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
 
     @Override
     void begin() {
-      for (var run = new KvTransaction(newest, Map.of()); !settles(run); run = run.again()) {
+      Ending<T> ending = play(new KvTransaction(newest, Map.of()));
+      while (!holds(ending)) {
         // An interrupt ends the next call of the run.
         pause().join();
+        ending =
+            ending.wantsView()
+                ? new ViewCall.Blocking<>(core, callNanos, view -> play(runOn(view))).await()
+                : play(ending.run().again(newest));
       }
+      if (ending.thrown() instanceof RuntimeException thrown) {
+        throw thrown;
+      }
+      outcome.complete(ending.result());
     }
 
-    private boolean settles(KvTransaction run) {
+    private Ending<T> play(KvTransaction run) {
       T result;
       try {
         result = function.apply(run);
       } catch (RuntimeException thrown) {
-        KvBatch batch = run.end();
-        if (thrown instanceof KvException || isConfirmed(run, batch)) {
-          throw thrown;
-        }
-        return false;
+        return new Ending<>(run, run.end(), null, thrown);
       }
-      KvBatch batch = run.end();
-      return (batch.isEmpty() ? isConfirmed(run, batch) : run.isSettledBy(client.commit(batch)))
-          && outcome.complete(result);
+      return new Ending<>(run, run.end(), result, null);
     }
 
-    private boolean isConfirmed(KvTransaction run, KvBatch batch) {
+    /** Commits or confirms a run; false if it met a conflict. */
+    private boolean holds(Ending<T> ending) {
+      KvTransaction run = ending.run();
+      if (ending.thrown() instanceof KvException) {
+        return true;
+      } else if (ending.commits()) {
+        return run.isSettledBy(client.commit(ending.batch()));
+      }
       return run.needsCheck()
-          ? run.isSettledBy(core.call(check(batch)))
+          ? run.isSettledBy(core.call(check(ending.batch())))
           : run.isConfirmedBy(client.snapshotGet(run.unconfirmed()));
     }
   }
@@ -94,7 +125,7 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
   static final class Async<T> extends TransactCall<T> {
     private final Function<KvTransaction, ? extends CompletionStage<T>> function;
 
-    private record Ending<T>(T result, @Nullable Throwable thrown) {}
+    
 
     Async(
         ClientCore core,
@@ -106,20 +137,25 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
 
     @Override
     void begin() {
-      attempt(new KvTransaction(newest, Map.of()));
+      settle(play(new KvTransaction(newest, Map.of())));
     }
 
-    private void attempt(KvTransaction run) {
+    private CompletableFuture<Ending<T>> play(KvTransaction run) {
       if (outcome.isDone()) {
-        return;
+        return CompletableFuture.failedFuture(new CancellationException());
       }
+      return CompletableFuture.completedFuture(run)
+          .thenCompose(function)
+          .handle(
+              (result, thrown) ->
+                  new Ending<>(run, run.end(), result, thrown == null ? null : cause(thrown)));
+    }
+
+    /** Completes the outcome, or has the function run again. */
+    private void settle(CompletableFuture<Ending<T>> played) {
       var unused =
-          CompletableFuture.completedFuture(run)
-              .thenCompose(function)
-              .handle(
-                  (result, thrown) -> new Ending<>(result, thrown == null ? null : cause(thrown)))
-              .thenCompose(ending -> settle(run, ending.result(), ending.thrown()))
-              .thenAccept(settled -> goOn(run))
+          played
+              .thenCompose(ending -> holds(ending).thenAccept(held -> goOn(ending, held)))
               .whenComplete(
                   (done, failure) -> {
                     if (failure != null) {
@@ -128,38 +164,35 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
                   });
     }
 
-    /** Completes the outcome, unless the run met a conflict. */
-    private CompletableFuture<Boolean> settle(
-        KvTransaction run, T result, @Nullable Throwable thrown) {
-      KvBatch batch = run.end();
-      if (outcome.isDone()) {
+    /** Commits or confirms a run; false if it met a conflict. */
+    private CompletableFuture<Boolean> holds(Ending<T> ending) {
+      KvTransaction run = ending.run();
+      Throwable thrown = ending.thrown();
+      if (outcome.isDone() || thrown instanceof KvException || thrown instanceof Error) {
         return CompletableFuture.completedFuture(true);
+      } else if (ending.commits()) {
+        return client.async().commit(ending.batch()).thenApply(run::isSettledBy);
       }
-      if (thrown instanceof KvException || thrown instanceof Error) {
-        return CompletableFuture.failedFuture(thrown);
-      }
-      CompletableFuture<Boolean> held =
-          thrown != null || batch.isEmpty()
-              ? confirm(run, batch)
-              : client.async().commit(batch).thenApply(run::isSettledBy);
-      return held.thenApply(
-          yes ->
-              yes
-                  && (thrown == null
-                      ? outcome.complete(result)
-                      : outcome.completeExceptionally(thrown)));
-    }
-
-    private CompletableFuture<Boolean> confirm(KvTransaction run, KvBatch batch) {
       return run.needsCheck()
-          ? core.callAsync(check(batch), core.options().waitForRoom()).thenApply(run::isSettledBy)
+          ? core.callAsync(check(ending.batch()), core.options().waitForRoom())
+              .thenApply(run::isSettledBy)
           : client.async().snapshotGet(run.unconfirmed()).thenApply(run::isConfirmedBy);
     }
 
-    private void goOn(KvTransaction run) {
-      if (!outcome.isDone()) {
-        var unused = pause().thenRunAsync(() -> attempt(run.again()), core.callbacks());
+    private void goOn(Ending<T> ending, boolean held) {
+      if (!held) {
+        settle(pause().thenComposeAsync(over -> again(ending), core.callbacks()));
+      } else if (ending.thrown() == null) {
+        outcome.complete(ending.result());
+      } else {
+        outcome.completeExceptionally(ending.thrown());
       }
+    }
+
+    private CompletableFuture<Ending<T>> again(Ending<T> last) {
+      return last.wantsView()
+          ? new ViewCall.Async<>(core, callNanos, view -> play(runOn(view))).start()
+          : play(last.run().again(newest));
     }
 
     private static Throwable cause(Throwable failure) {

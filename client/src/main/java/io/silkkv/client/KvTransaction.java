@@ -419,7 +419,8 @@ public final class KvTransaction {
   }
 
   /** The next run. It reads from this one's snapshot, so writers cannot starve a reader. */
-  synchronized KvTransaction again(RunSource next) { return new KvTransaction(next, Map.copyOf(nextSnapshot));
+  synchronized KvTransaction again(RunSource next) {
+    return new KvTransaction(next, Map.copyOf(nextSnapshot));
   }
 
   private static List<byte[]> arrays(Collection<ByteString> keys) {

@@ -1,6 +1,6 @@
 package io.silkkv.client;
-import io.silkkv.router.KvErrors;
 
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;

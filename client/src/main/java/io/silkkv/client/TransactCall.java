@@ -1,7 +1,7 @@
 package io.silkkv.client;
-import java.util.concurrent.CancellationException;
 
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -26,7 +26,8 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
    *
    * @param batch its writes, on the condition of its reads
    */
-  record Ending<T>(KvTransaction run, KvBatch batch, @Nullable T result, @Nullable Throwable thrown) {
+  record Ending<T>(
+      KvTransaction run, KvBatch batch, @Nullable T result, @Nullable Throwable thrown) {
     boolean commits() {
       return thrown == null && !batch.isEmpty();
     }
@@ -124,8 +125,6 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
   /** The first run begins on the caller's thread, the others where the client runs callbacks. */
   static final class Async<T> extends TransactCall<T> {
     private final Function<KvTransaction, ? extends CompletionStage<T>> function;
-
-    
 
     Async(
         ClientCore core,

@@ -159,7 +159,8 @@ public final class Caller {
         || !header.getUser().isEmpty()
         || header.getShardId() == ShardMap.META_SHARD_ID
         || request.hasReadIndex()
-        || request.hasPart() || request.hasPin()) {
+        || request.hasPart()
+        || request.hasPin()) {
       return refusal(Right.NODE);
     }
     Identity identity = identity();

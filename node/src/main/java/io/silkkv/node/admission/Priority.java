@@ -1,11 +1,11 @@
 package io.silkkv.node.admission;
-import io.silkkv.v1.PinRequest;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.raftsm.command.StepCodec;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.Mutation;
+import io.silkkv.v1.PinRequest;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.WriteRequest;

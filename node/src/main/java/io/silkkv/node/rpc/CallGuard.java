@@ -39,8 +39,7 @@ record CallGuard(@Nullable Caller caller, PinnedViews views) {
   }
 
   private @Nullable ErrorDetail foreignView(Caller asking, StreamCall call, RequestHeader header) {
-    long view =
-        StreamCalls.view(call).getId();
+    long view = StreamCalls.view(call).getId();
     if (view == 0) {
       return null;
     }

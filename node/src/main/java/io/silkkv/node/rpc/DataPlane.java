@@ -1,10 +1,4 @@
 package io.silkkv.node.rpc;
-import io.silkkv.node.rpc.view.WriteHolds;
-import io.silkkv.node.rpc.view.PinCalls;
-import io.silkkv.node.rpc.view.ViewPath;
-import io.silkkv.node.rpc.read.PinPath;
-import io.silkkv.node.rpc.read.PinnedGets;
-import io.silkkv.node.runtime.EventLoops;
 
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
@@ -32,6 +26,8 @@ import io.silkkv.node.rpc.count.CallWaits;
 import io.silkkv.node.rpc.read.CacheWarmer;
 import io.silkkv.node.rpc.read.FollowerReadTotals;
 import io.silkkv.node.rpc.read.GetPath;
+import io.silkkv.node.rpc.read.PinPath;
+import io.silkkv.node.rpc.read.PinnedGets;
 import io.silkkv.node.rpc.read.ReadLocks;
 import io.silkkv.node.rpc.read.ReadSites;
 import io.silkkv.node.rpc.read.RecentReads;
@@ -41,12 +37,16 @@ import io.silkkv.node.rpc.route.Forwarder;
 import io.silkkv.node.rpc.route.Retries;
 import io.silkkv.node.rpc.route.ServingMap;
 import io.silkkv.node.rpc.route.ShardLocator;
+import io.silkkv.node.rpc.view.PinCalls;
+import io.silkkv.node.rpc.view.ViewPath;
+import io.silkkv.node.rpc.view.WriteHolds;
 import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.rpc.wait.LockWaits;
 import io.silkkv.node.rpc.wait.NodeHealth;
 import io.silkkv.node.rpc.write.WritePath;
 import io.silkkv.node.rpc.write.WriteProposer;
 import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.runtime.EventLoops;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.shard.MapPolling;
@@ -119,7 +119,7 @@ public final class DataPlane implements AutoCloseable {
   private final FollowerReadTotals readTotals;
   private final ShardLoads loads = new ShardLoads();
   private final PinnedViews views;
- private final WriteHolds holds;
+  private final WriteHolds holds;
   private final MetaStore meta;
   private final MapWriter mapWriter;
   private final ControlLoop loop;
@@ -191,7 +191,8 @@ public final class DataPlane implements AutoCloseable {
     this.views =
         new PinnedViews(options.views(), nanoTime, new SplittableRandom(nanoTime.getAsLong()));
     this.holds = new WriteHolds(work, this::dispatch);
- this.background = new BackgroundCalls(
+    this.background =
+        new BackgroundCalls(
             foreground, inFlight, channels.threads().loops(), nanoTime, this::begin);
     RequestPath.Branches branches =
         branches(options, locator, work, locks, inner, channels.threads());
@@ -208,7 +209,8 @@ public final class DataPlane implements AutoCloseable {
       ShardLocator locator,
       CallWork work,
       LockWaits locks,
-      TransactionCalls inner, EventLoops threads) {
+      TransactionCalls inner,
+      EventLoops threads) {
     Limits limits = options.limits();
     WriteProposer plain = new WriteProposer(locator, forwarder, work, locks, loads.hotKeys());
     WritePath writes = new WritePath(replicas, forwarder, work, loads, plain);
@@ -216,13 +218,15 @@ public final class DataPlane implements AutoCloseable {
         new StepProposer(locator, forwarder, work, locks, loads.hotKeys(), transactions.budget());
     WritePath steps = new WritePath(replicas, forwarder, work, loads, step);
     PinCalls pinCalls = new PinCalls(this::dispatch, locator::map, threads, loop);
- ViewPath wide = new ViewPath(views, pinCalls, forwarder, work);
- return new RequestPath.Branches(
+    ViewPath wide = new ViewPath(views, pinCalls, forwarder, work);
+    return new RequestPath.Branches(
         new GetPath(limits, locator, reads, work, warmer.recent(), threads.loops()),
-        new ScanPath(
-            limits, reads, work, new ScanPages(options, nanoTime), views, wide, forwarder),
+        new ScanPath(limits, reads, work, new ScanPages(options, nanoTime), views, wide, forwarder),
         new TransactionPath(limits, locator, writes, steps, work, transactions, inner),
- new PinnedGets(limits, views, wide, forwarder, work), wide, new PinPath(reads, work, locks, views, holds, forwarder), holds);
+        new PinnedGets(limits, views, wide, forwarder, work),
+        wide,
+        new PinPath(reads, work, locks, views, holds, forwarder),
+        holds);
   }
 
   private MapBootstrap bootstrap(
@@ -317,7 +321,7 @@ public final class DataPlane implements AutoCloseable {
           inFlight.expire(nanoTime.getAsLong());
           forwarder.tick();
           views.tick();
- holds.tick();
+          holds.tick();
           background.foreground().tick(nanoTime.getAsLong());
           overload().tick(nanoTime.getAsLong());
         };

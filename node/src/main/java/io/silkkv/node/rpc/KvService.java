@@ -1,8 +1,4 @@
 package io.silkkv.node.rpc;
-import io.silkkv.v1.ReleaseViewResponse;
-import io.silkkv.v1.ReleaseViewRequest;
-import io.silkkv.v1.OpenViewResponse;
-import io.silkkv.v1.OpenViewRequest;
 
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -21,6 +17,10 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.OpenViewRequest;
+import io.silkkv.v1.OpenViewResponse;
+import io.silkkv.v1.ReleaseViewRequest;
+import io.silkkv.v1.ReleaseViewResponse;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
@@ -89,7 +89,8 @@ final class KvService extends KvGrpc.KvImplBase {
 
   @Override
   public void releaseView(ReleaseViewRequest request, StreamObserver<ReleaseViewResponse> out) {
-    unary(StreamCall.newBuilder().setReleaseView(request).build(), out, StreamReply::getReleaseView);
+    unary(
+        StreamCall.newBuilder().setReleaseView(request).build(), out, StreamReply::getReleaseView);
   }
 
   @Override

@@ -1,20 +1,20 @@
 package io.silkkv.node.rpc;
-import io.silkkv.node.rpc.call.StreamCalls;
-import io.silkkv.node.rpc.view.WriteHolds;
-import io.silkkv.node.rpc.view.ViewPath;
-import io.silkkv.node.rpc.read.PinPath;
-import io.silkkv.node.rpc.read.PinnedGets;
 
 import io.silkkv.node.admission.Admission.Load;
 import io.silkkv.node.admission.Overload;
 import io.silkkv.node.admission.Shed;
 import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.call.StreamCalls;
 import io.silkkv.node.rpc.commit.TransactionPath;
 import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.node.rpc.count.CallWaits;
 import io.silkkv.node.rpc.read.GetPath;
+import io.silkkv.node.rpc.read.PinPath;
+import io.silkkv.node.rpc.read.PinnedGets;
 import io.silkkv.node.rpc.read.ScanPath;
+import io.silkkv.node.rpc.view.ViewPath;
+import io.silkkv.node.rpc.view.WriteHolds;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Shard;
@@ -42,7 +42,14 @@ final class RequestPath {
   private volatile boolean shuttingDown;
 
   /** Where the kinds of calls go. */
-  record Branches(GetPath gets, ScanPath scans, TransactionPath transactions, PinnedGets pinnedGets, ViewPath views, PinPath pins, WriteHolds holds) {}
+  record Branches(
+      GetPath gets,
+      ScanPath scans,
+      TransactionPath transactions,
+      PinnedGets pinnedGets,
+      ViewPath views,
+      PinPath pins,
+      WriteHolds holds) {}
 
   RequestPath(
       String nodeId,
@@ -137,9 +144,9 @@ final class RequestPath {
   }
 
   private void serve(PendingCall call) {
- if (!branches.holds().lets(call)) {
- return;
- }
+    if (!branches.holds().lets(call)) {
+      return;
+    }
     switch (call.call().getCallCase()) {
       case GET -> branches.gets().get(call);
       case BATCH_GET -> {
@@ -153,9 +160,9 @@ final class RequestPath {
       case SCAN -> branches.scans().page(call);
       case RELEASE_VIEW -> branches.scans().release(call);
       case OPEN_VIEW -> branches.views().open(call);
-case PIN -> branches.pins().step(call);
-case READ_INDEX -> branches.gets().readIndex(call);
-case SNAPSHOT_GET -> branches.transactions().snapshotGet(call);
+      case PIN -> branches.pins().step(call);
+      case READ_INDEX -> branches.gets().readIndex(call);
+      case SNAPSHOT_GET -> branches.transactions().snapshotGet(call);
       case PART -> branches.transactions().part(call);
       case CALL_NOT_SET ->
           call.fail(

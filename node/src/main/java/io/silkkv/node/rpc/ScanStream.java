@@ -1,11 +1,11 @@
 package io.silkkv.node.rpc;
-import io.silkkv.node.rpc.view.ViewPath;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.silkkv.node.admission.Account;
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.node.rpc.count.CallCounters;
+import io.silkkv.node.rpc.view.ViewPath;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.PinnedView;
@@ -40,9 +40,8 @@ final class ScanStream {
   private final ServerCallStreamObserver<ScanPage> out;
   private final int requestBytes;
 
- /** Whether the view is that of its caller, and outlives the scan. */
- private final boolean borrowsView;
-
+  /** Whether the view is that of its caller, and outlives the scan. */
+  private final boolean borrowsView;
 
   private final ReplyMemory replies;
   private final CallCounters counters;
@@ -74,7 +73,7 @@ final class ScanStream {
     this.counters = counters;
     this.out = out;
     this.next = request;
- this.borrowsView = request.hasView();
+    this.borrowsView = request.hasView();
     this.requestBytes = request.getSerializedSize();
   }
 

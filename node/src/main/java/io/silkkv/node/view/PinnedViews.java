@@ -155,13 +155,13 @@ public final class PinnedViews implements AutoCloseable {
       pin.expiresAt = nanoTime.getAsLong() + options.lease().toNanos();
       if (last) {
         remove(pin);
- }
+      }
       if (pin.readers > 0 || !pin.ended) {
         return;
       }
     }
     pin.close();
- }
+  }
 
   /** Nobody will come back for this view; fine when it has ended. */
   public void release(long id) {
@@ -224,15 +224,15 @@ public final class PinnedViews implements AutoCloseable {
   private Map<Long, Pinned> oldestOfEachShard() {
     Map<Long, Pinned> oldest = new HashMap<>();
     for (Leased view : views.values()) {
- if (view instanceof Pinned pin) {
- oldest.putIfAbsent(pin.shard().shardId(), pin);
- }
- }
+      if (view instanceof Pinned pin) {
+        oldest.putIfAbsent(pin.shard().shardId(), pin);
+      }
+    }
     return oldest;
   }
 
   private int endThose(Predicate<Leased> which) {
- List<Leased> closing = new ArrayList<>();
+    List<Leased> closing = new ArrayList<>();
     int count = 0;
     synchronized (this) {
       for (Leased pin : List.copyOf(views.values())) {

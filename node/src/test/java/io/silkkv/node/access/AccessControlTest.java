@@ -401,7 +401,8 @@ class AccessControlTest {
       case SCAN -> kv.scan(call.getScan()).next();
       case COMMIT -> kv.commit(call.getCommit());
       case SNAPSHOT_GET -> kv.snapshotGet(call.getSnapshotGet());
-      case READ_INDEX, OPEN_VIEW, PIN, RELEASE_VIEW, PART, CALL_NOT_SET -> streamed(caller, 0, call);
+      case READ_INDEX, OPEN_VIEW, PIN, RELEASE_VIEW, PART, CALL_NOT_SET ->
+          streamed(caller, 0, call);
     };
   }
 

@@ -1,6 +1,6 @@
 package io.silkkv.node.rpc.call;
-import io.silkkv.v1.PinnedView;
 
+import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.WriteRequest;
@@ -20,8 +20,8 @@ public final class StreamCalls {
       case COMMIT -> call.getCommit().getHeader();
       case SNAPSHOT_GET -> call.getSnapshotGet().getHeader();
       case PART -> call.getPart().getHeader();
-case OPEN_VIEW -> call.getOpenView().getHeader();
-case PIN -> call.getPin().getHeader();
+      case OPEN_VIEW -> call.getOpenView().getHeader();
+      case PIN -> call.getPin().getHeader();
       case CALL_NOT_SET -> RequestHeader.getDefaultInstance();
     };
   }
@@ -42,8 +42,8 @@ case PIN -> call.getPin().getHeader();
           message.setSnapshotGet(call.getSnapshotGet().toBuilder().setHeader(header));
       case PART -> message.setPart(call.getPart().toBuilder().setHeader(header));
       case OPEN_VIEW -> message.setOpenView(call.getOpenView().toBuilder().setHeader(header));
-case PIN -> message.setPin(call.getPin().toBuilder().setHeader(header));
-case CALL_NOT_SET -> {}
+      case PIN -> message.setPin(call.getPin().toBuilder().setHeader(header));
+      case CALL_NOT_SET -> {}
     }
     return message;
   }

@@ -9,10 +9,10 @@ import io.silkkv.node.rpc.call.Bytes;
 import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.node.rpc.route.Forwarder;
-import io.silkkv.node.rpc.wait.CallWork;
-import io.silkkv.node.rpc.wait.LockWaits;
 import io.silkkv.node.rpc.view.Ranges;
 import io.silkkv.node.rpc.view.WriteHolds;
+import io.silkkv.node.rpc.wait.CallWork;
+import io.silkkv.node.rpc.wait.LockWaits;
 import io.silkkv.node.view.Leased;
 import io.silkkv.node.view.Pinned;
 import io.silkkv.node.view.PinnedViews;
@@ -148,7 +148,7 @@ public record PinPath(
   }
 
   /** Those in the way of a read. */
- static List<Held> locksOn(Replica replica, RangeSet<Slice> keys) {
+  static List<Held> locksOn(Replica replica, RangeSet<Slice> keys) {
     if (replica.locks().isEmpty()) {
       return List.of();
     }

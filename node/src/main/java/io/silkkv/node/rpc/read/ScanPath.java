@@ -1,7 +1,4 @@
 package io.silkkv.node.rpc.read;
-import io.silkkv.node.rpc.view.Ranges;
-import io.silkkv.node.rpc.view.ViewPath;
-import io.silkkv.node.view.Leased;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.EngineClosedException;
@@ -12,9 +9,12 @@ import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.node.rpc.route.Forwarder;
 import io.silkkv.node.rpc.route.ShardLocator;
+import io.silkkv.node.rpc.view.Ranges;
+import io.silkkv.node.rpc.view.ViewPath;
 import io.silkkv.node.rpc.wait.CallWork;
-import io.silkkv.node.view.PinnedViews;
+import io.silkkv.node.view.Leased;
 import io.silkkv.node.view.Pinned;
+import io.silkkv.node.view.PinnedViews;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KeyOrder;
@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers one page of a scan. A page never crosses a shard's edge; it is read by the workers for
  * DISK_READ, in stretches between which it waits for its next turn, from a view that lives no
- * longer than the page, or from one that stays pinned for the pages that follow. A snapshot scan for which one pin will not do goes to {@link ViewPath}. Thread-safe.
+ * longer than the page, or from one that stays pinned for the pages that follow. A snapshot scan
+ * for which one pin will not do goes to {@link ViewPath}. Thread-safe.
  */
 public final class ScanPath {
   private static final int PAUSED_PER_WORKER = 4;
@@ -45,7 +46,7 @@ public final class ScanPath {
   private final CallWork work;
   private final ScanPages pages;
   private final PinnedViews views;
- private final ViewPath wide;
+  private final ViewPath wide;
   private final Forwarder forwarder;
 
   /**
@@ -56,11 +57,15 @@ public final class ScanPath {
 
   public ScanPath(
       Limits limits,
-      ReadSites reads, CallWork work, ScanPages pages, PinnedViews views, ViewPath wide,
+      ReadSites reads,
+      CallWork work,
+      ScanPages pages,
+      PinnedViews views,
+      ViewPath wide,
       Forwarder forwarder) {
     this.limits = limits;
     this.locator = work.locator();
- this.wide = wide;
+    this.wide = wide;
     this.reads = reads;
     this.work = work;
     this.pages = pages;
@@ -97,7 +102,7 @@ public final class ScanPath {
     }
     if (request.getPin() && request.getLimit() == 0) {
       pinAll(call, shard);
- } else {
+    } else {
       reads.whenPageReadable(
           call, shard, (site, free) -> submit(call, firstPage(call, site, shard, free)));
     }
@@ -110,7 +115,8 @@ public final class ScanPath {
     if (!call.call().getScan().getPin()) {
       return new PassingPage(call, site, free);
     }
-    return free.equals(shard) && isWithin(call, shard) ? new PinningPage(call, site, shard)
+    return free.equals(shard) && isWithin(call, shard)
+        ? new PinningPage(call, site, shard)
         : new OnlyPage(call, site, shard, free);
   }
 
@@ -156,8 +162,15 @@ public final class ScanPath {
     Leased taken = views.take(named.getId());
     if (isEmpty(request)) {
       // This is how a slow reader renews the lease.
-      if (taken != null) { views.giveBack(taken); } answerEmpty(call);
-    } else if (taken == null) { call.fail(Failures.viewExpired(views.leaseMillis())); } else if (!(taken instanceof Pinned pin)) { wide.read(call, taken); } else if (isOutside(request, pin.shard())) {
+      if (taken != null) {
+        views.giveBack(taken);
+      }
+      answerEmpty(call);
+    } else if (taken == null) {
+      call.fail(Failures.viewExpired(views.leaseMillis()));
+    } else if (!(taken instanceof Pinned pin)) {
+      wide.read(call, taken);
+    } else if (isOutside(request, pin.shard())) {
       views.giveBack(pin);
       call.fail(
           Failures.badField(
@@ -342,8 +355,9 @@ public final class ScanPath {
   }
 
   /**
-   * The page of a snapshot scan that has a locked key or another shard ahead. It counts only if it reaches the scan's limit, and saves the scan its pins then.
-*/
+   * The page of a snapshot scan that has a locked key or another shard ahead. It counts only if it
+   * reaches the scan's limit, and saves the scan its pins then.
+   */
   private final class OnlyPage extends PassingPage {
     private final Shard whole;
 
@@ -397,7 +411,7 @@ public final class ScanPath {
     final void answer(ScanPage page) {
       Pinned taken = pin;
       if (taken == null || taken.isPart() || !page.getMore() || leaves(page, taken.shard())) {
- keep = taken != null && taken.isPart();
+        keep = taken != null && taken.isPart();
         close();
         call.answer(StreamReply.newBuilder().setScan(page));
         return;

@@ -109,9 +109,7 @@ final class GrowingView extends View {
   private synchronized <T> CompletableFuture<T> inTurn(
       Pins pins, Supplier<CompletableFuture<T>> work) {
     CompletableFuture<T> turn =
-        lastTurn
-            .handle((result, failure) -> work)
-            .thenComposeAsync(Supplier::get, pins.loop());
+        lastTurn.handle((result, failure) -> work).thenComposeAsync(Supplier::get, pins.loop());
     // Not the turn itself, which would keep its page on the heap.
     lastTurn = turn.handle((result, failure) -> true);
     return turn;

@@ -1,14 +1,14 @@
 package io.silkkv.node.rpc.view;
-import com.google.protobuf.ByteString;
-import io.silkkv.v1.ScanPage;
-import io.silkkv.router.KeyOrder;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
+import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.node.rpc.call.Bytes;
+import io.silkkv.router.KeyOrder;
 import io.silkkv.v1.PinnedView;
+import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
 import java.util.Collections;
 import java.util.List;

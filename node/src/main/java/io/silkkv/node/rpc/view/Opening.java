@@ -92,9 +92,7 @@ final class Opening {
                 pins.look(first.pins())
                     .thenApply(
                         since ->
-                            second
-                                .without(since.changed())
-                                .without(first.valid().complement())))
+                            second.without(since.changed()).without(first.valid().complement())))
         .whenComplete((moment, failure) -> pins.node().release(first.pins()));
   }
 
@@ -103,7 +101,7 @@ final class Opening {
     RangeSet<Slice> held = wide ? Ranges.wholeShards(pins.map(), needed, 0) : needed;
     PinRequest.Hold hold = hold();
     return pins.take(Ranges.plus(ranges, held), held, hold)
-.thenApply(
+        .thenApply(
             moment -> {
               if (hold != null) {
                 moment.pins().forEach(pin -> holders.add(pin.view().getNodeId()));

@@ -150,10 +150,7 @@ record Pins(PinCalls node, PendingCall whole, Executor loop) {
    */
   CompletableFuture<ScanPage> page(Moment moment, ScanRequest scan, long ageNanos) {
     ScanRequest.Builder part =
-        scan.toBuilder()
-            .setHeader(header())
-            .clearPin()
-            .setView(aged(moment.pinOf(scan), ageNanos));
+        scan.toBuilder().setHeader(header()).clearPin().setView(aged(moment.pinOf(scan), ageNanos));
     return send(StreamCall.newBuilder().setScan(part))
         .thenApplyAsync(reply -> checked(reply).getScan(), loop);
   }

@@ -1,6 +1,4 @@
 package io.silkkv.node.rpc.view;
-import java.util.Comparator;
-import java.util.Collections;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
@@ -13,14 +11,17 @@ import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.KeyRange;
 import io.silkkv.v1.ScanRequest;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Key ranges as Guava's ranges, which have a closed start, and an open end or none. */
 public final class Ranges {
-  private static final Comparator<Shard> BY_START = Comparator.comparing(Shard::start, KeyOrder::compare);
+  private static final Comparator<Shard> BY_START =
+      Comparator.comparing(Shard::start, KeyOrder::compare);
 
- private Ranges() {}
+  private Ranges() {}
 
   /** A null or empty end is no bound. One before the start gives an empty range. */
   public static Range<Slice> of(ByteString start, @Nullable ByteString end) {
@@ -83,8 +84,6 @@ public final class Ranges {
     rest.removeAll(others);
     return rest;
   }
-
-
 
   static List<Shard> shards(ShardMap map, Range<Slice> range) {
     return map.overlapping(start(range), end(range));

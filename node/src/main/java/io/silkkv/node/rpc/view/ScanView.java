@@ -101,7 +101,11 @@ final class ScanView extends View {
 
   /** Releases the pins that the scan has left behind, which would keep old versions for nothing. */
   private synchronized Moment dropPassed(ScanRequest scan) {
-    RangeSet<Slice> ahead = Ranges.setOf(scan.getReverse() ? Ranges.of(ByteString.EMPTY, scan.getEnd()) : Ranges.of(scan.getStart(), null));
+    RangeSet<Slice> ahead =
+        Ranges.setOf(
+            scan.getReverse()
+                ? Ranges.of(ByteString.EMPTY, scan.getEnd())
+                : Ranges.of(scan.getStart(), null));
     Map<Boolean, List<Pin>> isAhead =
         moment().pins().stream()
             .collect(Collectors.partitioningBy(pin -> ahead.intersects(pin.range())));

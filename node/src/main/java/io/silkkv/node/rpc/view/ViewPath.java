@@ -1,9 +1,9 @@
 package io.silkkv.node.rpc.view;
-import io.silkkv.node.rpc.call.StreamCalls;
 
 import io.silkkv.node.rpc.call.CallRefusedException;
 import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.rpc.call.PendingCall;
+import io.silkkv.node.rpc.call.StreamCalls;
 import io.silkkv.node.rpc.route.Forwarder;
 import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.view.Leased;
@@ -57,9 +57,7 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
     Leased kept = forwarder.isHere(keeper) ? views.take(previous.getId()) : null;
     if (kept instanceof GrowingView view) {
       serve(
-          call,
-          view,
-          pins -> view.nextRun(pins, () -> views.rename(view)).thenApply(this::opened));
+          call, view, pins -> view.nextRun(pins, () -> views.rename(view)).thenApply(this::opened));
       return;
     } else if (kept != null) {
       views.giveBack(kept);
@@ -174,8 +172,6 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
                   call.letGo();
                 });
   }
-
-
 
   /** What another node says of itself would make a client avoid this one, or route wrongly. */
   private static ErrorDetail error(PendingCall call, Throwable failure) {

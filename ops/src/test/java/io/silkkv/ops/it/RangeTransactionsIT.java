@@ -25,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Batches and range reads of the client on a real node. The keys 0 and z lie in different shards. */
+/**
+ * Batches and range reads of the client on a real node. The keys 0 and z lie in different shards.
+ */
 @Tag("system")
 class RangeTransactionsIT {
   @TempDir private static Path dir;
@@ -140,7 +142,10 @@ class RangeTransactionsIT {
 
   private static long transact(boolean async, Function<KvTransaction, Long> function) {
     return async
-        ? client.async().transact(tx -> CompletableFuture.completedFuture(function.apply(tx))).join()
+        ? client
+            .async()
+            .transact(tx -> CompletableFuture.completedFuture(function.apply(tx)))
+            .join()
         : client.transact(function);
   }
 }

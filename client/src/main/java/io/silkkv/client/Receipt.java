@@ -68,7 +68,9 @@ final class Receipt extends AbstractList<Long> {
   private @Nullable Map<ByteString, Long> versions(WriteRequest request, WriteResponse response) {
     int changes = request.getMutationsCount();
     boolean listed = response.getVersionsCount() == changes;
-    if (!listed && (changes > 1 || lastVersion == 0)) {
+    // A touch alone may have found no key.
+    boolean unsure = request.getMutations(0).hasTouch() && request.getConditionsCount() == 0;
+    if (!listed && (changes > 1 || lastVersion == 0 || unsure)) {
       return null;
     }
     Map<ByteString, Long> byKey = new HashMap<>();

@@ -34,7 +34,7 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
 
     /** Whether a conflict sends the next run to a view, where no writer can starve a reader. */
     boolean wantsView() {
-      return !commits() && run.hasScanned();
+      return batch.isEmpty() && run.hasScanned();
     }
   }
 

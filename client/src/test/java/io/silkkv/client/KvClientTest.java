@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.Reason;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -170,6 +171,8 @@ class KvClientTest {
     assertThat(written.version()).isEqualTo(client.get("b").orElseThrow().version());
     CommitResult committed = client.commit(KvBatch.create().put("a", "2").put("z", "2"));
     assertThat(committed.applied()).isTrue();
+    WriteResult touched = client.write(KvBatch.create().touch("none", Duration.ofHours(1)));
+    assertThatThrownBy(() -> touched.version("none")).hasMessageContaining("finish the upgrade");
 
     assertThatThrownBy(() -> written.version("a")).hasMessageContaining("finish the upgrade");
     assertThatThrownBy(() -> committed.version("a")).hasMessageContaining("finish the upgrade");

@@ -120,6 +120,8 @@ class KvTransactionModelTest {
         client.transact(
             tx -> {
               boolean first = runs.incrementAndGet() == 1;
+              // A run that has written nothing would be repeated on a view.
+              tx.deleteRange("A", "B");
               List<Object> seen = new ArrayList<>();
               for (Step step : steps) {
                 seen.add(step.real().apply(tx));
@@ -127,7 +129,7 @@ class KvTransactionModelTest {
                   rival.run();
                 }
               }
-              tx.delete("z");
+
               return seen;
             });
     Model model = new Model(stored);

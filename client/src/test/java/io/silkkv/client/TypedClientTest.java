@@ -103,6 +103,24 @@ class TypedClientTest {
   }
 
   @Test
+  void aTransactionReadsAndDeletesRangesOfNumbers() {
+    TypedClient<Long, String> numbers = client.typed(Codec.ORDERED_LONG, Codec.UTF8);
+    List.of(2L, 9L, 10L, 100L).forEach(number -> numbers.put(number, "v"));
+    ScanOptions range = numbers.range(-9L, 100L);
+
+    var seen =
+        numbers.transact(
+            tx -> {
+              tx.put(-1L, "new");
+              tx.deleteRange(0L, 10L);
+              return tx.scan(range);
+            });
+
+    assertThat(seen).extracting(TypedEntry::key).containsExactly(-1L, 10L);
+    assertThat(numbers.async().transact(tx -> tx.countAsync(range)).join()).isEqualTo(2);
+  }
+
+  @Test
   void aPublisherEndsAtAValueThatCannotBeDecoded() {
     client.put("score/ada", "many");
     scores.put(grace, 1L);

@@ -83,7 +83,12 @@ public final class Key implements Comparable<Key> {
 
   /** The parts, with integers as {@link Long}. */
   public List<Object> parts() {
-    return Arrays.stream(text.split(KeyPart.END)).map(KeyPart::decode).toList();
+    return storedParts().stream().map(KeyPart::decode).toList();
+  }
+
+  private List<String> storedParts() {
+    List<String> pieces = List.of(text.split(KeyPart.END, -1));
+    return pieces.subList(0, pieces.size() - 1);
   }
 
   /**
@@ -116,18 +121,19 @@ public final class Key implements Comparable<Key> {
   }
 
   private <T> T part(int index, Class<T> type) {
-    String[] parts = text.split(KeyPart.END);
-    Object part = index >= 0 && index < parts.length ? KeyPart.decode(parts[index]) : null;
-    if (!type.isInstance(part)) {
+    List<String> parts = storedParts();
+    Object part = index >= 0 && index < parts.size() ? KeyPart.decode(parts.get(index)) : null;
+    if (part == null || !type.isInstance(part)) {
       throw new IllegalArgumentException(
-          "%s has no %s at index %d, but %s"
-              .formatted(
-                  KeyText.show(ByteString.copyFromUtf8(text)),
-                  type.getSimpleName(),
-                  index,
-                  part == null
-                      ? "parts from 0 to " + (parts.length - 1)
-                      : "a part of the type " + part.getClass().getSimpleName()));
+          KeyText.show(ByteString.copyFromUtf8(text))
+              + " has no "
+              + type.getSimpleName()
+              + " at index "
+              + index
+              + ", but "
+              + (part == null
+                  ? "parts from 0 to " + (parts.size() - 1)
+                  : "a part of the type " + part.getClass().getSimpleName()));
     }
     return type.cast(part);
   }

@@ -3,10 +3,13 @@ package io.silkkv.example;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.client.Codec;
 import io.silkkv.client.Key;
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvException;
 import io.silkkv.client.ScanOptions;
+import io.silkkv.client.TypedClient;
 import io.silkkv.client.TypedPage;
 import io.silkkv.example.Order.Status;
 import io.silkkv.testkit.SilkKvExtension;
@@ -114,6 +117,21 @@ class OrdersIT {
     assertThat(second.next()).isEmpty();
     assertThatThrownBy(() -> orders.newestFirst("adam", token, 2))
         .isInstanceOf(KvException.InvalidRequest.class);
+  }
+
+  @Test
+  void aTokenAlsoWorksInViewsTransactionsAndSnapshots() {
+    IntStream.of(1, 2, 9).forEach(number -> place("ada", number));
+    ScanOptions open = ScanOptions.prefix(Key.of("status", "OPEN", "ada"));
+    ScanOptions rest = open.after(client.page(open, 1).next().orElseThrow());
+    List<KvEntry> expected = client.page(open, 3).entries().subList(1, 3);
+    TypedClient<Key, String> index = client.typed(Codec.KEY, Codec.UTF8);
+
+    assertThat(client.page(rest.snapshot(), 2).entries()).isEqualTo(expected);
+    assertThat(client.<List<KvEntry>>transact(tx -> tx.scan(rest))).isEqualTo(expected);
+    assertThat(index.async().read(view -> view.scanAsync(rest)).join())
+        .isEqualTo(index.read(view -> view.scan(rest)))
+        .isEqualTo(expected.stream().map(index::decode).toList());
   }
 
   private boolean place(String customer, int number) {

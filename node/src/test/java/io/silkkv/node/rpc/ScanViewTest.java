@@ -18,6 +18,7 @@ import io.silkkv.node.view.ViewOptions;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.Parts;
 import io.silkkv.raftsm.transaction.PreparedWrite;
 import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.ShardMap;
@@ -274,7 +275,17 @@ class ScanViewTest {
     var writes = List.of(PreparedWrite.of(new WriteBatch.Delete(key)));
     var spans = List.of(new Span(key, key));
     var intent =
-        new Intent(new Attempt(1, 1, 1), spans, 1, false, null, List.of(), writes, Map.of(), 0);
+        new Intent(
+            new Attempt(1, 1, 1),
+            new Parts(spans, 1, Map.of(0, spans.get(0))),
+            false,
+            null,
+            List.of(),
+            List.of(),
+            writes,
+            Map.of(),
+            0,
+            null);
     shard.engine.readGate =
         new CountDownLatch(0) {
           @Override

@@ -215,6 +215,9 @@ class ArchitectureTest {
           .and()
           // It calls only the warm-up's own temporary cluster.
           .doNotHaveSimpleName("TrialEvents")
+          .and()
+          // It is a test's admin, and no part of a node.
+          .doNotHaveSimpleName("GuestAdmin")
           .should()
           .dependOnClassesThat()
           .haveNameMatching(".*\\$(Admin|Placement|Console)\\w*Stub");

@@ -20,7 +20,6 @@ import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
 import java.time.Duration;
 import java.util.ArrayList;
-
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;

@@ -67,6 +67,18 @@ public final class KvErrors {
             + " later, delete single keys, or give the node more memory");
   }
 
+  /** For a batch that is committed, while some shard has yet to tell its versions. */
+  public static ErrorDetail versionsPending() {
+    return detail(
+            Reason.NO_LEADER,
+            Applied.MAYBE,
+            "the batch is committed, but not all its shards have told their versions; to get them,"
+                + " send it again with the same session and sequence")
+        .toBuilder()
+        .setRetryAfterMillis(OVERLOADED_RETRY_MILLIS)
+        .build();
+  }
+
   /** This node is not the leader; {@code leaderNodeId} is, when it is known. */
   public static ErrorDetail notLeader(long shardId, @Nullable String leaderNodeId) {
     ErrorDetail.Builder detail =

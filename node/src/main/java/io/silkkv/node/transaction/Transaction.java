@@ -252,7 +252,7 @@ final class Transaction {
           // A finisher that has dropped the marks has first put the versions into the session.
           return each.isEverywhere() && plan.wishes().session() != null
               ? run()
-              : fail(Transactions.versionsPending());
+              : fail(KvErrors.versionsPending());
         });
   }
 
@@ -341,7 +341,7 @@ final class Transaction {
     if (doubt && result instanceof Moved) {
       return fail(KvErrors.refused(Reason.UNAVAILABLE, "a shard of the commit has moved"));
     } else if (doubt && result instanceof CommandResult.Unsettled) {
-      return fail(Transactions.versionsPending());
+      return fail(KvErrors.versionsPending());
     }
     return CompletableFuture.completedFuture(new Answer.Logged(result));
   }

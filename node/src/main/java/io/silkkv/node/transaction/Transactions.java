@@ -8,7 +8,6 @@ import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.WriteRequest;
@@ -85,18 +84,6 @@ public final class Transactions {
     return request.getMutationsCount() + request.getConditionsCount() > 1
         && Limits.bytes(request) > Limits.DEFAULT.batchBytes()
         && !Planner.cuts(map, request).isEmpty();
-  }
-
-  /** For a batch that is committed, while some shard has yet to tell its versions. */
-  public static ErrorDetail versionsPending() {
-    return KvErrors.retryLater(
-            Reason.NO_LEADER,
-            KvErrors.OVERLOADED_RETRY_MILLIS,
-            "the batch is committed, but not all its shards have told their versions; to get them,"
-                + " send it again with the same session and sequence")
-        .toBuilder()
-        .setApplied(Applied.MAYBE)
-        .build();
   }
 
   /** Refuses what some node of the cluster may not understand yet. */

@@ -2,7 +2,6 @@ package io.silkkv.node.rpc.write;
 
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.node.rpc.route.ShardLocator;
-import io.silkkv.node.transaction.Transactions;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
@@ -29,7 +28,7 @@ public final class WriteReplies {
     } else if (outcome instanceof CommandResult.Written written) {
       reply(call, placed(call.write(), written).addAllCounters(written.counters()));
     } else if (outcome instanceof CommandResult.Unsettled) {
-      locator.awaitVersions(call, Transactions.versionsPending());
+      locator.awaitVersions(call, KvErrors.versionsPending());
     } else if (outcome instanceof CommandResult.Rejected rejected) {
       call.fail(UpdateErrors.rejection(call.write(), rejected));
     } else if (outcome instanceof CommandResult.ConditionFailed failed) {

@@ -117,7 +117,7 @@ class PlacementTest {
         .containsExactly("", "t/00000002");
 
     SimulatedCluster one = founded(3, 1, MIB, 1);
-    one.mayPartFamilies = true;
+
     one.data.heat.add(new Heat(family, 2 * family, 3_600));
     one.run(minutes(10));
     assertThat(one.map.shards()).hasSize(2).allMatch(shard -> one.data.load(shard) < 2_500);

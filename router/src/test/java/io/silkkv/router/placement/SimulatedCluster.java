@@ -63,7 +63,6 @@ final class SimulatedCluster {
   Plan plan;
   long copiedBytes;
   int processors = 2;
-  boolean mayPartFamilies;
 
   /** Runs before each round. */
   Runnable clients = () -> {};
@@ -154,7 +153,10 @@ final class SimulatedCluster {
     if (step instanceof Step.Split split) {
       assertThat(split.at().toStringUtf8())
           .as("%s", step)
-          .matches(mayPartFamilies ? "t/[0-9a-f/]+" : "t/[0-9a-f]{1,8}");
+          .matches(
+              data.isMostlyOneFamily(map.byId(split.shardId()))
+                  ? "t/[0-9a-f/]+"
+                  : "t/[0-9a-f]{1,8}");
     } else if (step instanceof Step.MoveShard move) {
       assertThat(map.held(move.shardId()) || map.pinned(move.shardId())).as("%s", step).isFalse();
       checkZones(Objects.requireNonNull(map.byId(move.shardId())), move.from(), move.to(), step);

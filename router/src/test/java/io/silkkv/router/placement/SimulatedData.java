@@ -77,6 +77,18 @@ final class SimulatedData {
     return load;
   }
 
+  /** Whether a shard has the keys or the calls of about one family. */
+  boolean isMostlyOneFamily(Shard shard) {
+    Range range = range(shard.shardId());
+    long family = 1L << MEMBER_BITS;
+    return range.to() - range.from() < 2 * family
+        || heat.stream()
+            .anyMatch(
+                each ->
+                    each.to() - each.from() <= family
+                        && each.loadWithin(range.from(), range.to()) > 0.75 * load(shard));
+  }
+
   void resize(Shard shard, long bytes) {
     Range range = range(shard.shardId());
     ranges.put(shard.shardId(), new Range(range.from(), range.to(), bytes));

@@ -181,7 +181,9 @@ final class CompactionPolicy {
   private double worthForSize(Compaction job) {
     List<TableMetadata> idle = zero.idle();
     boolean large =
-        idle.size() > 1 && Levels.bytes(idle) >= options.get(EngineOption.LEVEL_BASE_BYTES);
+        idle.size() > 1
+            && Levels.bytes(idle) / now.terms().patience()
+                >= options.get(EngineOption.LEVEL_BASE_BYTES);
     boolean many = idle.size() >= options.l0CompactionTrigger();
     if (!(many || large) || now.is(Load.PEAK_WITHOUT_OVERLAP)) {
       return 0;
@@ -213,7 +215,9 @@ final class CompactionPolicy {
         options.isTiered()
             ? options.get(EngineOption.LEVEL_BASE_BYTES)
             : options.get(EngineOption.TARGET_FILE_BYTES);
-    return (double) Levels.uncompressedBytes(levels.tables(0)) / Math.max(under, least);
+    return (double) Levels.uncompressedBytes(levels.tables(0))
+        / Math.max(under, least)
+        / now.terms().patience();
   }
 
   private boolean isBraked() {

@@ -354,6 +354,9 @@ public final class CompactionScheduler {
       if (end == RunningJob.End.COMMITTED) {
         economy.charge(job, work.done());
         written.accumulateAndGet(job.outputLevel(), work.written(), Written::plus);
+        if (job.level() == 0 && job.outputLevel() > 0) {
+          share.wentDown(work.written());
+        }
       } else if (end == RunningJob.End.NO_ROOM) {
         synchronized (lock) {
           agenda.noteNoRoom(job, levels(), room);

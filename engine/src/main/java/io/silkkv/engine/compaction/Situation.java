@@ -66,7 +66,12 @@ record Situation(
    * @param isCrowded whether jobs that free space are urgent
    * @param credit the bytes that optional jobs may read and write; see {@link Economy}
    */
-  record Terms(Load load, double runRatio, double blobRatio, boolean isCrowded, double credit) {}
+  record Terms(Load load, double runRatio, double blobRatio, boolean isCrowded, double credit) {
+    /** How many times their usual limits runs may hold. Only those of a growing tree outgrow it. */
+    int patience() {
+      return runRatio > 1 ? SpaceBudget.GROWING_FACTOR : 1;
+    }
+  }
 
   /** A tree at rest on an empty disk, without credit. */
   static Situation of(Levels levels, double runRatio) {

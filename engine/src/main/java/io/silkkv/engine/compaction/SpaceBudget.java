@@ -1,5 +1,6 @@
 package io.silkkv.engine.compaction;
 
+import io.silkkv.engine.api.EngineStats.Written;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.Levels;
@@ -20,6 +21,10 @@ import java.util.function.DoubleConsumer;
  * ratios are due, and no more of them than it takes. Equal shards therefore fall out of step, and
  * each merges at about twice the budget. A busy shard may use what quiet ones leave.
  *
+ * <p>Runs of new keys hold no space that a merge would free. A small tree whose last merge found
+ * such runs is <em>growing</em>: its runs count only against the free disk space, and may wait
+ * longer. So a shard is rewritten when it is split, and not shortly before as well.
+ *
  * <p>Confined to the thread of the heartbeat, except for what a {@link Share} tells.
  */
 public final class SpaceBudget {
@@ -29,6 +34,12 @@ public final class SpaceBudget {
 
   /** The highest ratio of one engine's runs, in multiples of the budget. */
   private static final int MAX_BUDGETS = 3;
+
+  /** How many times as large the runs of a growing tree may become. */
+  static final int GROWING_FACTOR = 2;
+
+  /** Runs count as new keys if no more than one byte in so many replaces another. */
+  private static final int REPLACING_ONE_IN = 10;
 
   /** The part of the budget that holds in a valley. The rest is left for the next peak. */
   private static final double IN_VALLEY = 0.75;
@@ -43,12 +54,23 @@ public final class SpaceBudget {
     private volatile double blobs = Double.POSITIVE_INFINITY;
 
     private volatile double crowding;
+    private volatile boolean growing;
+
+    /** Written by the threads of jobs. */
+    private volatile boolean runsWereNew;
+
+    /** A job has taken runs down. One that met no data says nothing about the keys. */
+    void wentDown(Written written) {
+      if (written.copied() + written.updated() > 0) {
+        runsWereNew = REPLACING_ONE_IN * written.updated() < written.fresh() + written.updated();
+      }
+    }
 
     /** The bytes that level 0 must move down for each byte that it rewrites there. */
     double runRatio(CompactionOptions options) {
       // Fewer runs are rewritten more often while they wait, so they should wait less.
       double most = Math.min(MAX_BUDGETS * budget(options), EAGER_RATIO * options.maxL0Runs());
-      return Math.max(EAGER_RATIO, Math.min(most, runs));
+      return Math.max(EAGER_RATIO, Math.min(growing ? GROWING_FACTOR * most : most, runs));
     }
 
     /** The garbage for each live byte from which blob files are drained. */
@@ -106,10 +128,11 @@ public final class SpaceBudget {
     long below = Levels.rawBytes(under);
     double deleted = Gain.deleted(runs, under);
     allowed += budget(options) * below;
-    double freed = Gain.ofMovingDown(runs) + deleted;
+    share.growing = share.runsWereNew && LevelZeroJobs.isSmall(levels, options);
     long held = Gain.heldGarbage(runs);
     long onDisk = levels.dataBytes(0) + held;
-    double ratio = freed / Math.max(1, below);
+    double ratio = (Gain.ofMovingDown(runs) + deleted) / Math.max(1, below);
+    double freed = (share.growing ? held : Gain.ofMovingDown(runs)) + deleted;
     double atOnce = Levels.uncompressedBytes(runs) + deleted;
     offers.add(new Offer(share, ratio, freed, atOnce, onDisk, share.runs, at -> share.runs = at));
     BlobCensus blobs = BlobCensus.of(levels);

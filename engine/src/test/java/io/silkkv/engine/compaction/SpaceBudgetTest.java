@@ -1,0 +1,72 @@
+package io.silkkv.engine.compaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.api.EngineStats.Written;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.volume.TableRoom;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A shard with 1,000 bytes on its last level, and four runs. */
+class SpaceBudgetTest {
+  private static final CompactionOptions OPTIONS =
+      Tree.OPTIONS.with(EngineOption.SPACE_OVERHEAD_PERCENT, 30);
+  private static final Written NEW_KEYS = new Written(1, 95, 5, 100);
+  private static final Written OVERWRITES = new Written(1, 50, 50, 100);
+
+  private final SpaceBudget.Share share = new SpaceBudget.Share();
+
+  /** The jobs that take runs of so many bytes down. */
+  private List<Candidate> goingDown(long runBytes, TableRoom.Offer room) {
+    Tree tree = new Tree().filled(Levels.LAST, 10);
+    for (int run = 0; run < 4; run++) {
+      tree.table(0, "0000", "9999", runBytes / 4);
+    }
+    Levels levels = tree.levels();
+    SpaceBudget budget = new SpaceBudget();
+    budget.report(share, levels, OPTIONS);
+    budget.allot(room, false);
+    Situation rest = Tree.rest(levels);
+    Situation now =
+        new Situation(
+            levels,
+            rest.running(),
+            rest.unfit(),
+            rest.marks(),
+            new Economy(levels, 0).terms(OPTIONS, share, false, 0),
+            room,
+            rest.live(),
+            0);
+    return CompactionPolicy.rank(now, OPTIONS).stream().filter(Candidate::goesDown).toList();
+  }
+
+  private List<Candidate> goingDown(long runBytes) {
+    return goingDown(runBytes, TableRoom.Offer.AMPLE);
+  }
+
+  @Test
+  void runsOfNewKeysWaitUntilTheShardHasMoreThanDoubled() {
+    assertThat(goingDown(700)).hasSize(1);
+
+    share.wentDown(NEW_KEYS);
+    assertThat(goingDown(1_500)).isEmpty();
+    assertThat(goingDown(1_700)).singleElement().matches(job -> !job.isUrgent());
+
+    share.wentDown(OVERWRITES);
+    assertThat(goingDown(700)).hasSize(1);
+  }
+
+  @Test
+  void aJobThatMetNoDataChangesNothing() {
+    share.wentDown(new Written(1, 100, 0, 0));
+    assertThat(goingDown(700)).hasSize(1);
+  }
+
+  @Test
+  void onASmallDiskTheyDoNotWait() {
+    share.wentDown(NEW_KEYS);
+    assertThat(goingDown(700, new TableRoom.Offer(1_000, 2_000, 0, 2_000))).hasSize(1);
+  }
+}

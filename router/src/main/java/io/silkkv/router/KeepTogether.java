@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The delimiter is {@link KeyText}. A key that is too short for the rule is in no family.
  */
 public final class KeepTogether {
-  /** No families, and nobody has said so. */
+  /** The default, without families. */
   public static final KeepTogether UNSET = new KeepTogether("", 0, ByteString.EMPTY);
 
   /** No families. */
@@ -69,22 +69,13 @@ public final class KeepTogether {
             + " prefix:8 (keys with the same first 8 bytes) or none");
   }
 
-  /** Whether shards may be split automatically. */
-  public boolean isSet() {
-    return !text.isEmpty();
-  }
-
   /** The nearest cut at or before a key that leaves its family whole. */
   public ByteString cutBefore(ByteString key) {
     int length = familyLength(key);
     return length < 0 ? key : key.substring(0, length);
   }
 
-  /** Whether two keys are of one family. */
-  public boolean joins(ByteString one, ByteString other) {
-    int length = familyLength(one);
-    return length >= 0 && other.startsWith(one.substring(0, length));
-  }
+
 
   /** Negative when the key is in no family. */
   private int familyLength(ByteString key) {
@@ -104,37 +95,6 @@ public final class KeepTogether {
       }
     }
     return -1;
-  }
-
-  /** The setting and what it promises, for messages. */
-  public String describe() {
-    if (!isSet()) {
-      return "cluster.keep-together is not set, so no shard is split automatically";
-    }
-    String promise;
-    if (count == 0) {
-      promise = "lets automatic splits separate any two keys";
-    } else if (delimiter.isEmpty()) {
-      promise = "keeps keys with the same first " + Plural.of(count, "byte") + " in one shard";
-    } else {
-      promise =
-          "keeps keys that are equal up to the "
-              + ordinal(count)
-              + " "
-              + KeyText.show(delimiter)
-              + " in one shard";
-    }
-    return "cluster.keep-together=" + text + " " + promise;
-  }
-
-  private static String ordinal(int number) {
-    int last = number / 10 % 10 == 1 ? 0 : number % 10;
-    return switch (last) {
-      case 1 -> number + "st";
-      case 2 -> number + "nd";
-      case 3 -> number + "rd";
-      default -> number + "th";
-    };
   }
 
   @Override

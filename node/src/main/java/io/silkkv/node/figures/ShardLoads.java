@@ -29,11 +29,6 @@ public final class ShardLoads {
     hotKeys.called(of(shard).read(keys::stream), keys.get(0));
   }
 
-  /** A write, with its first key. */
-  public void written(Shard shard, ByteString key) {
-    hotKeys.called(of(shard).written(() -> Stream.of(key)), key);
-  }
-
   /** A write of one key or more. */
   public void written(Shard shard, WriteRequest write) {
     hotKeys.called(of(shard).written(() -> Routing.keys(write)), Routing.homeKey(write));

@@ -19,6 +19,7 @@ import io.silkkv.router.Merge;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardEpoch;
 import io.silkkv.router.ShardMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,8 +96,7 @@ public final class RosterChanger {
       }
       if (group.founded()) {
         group.released().forEach(released -> drop(map, group, released));
-        map.dueSplits(number).forEach(shard -> divide(map, group, shard));
-        map.dueMerges(number).forEach(merge -> merge(map, group, merge));
+        reshape(map, group);
       } else if (group.leads()) {
         List<Long> shards = map.shardsOf(number).stream().map(Shard::shardId).toList();
         propose(map, group, new RosterChange.Found(shards));
@@ -161,17 +161,27 @@ public final class RosterChanger {
     }
   }
 
-  private void divide(ShardMap map, Group group, Shard shard) {
+  private void reshape(ShardMap map, Group group) {
+    List<Shard> splits = map.dueSplits(group.number());
+    List<Merge> merges = map.dueMerges(group.number());
+    if (!splits.isEmpty() || !merges.isEmpty()) {
+      Set<Long> carried = new HashSet<>(group.shards());
+      splits.forEach(shard -> divide(map, group, carried, shard));
+      merges.forEach(merge -> merge(map, group, carried, merge));
+    }
+  }
+
+  private void divide(ShardMap map, Group group, Set<Long> carried, Shard shard) {
     Split split = split(shard);
-    if (canMake(group, List.of(shard), split.newShardId())) {
+    if (canMake(carried, List.of(shard), split.newShardId())) {
       prepareAndPropose(map, group, new RosterChange.Divide(shard.shardId(), split));
     }
   }
 
-  private void merge(ShardMap map, Group group, Merge merge) {
+  private void merge(ShardMap map, Group group, Set<Long> carried, Merge merge) {
     Shard left = Objects.requireNonNull(map.byId(merge.left()));
     Shard right = Objects.requireNonNull(map.byId(merge.right()));
-    if (canMake(group, List.of(left, right), merge.newShardId())) {
+    if (canMake(carried, List.of(left, right), merge.newShardId())) {
       prepareAndPropose(
           map,
           group,
@@ -192,8 +202,7 @@ public final class RosterChanger {
   }
 
   /** Whether a new shard can be made from others now. */
-  private boolean canMake(Group group, List<Shard> sources, long newShardId) {
-    List<Long> carried = group.shards();
+  private boolean canMake(Set<Long> carried, List<Shard> sources, long newShardId) {
     // A merge rewrites tables. A split only links them, and a move off a full disk may wait for it.
     return !carried.contains(newShardId)
         && sources.stream().map(Shard::shardId).allMatch(carried::contains)

@@ -1,5 +1,4 @@
 package io.silkkv.node.rpc;
-import io.silkkv.router.ShardMap;
 
 import static io.silkkv.node.rpc.Requests.bytes;
 import static io.silkkv.node.rpc.Requests.errorOf;
@@ -16,6 +15,7 @@ import io.silkkv.node.rpc.write.Commands;
 import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
@@ -264,7 +264,12 @@ class KvServiceTest {
 
   @Test
   void duringAnUpgradeWritesStayWithinAShardAndHaveNoRangeConditions() {
-    node.maps.update(ShardMap.fromProto(cluster.map.toProto().toBuilder().setVersion(cluster.map.version() + 1).setFeatureLevel(FeatureLevel.PREVIOUS).build()));
+    node.maps.update(
+        ShardMap.fromProto(
+            cluster.map.toProto().toBuilder()
+                .setVersion(cluster.map.version() + 1)
+                .setFeatureLevel(FeatureLevel.PREVIOUS)
+                .build()));
     WriteRequest across = write("a", "1").toBuilder().addMutations(put("z", "2")).build();
     WriteRequest.Builder ranged = write("a", "1").toBuilder();
     ranged.addConditionsBuilder().getNoneNewerBuilder().setEnd(ByteString.copyFromUtf8("b"));

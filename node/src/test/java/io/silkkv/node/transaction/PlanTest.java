@@ -74,7 +74,9 @@ class PlanTest {
   @Test
   void duringAnUpgradeNoStepHasANewFormat() {
     List<ByteString> keys = keys(Integer::toString);
-    ShardMap old = ShardMap.fromProto(map(keys).toProto().toBuilder().setFeatureLevel(FeatureLevel.PREVIOUS).build());
+    ShardMap old =
+        ShardMap.fromProto(
+            map(keys).toProto().toBuilder().setFeatureLevel(FeatureLevel.PREVIOUS).build());
     WriteRequest.Builder batch = WriteRequest.newBuilder();
     keys.forEach(key -> batch.addMutationsBuilder().getPutBuilder().setKey(key));
     Plan plan = Planner.ofBatch(old, batch.build());

@@ -266,6 +266,7 @@ public final class RestoreCommand implements Callable<Integer> {
         () -> {
           Shaping shaping = new Shaping(admin, console);
           if (isNew) {
+            restore.raiseAllVersions();
             shaping.spread(source.backup().shards());
           }
           shaping.split(source.starts());

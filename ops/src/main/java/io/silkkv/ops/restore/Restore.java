@@ -41,6 +41,9 @@ public final class Restore {
   private final AtomicReference<Ingester.Totals> restored =
       new AtomicReference<>(Ingester.Totals.NONE);
 
+  /** Written before the lanes begin. */
+  private boolean allRaised;
+
   /**
    * How the keys of a live range differ from the backup's.
    *
@@ -99,6 +102,22 @@ public final class Restore {
     return leftovers.stream().allMatch(Leftovers::isNothing);
   }
 
+  /**
+   * Gives a cluster without keys the floor for versions. Shards that are split off later inherit
+   * it, which saves each a commit.
+   */
+  public void raiseAllVersions() throws IOException, InterruptedException {
+    raiseVersions(KeyRange.ALL);
+    allRaised = true;
+  }
+
+  /** Puts, and shards that get no table, need the floor too. */
+  private void raiseVersions(KeyRange empty) throws IOException, InterruptedException {
+    try (Ingester floor = new Ingester(cluster, options.replacing(empty.start(), empty.end()))) {
+      var unused = floor.finish();
+    }
+  }
+
   /** Fills each shard from where {@link #checkUnused} has found its first key missing. */
   public void fill() throws IOException, InterruptedException {
     lanes.run(
@@ -108,9 +127,8 @@ public final class Restore {
 
   /** Its tables carry no range tombstone, which saves a compaction and lets puts go beside them. */
   private void fillPart(KeyRange part) throws IOException, InterruptedException {
-    // Puts, and shards that get no table, need the floor too.
-    try (Ingester floor = new Ingester(cluster, options.replacing(part.start(), part.end()))) {
-      var unused = floor.finish();
+    if (!allRaised) {
+      raiseVersions(part);
     }
     Batches batches = new Batches(client.async(), false);
     try (Ingester ingester = new Ingester(cluster, options)) {

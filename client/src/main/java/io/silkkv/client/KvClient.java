@@ -83,6 +83,11 @@ public final class KvClient implements AutoCloseable {
     return get(utf8(key));
   }
 
+  /** The newest value of a key. */
+  public Optional<KvEntry> get(Key key) {
+    return get(key.bytes());
+  }
+
   /** The newest values of several keys, one for each, in their order. */
   public List<Optional<KvEntry>> batchGet(List<byte[]> keys) {
     return keys.isEmpty()
@@ -107,6 +112,16 @@ public final class KvClient implements AutoCloseable {
   /** Sets the value of a key. */
   public long put(String key, String value) {
     return put(utf8(key), utf8(value));
+  }
+
+  /** Sets the value of a key. */
+  public long put(Key key, byte[] value) {
+    return put(key.bytes(), value);
+  }
+
+  /** Sets the value of a key, as UTF-8. */
+  public long put(Key key, String value) {
+    return put(key.bytes(), utf8(value));
   }
 
   /**
@@ -180,6 +195,11 @@ public final class KvClient implements AutoCloseable {
   /** Removes a key. */
   public long delete(String key) {
     return delete(utf8(key));
+  }
+
+  /** Removes a key. */
+  public long delete(Key key) {
+    return delete(key.bytes());
   }
 
   /**
@@ -281,6 +301,16 @@ public final class KvClient implements AutoCloseable {
     return new TransactCall.Blocking<>(core, deadlineNanos, function).await();
   }
 
+  /**
+   * Runs a function on a view, whose reads show all shards at one moment between this call and its
+   * return. The function may run again, so it must have no side effects; writers cannot starve it.
+   * Its reads go to the leaders, whatever the client's read mode. No new run starts after the
+   * deadline, and each call within a run has a whole one.
+   */
+  public <T> T read(Function<KvView, T> function) {
+    return new ViewCall.Blocking<>(core, deadlineNanos, function).await();
+  }
+
   /** The entries of a range, in order. Close it when you stop before its end. */
   public KvScan scan(ScanOptions options) {
     Requests.check(options);
@@ -290,6 +320,20 @@ public final class KvClient implements AutoCloseable {
   /** The entries of a range as a stream. Close it when you stop before its end. */
   public Stream<KvEntry> stream(ScanOptions options) {
     return scan(options).stream();
+  }
+
+  /**
+   * The first entries of a range, and a token for {@link ScanOptions#after} if there are more. A
+   * page also ends with the entry that reaches 4 MiB.
+   *
+   * @param options without a limit
+   * @param size the most entries, 1 or more
+   */
+  public KvPage page(ScanOptions options, int size) {
+    PageReader reader = new PageReader(options, size);
+    try (KvScan scan = scan(reader.scan())) {
+      return reader.read(scan);
+    }
   }
 
   /**

@@ -17,6 +17,10 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.OpenViewRequest;
+import io.silkkv.v1.OpenViewResponse;
+import io.silkkv.v1.ReleaseViewRequest;
+import io.silkkv.v1.ReleaseViewResponse;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
@@ -76,6 +80,17 @@ final class KvService extends KvGrpc.KvImplBase {
   @Override
   public void snapshotGet(BatchGetRequest request, StreamObserver<BatchGetResponse> out) {
     unary(StreamCall.newBuilder().setSnapshotGet(request).build(), out, StreamReply::getBatchGet);
+  }
+
+  @Override
+  public void openView(OpenViewRequest request, StreamObserver<OpenViewResponse> out) {
+    unary(StreamCall.newBuilder().setOpenView(request).build(), out, StreamReply::getOpenView);
+  }
+
+  @Override
+  public void releaseView(ReleaseViewRequest request, StreamObserver<ReleaseViewResponse> out) {
+    unary(
+        StreamCall.newBuilder().setReleaseView(request).build(), out, StreamReply::getReleaseView);
   }
 
   @Override

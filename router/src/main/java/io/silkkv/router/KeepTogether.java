@@ -75,8 +75,6 @@ public final class KeepTogether {
     return length < 0 ? key : key.substring(0, length);
   }
 
-
-
   /** Negative when the key is in no family. */
   private int familyLength(ByteString key) {
     if (delimiter.isEmpty()) {

@@ -323,9 +323,7 @@ public final class Setting<T> extends Declaration<T> {
           "limits.batch-bytes",
           size(1, Limits.DEFAULT.batchBytes()),
           "2112KiB",
-          "Maximum total size of the keys and values in one write, with those of its conditions."
-              + " Each mutation and condition counts 16 bytes more. The default has room for the"
-              + " largest value and its key.");
+          "Maximum total size of the keys of one batch get. Below 2MiB it also limits a batch of changes, which may otherwise have 5MiB: its keys and values, those of its conditions, and 16 bytes for each mutation and condition.");
 
   public static final Setting<Integer> CLIENTS_MAX_CONNECTIONS =
       auto(
@@ -642,17 +640,19 @@ public final class Setting<T> extends Declaration<T> {
           "views.lease-millis",
           millis(1),
           "30s",
-          "How long a node keeps a scan's snapshot while it waits for the request for"
-              + " the next page.");
+          "How long a node keeps a view or a scan's snapshot that is not read.");
   public static final Setting<Integer> VIEWS_MAX =
-      of("views.max", count(1), "256", "Maximum number of open scan snapshots per node.");
+      of(
+          "views.max",
+          count(1),
+          "256",
+          "Maximum number of open views and snapshot scans per node. The node keeps up to 64 times as many pinned shards for them.");
   public static final Setting<Long> VIEWS_HELD_BYTES =
       of(
           "views.held-bytes",
           size(1),
           "1GiB",
-          "A node ends its oldest scan snapshots once this much has been written since"
-              + " they were taken, because they keep obsolete data from being freed.");
+          "A node ends its oldest views and scan snapshots once this much has been written since they were taken, because they keep obsolete data from being freed.");
 
   public static final Setting<Integer> WATCH_HISTORY_MILLIS =
       of(

@@ -90,7 +90,7 @@ class PlanTest {
     List<ByteString> keys = keys(Integer::toString);
     ShardMap old =
         ShardMap.fromProto(
-            map(keys).toProto().toBuilder().setFeatureLevel(FeatureLevel.CURRENT - 1).build());
+            map(keys).toProto().toBuilder().setFeatureLevel(FeatureLevel.PREVIOUS).build());
     WriteRequest.Builder batch = WriteRequest.newBuilder();
     keys.forEach(key -> batch.addMutationsBuilder().getPutBuilder().setKey(key));
     Plan plan = Planner.ofBatch(old, batch.build());

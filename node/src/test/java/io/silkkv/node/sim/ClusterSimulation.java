@@ -33,15 +33,21 @@ public final class ClusterSimulation {
    * What a run has beside its seed.
    *
    * @param groups how many Raft groups the cluster begins with; empty lets the seed choose
+   * @param splits further boundaries that it begins with, in order and behind all letters
    * @param workload is made for each run
    */
-  public record Variant(OptionalInt groups, Function<SimulatedCluster, Workload> workload) {
+  public record Variant(
+      OptionalInt groups, List<String> splits, Function<SimulatedCluster, Workload> workload) {
     static final Variant PLAIN =
         new Variant(
             OptionalInt.empty(),
             cluster ->
                 Workload.all(
                     List.of(new Ingests(cluster), new Users(cluster), new Monitoring(cluster))));
+
+    public Variant(OptionalInt groups, Function<SimulatedCluster, Workload> workload) {
+      this(groups, List.of(), workload);
+    }
   }
 
   private final World world;
@@ -56,7 +62,9 @@ public final class ClusterSimulation {
 
   private ClusterSimulation(World world, int nodes, List<Faults.Kind> allowed, Variant variant) {
     this.world = world;
-    Layout layout = DrawnSettings.over(Layout.of(world, nodes, variant.groups()), world);
+    Layout layout =
+        DrawnSettings.over(
+            Layout.of(world, nodes, variant.groups()).splitAlsoAt(variant.splits()), world);
     this.cluster = new SimulatedCluster(world, layout);
     cluster.diskLatency = world.between(0, 2);
     this.workload = variant.workload().apply(cluster);
@@ -71,7 +79,7 @@ public final class ClusterSimulation {
             .toList();
     this.watcher = new Watcher(cluster, keys);
     this.invariants = new Invariants(cluster, keys);
-    this.operator = new Operator(cluster);
+    this.operator = new Operator(cluster, workload.boundaries());
     this.faults = new Faults(cluster, keys, allowed);
   }
 

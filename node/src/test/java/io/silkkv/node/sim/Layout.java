@@ -13,6 +13,7 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The configuration of a simulated cluster.
@@ -79,6 +80,11 @@ record Layout(
   Layout with(EngineOption<?> option, String value) {
     EngineOptions changed = engine.with(Map.of(option.key(), value));
     return new Layout(nodes, founders, splits, groups, changed, settings);
+  }
+
+  Layout splitAlsoAt(List<String> later) {
+    List<String> all = Stream.concat(splits.stream(), later.stream()).toList();
+    return new Layout(nodes, founders, all, groups, engine, settings);
   }
 
   boolean isFounder(String name) {

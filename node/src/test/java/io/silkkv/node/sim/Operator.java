@@ -25,8 +25,13 @@ final class Operator {
 
   private final SimulatedCluster cluster;
   private final World world;
+  private final List<ByteString> boundaries;
 
-  Operator(SimulatedCluster cluster) {
+  /**
+   * @param boundaries see {@link Workload#boundaries}
+   */
+  Operator(SimulatedCluster cluster, List<String> boundaries) {
+    this.boundaries = boundaries.stream().map(ByteString::copyFromUtf8).toList();
     this.cluster = cluster;
     this.world = cluster.world;
   }
@@ -81,10 +86,12 @@ final class Operator {
     }
   }
 
-  /** Splits, or merges when there are enough shards. */
+  /** Splits, or merges when there are enough shards; at the workload's boundaries if it has any. */
   void reshape() {
     ShardMap map = cluster.map();
-    if (world.random().nextInt(MOST_SHARDS) < map.shards().size() - 2) {
+    if (!boundaries.isEmpty()) {
+      toggle(map, world.any(boundaries));
+    } else if (world.random().nextInt(MOST_SHARDS) < map.shards().size() - 2) {
       merge(map, world.any(map.shards()));
     } else {
       split(map);
@@ -114,10 +121,22 @@ final class Operator {
   private void split(ShardMap map) {
     ByteString at = ByteString.copyFromUtf8(Character.toString('b' + world.random().nextInt(24)));
     if (map.shards().size() < MOST_SHARDS) {
-      toMeta(
-          AdminGrpc.getSplitShardMethod(),
-          SplitShardRequest.newBuilder().setShardId(map.find(at).shardId()).setAt(at).build());
+      split(map, at);
     }
+  }
+
+  private void split(ShardMap map, ByteString at) {
+    toMeta(
+        AdminGrpc.getSplitShardMethod(),
+        SplitShardRequest.newBuilder().setShardId(map.find(at).shardId()).setAt(at).build());
+  }
+
+  /** Takes a boundary away, or makes it. */
+  private void toggle(ShardMap map, ByteString at) {
+    map.shards().stream()
+        .filter(left -> at.equals(left.end()))
+        .findFirst()
+        .ifPresentOrElse(left -> merge(map, left), () -> split(map, at));
   }
 
   private void merge(ShardMap map, Shard left) {

@@ -25,6 +25,11 @@ public interface Workload {
     };
   }
 
+  /** Where shards are to be split and merged; none for anywhere among the letters. */
+  default List<String> boundaries() {
+    return List.of();
+  }
+
   /**
    * @param reshape asks for one more split or merge, unless the faults are over
    */

@@ -75,14 +75,24 @@ record ShardChoices(ShardMap first, ShardMap map, Random random) {
     return map.groups().size() + coming < first.groups().size() + SPARE_GROUPS;
   }
 
-  /** Between lanes, or within one: between its registers and its set. */
+  /**
+   * Between lanes, or within one: between its registers and its set. Every other time it restores a
+   * boundary of the start if one is gone, because a workload may have asked for that.
+   */
   private Optional<ShardChange> anySplit() {
-    return any(ChaosLoad.LANES
+    Stream<ByteString> lanes =
+        ChaosLoad.LANES
             .chars()
             .mapToObj(Character::toString)
             .flatMap(lane -> Stream.of(lane, lane + "/s"))
-            .map(ByteString::copyFromUtf8)
-            .filter(at -> !at.equals(map.find(at).start()) && rests(map.find(at))))
+            .map(ByteString::copyFromUtf8);
+    return splitAmong(first.shards().stream().map(Shard::start))
+        .filter(restoring -> random.nextBoolean())
+        .or(() -> splitAmong(lanes));
+  }
+
+  private Optional<ShardChange> splitAmong(Stream<ByteString> keys) {
+    return any(keys.filter(at -> !at.equals(map.find(at).start()) && rests(map.find(at))))
         .map(at -> new ShardChange.Split(map.find(at), at));
   }
 

@@ -1,7 +1,7 @@
 package io.silkkv.ops.chaos.txn;
 
 /** What a caller has learned of a write. */
-enum Outcome {
+public enum Outcome {
   COMMITTED,
   /** It was not applied, and never will be. */
   REFUSED,

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A process with one real client, whose settings the seed draws. It pauses, and loses links. */
-final class Application {
+public final class Application {
   final World world;
   final Host host;
   final SimulatedClient client;
@@ -30,7 +30,7 @@ final class Application {
   private boolean calm;
   private boolean closed;
 
-  Application(SimulatedCluster cluster, String name) {
+  public Application(SimulatedCluster cluster, String name) {
     this(cluster, name, true, anyThreads(cluster));
   }
 
@@ -75,7 +75,7 @@ final class Application {
   }
 
   /** The client with any linearizable reads, and often a deadline that leaves a write in doubt. */
-  AsyncKvClient calls() {
+  public AsyncKvClient calls() {
     return client
         .async()
         .withDeadline(Duration.ofMillis(world.any(List.of(100, 1_000, 10_000))))
@@ -83,7 +83,7 @@ final class Application {
   }
 
   /** Repeats a task after random pauses, while the process runs. */
-  void repeat(int mostMillis, Runnable task) {
+  public void repeat(int mostMillis, Runnable task) {
     world.every(
         () -> world.between(1, mostMillis),
         () -> {
@@ -93,7 +93,7 @@ final class Application {
         });
   }
 
-  <T> void expect(CompletableFuture<T> call, Consumer<T> answered) {
+  public <T> void expect(CompletableFuture<T> call, Consumer<T> answered) {
     expect(call, answered, failure -> {});
   }
 
@@ -122,7 +122,7 @@ final class Application {
   }
 
   /** Pauses the process, or cuts one direction of its link to a node. */
-  void strike() {
+  public void strike() {
     if (calm) {
       return;
     }
@@ -140,7 +140,7 @@ final class Application {
   }
 
   /** No further fault strikes, and no further write begins. */
-  void calmDown() {
+  public void calmDown() {
     calm = true;
   }
 
@@ -149,7 +149,7 @@ final class Application {
   }
 
   /** Closes the client. True once all its calls have ended, and have given back their room. */
-  boolean close() {
+  public boolean close() {
     closed = true;
     host.run(client::close);
     return unanswered == 0 && client.callsInFlight() == 0;

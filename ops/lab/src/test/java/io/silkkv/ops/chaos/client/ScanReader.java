@@ -9,19 +9,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 
 /** Takes the entries of a scan one at a time, and checks their order. It gives some scans up. */
-final class ScanReader implements Flow.Subscriber<KvEntry> {
+public final class ScanReader implements Flow.Subscriber<KvEntry> {
   private final World world;
   private final boolean reversed;
   private final List<KvEntry> entries = new ArrayList<>();
   private final CompletableFuture<List<KvEntry>> result = new CompletableFuture<>();
   private Flow.Subscription subscription;
 
-  ScanReader(World world, boolean reversed) {
+  public ScanReader(World world, boolean reversed) {
     this.world = world;
     this.reversed = reversed;
   }
 
-  CompletableFuture<List<KvEntry>> result() {
+  public CompletableFuture<List<KvEntry>> result() {
     return result;
   }
 

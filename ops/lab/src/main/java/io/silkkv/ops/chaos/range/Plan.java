@@ -1,0 +1,36 @@
+package io.silkkv.ops.chaos.range;
+
+import java.util.List;
+
+/** What a call is to do, at one moment. Its changes do not depend on what it reads. */
+record Plan(Way way, List<Action> actions) {
+  /** The method of the client. */
+  enum Way {
+    GET,
+    WRITE,
+    TRANSACT,
+    VIEW,
+    SNAPSHOT_SCAN
+  }
+
+  List<Action.Read> reads() {
+    return all(Action.Read.class);
+  }
+
+  List<Action.Change> changes() {
+    return all(Action.Change.class);
+  }
+
+  boolean writes() {
+    return actions.stream().anyMatch(Action.Change.class::isInstance);
+  }
+
+  private <T> List<T> all(Class<T> type) {
+    return actions.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  @Override
+  public String toString() {
+    return way + " " + actions;
+  }
+}

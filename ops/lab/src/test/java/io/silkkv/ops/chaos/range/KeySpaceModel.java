@@ -31,6 +31,7 @@ final class KeySpaceModel {
     LOOK_SEES_WRITES,
     LOOK_SEES_KEYS_THAT_CAME_AND_WENT,
     LOOK_SEES_EXPIRY,
+    PIN_SEES_LOCKS,
     LOOK_SEES_LOCKS,
     LOCKS_OF_VIEWS_LAPSE
   }
@@ -222,7 +223,7 @@ final class KeySpaceModel {
                 () -> pinUnlessClean(range, rows, answer));
     visit(
         shuffled(range),
-        slot -> true,
+        slot -> !(isLocked(slot, false) && rules.contains(Rule.PIN_SEES_LOCKS)),
         slot -> pinned.put(slot, new Shown(live(slot), sequence(slot))),
         look);
   }

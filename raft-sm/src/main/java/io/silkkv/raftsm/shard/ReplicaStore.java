@@ -16,6 +16,7 @@ import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Intents;
 import io.silkkv.raftsm.transaction.Locks;
 import io.silkkv.raftsm.transaction.PinnedShard;
+import io.silkkv.raftsm.transaction.RecentChanges;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -57,6 +58,7 @@ public final class ReplicaStore implements AutoCloseable {
   private final EarlyMerge earlyMerge;
 
   private final AtomicLong loggedBytes = new AtomicLong();
+  private final RecentChanges changes = new RecentChanges();
 
   /**
    * Newest index that readers may have seen. An engine that is behind it, because it just took the
@@ -189,6 +191,10 @@ public final class ReplicaStore implements AutoCloseable {
   /** To be asked before {@link #engine} is read. */
   public Locks locks() {
     return intents.locks();
+  }
+
+  public RecentChanges changes() {
+    return changes;
   }
 
   /** The heap that its intents take. */

@@ -9,6 +9,7 @@ import io.silkkv.engine.LsmEngine;
 import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.EngineListener;
 import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
@@ -171,7 +172,8 @@ class ScanPagesModelTest {
   private ScanPage page(StorageEngine engine, ScanRequest request) {
     Shard shard =
         request.getReverse() ? map.findBefore(request.getEnd()) : map.find(request.getStart());
-    try (PageRead reading = pages.begin(engine, expiresAt -> 0, request, shard)) {
+    ReadView view = engine.view();
+    try (PageRead reading = pages.begin(view, view::close, expiresAt -> 0, request, shard)) {
       ScanPage page = reading.readOn();
       while (page == null) {
         page = reading.readOn();

@@ -9,10 +9,10 @@ import io.silkkv.node.rpc.call.Bytes;
 import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.node.rpc.route.Forwarder;
-import io.silkkv.node.rpc.wait.CallWork;
-import io.silkkv.node.rpc.wait.LockWaits;
 import io.silkkv.node.rpc.view.Ranges;
 import io.silkkv.node.rpc.view.WriteHolds;
+import io.silkkv.node.rpc.wait.CallWork;
+import io.silkkv.node.rpc.wait.LockWaits;
 import io.silkkv.node.view.Leased;
 import io.silkkv.node.view.Pinned;
 import io.silkkv.node.view.PinnedViews;
@@ -144,11 +144,11 @@ public record PinPath(
     if (held.size() > MOST_LOCKS) {
       return locksOn(replica, needed).isEmpty() ? Ranges.minus(all, needed) : all;
     }
-    return TreeRangeSet.create(held.stream().map(lock -> range(lock.key(), null)).toList());
+    return TreeRangeSet.create(held.stream().map(lock -> range(lock.key(), lock.end())).toList());
   }
 
   /** Those in the way of a read. */
- static List<Held> locksOn(Replica replica, RangeSet<Slice> keys) {
+  static List<Held> locksOn(Replica replica, RangeSet<Slice> keys) {
     if (replica.locks().isEmpty()) {
       return List.of();
     }

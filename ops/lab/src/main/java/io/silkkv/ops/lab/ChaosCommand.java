@@ -13,6 +13,7 @@ import io.silkkv.ops.chaos.cluster.ProcessCluster;
 import io.silkkv.ops.chaos.load.ColdKeys;
 import io.silkkv.ops.chaos.nemesis.Nemeses;
 import io.silkkv.ops.chaos.nemesis.Strikes;
+import io.silkkv.ops.chaos.range.RangeCheck;
 import io.silkkv.ops.chaos.report.ChaosPage;
 import io.silkkv.ops.chaos.report.ChaosText;
 import io.silkkv.ops.chaos.run.ChaosPlan;
@@ -203,7 +204,8 @@ final class ChaosCommand implements Callable<Integer> {
 
   @Option(
       names = "--transactions",
-      description = "Adds list appends, bank transfers, and lock holders that are paused.")
+      description =
+          "Adds list appends, bank transfers, range reads, and lock holders that are paused.")
   private boolean transactions;
 
   @Option(
@@ -280,9 +282,11 @@ final class ChaosCommand implements Callable<Integer> {
                 : new ColdKeys(cluster.clientBuilder(), chosen, console.nanoClock());
         TransactionCheck transactionCheck =
             transactions ? transactionCheck(cluster, root, chosen) : null;
+        RangeCheck rangeCheck =
+            transactions ? new RangeCheck(cluster, chosen, console.nanoClock()) : null;
         BackupCheck backupCheck = backups ? backupCheck(cluster, root, transactionCheck) : null) {
       List<SideCheck> checks =
-          Stream.<SideCheck>of(backupCheck, transactionCheck, coldKeys)
+          Stream.<SideCheck>of(backupCheck, transactionCheck, rangeCheck, coldKeys)
               .filter(Objects::nonNull)
               .toList();
       ChaosPlan plan = plan(cluster, chosen);

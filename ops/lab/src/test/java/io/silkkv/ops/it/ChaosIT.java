@@ -95,7 +95,7 @@ class ChaosIT {
     System.out.println(arguments);
 
     assertThat(Programs.output(TestCluster.launcher().command(List.of(arguments.split(" ")))))
-        .contains("1 restored", "fenced writes applied", "OK: every promise held");
+        .contains("1 restored", "fenced writes applied", "Ranges: ", "OK: every promise held");
   }
 
   @Test

@@ -25,7 +25,9 @@ import java.util.random.RandomGenerator;
  * <p>Thread-safe.
  */
 public final class Ranges {
-  static final String NAME = "ranges";
+  /** Of its check, in findings. */
+  public static final String NAME = "ranges";
+
   private static final int CALLS = 80;
 
   /** Each write in doubt doubles the states of the search, so this many end a round. */

@@ -63,6 +63,9 @@ enum Bug {
   /** One change in a hundred reaches no watcher. */
   CHANGES_DROPPED("splits", ChaosPlan.Order.RANDOM, 0, "watches"),
 
+  /** A commit succeeds though a key has appeared in a range that it has read. */
+  RANGE_CONDITIONS_IGNORED("splits", ChaosPlan.Order.RANDOM, 0, "ranges"),
+
   /** What was deleted comes back when memory goes to a file. */
   TOMBSTONES_DROPPED("flushes", ChaosPlan.Order.RANDOM, 0, "linearizability", "set and scans"),
   /** A start takes live blob files for leftovers. */

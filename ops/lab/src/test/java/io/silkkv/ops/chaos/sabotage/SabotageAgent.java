@@ -111,6 +111,9 @@ public final class SabotageAgent {
               HalfALife.class);
       case CHANGES_DROPPED ->
           change(instrumentation, "io.silkkv.node.watch.Feed", named("isNew"), Overlooked.class);
+      case RANGE_CONDITIONS_IGNORED ->
+          change(
+              instrumentation, "io.silkkv.raftsm.apply.RangeChecks", named("holds"), Always.class);
       case TOMBSTONES_DROPPED ->
           change(
               instrumentation,
@@ -175,7 +178,7 @@ public final class SabotageAgent {
     }
   }
 
-  /** A replica believes for ever that it holds a lease. */
+  /** The method returns true. */
   public static final class Always {
     private Always() {}
 

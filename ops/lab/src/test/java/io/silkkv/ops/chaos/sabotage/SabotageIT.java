@@ -7,9 +7,12 @@ import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.chaos.backup.BackupCheck;
+import io.silkkv.ops.chaos.check.SideCheck;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
 import io.silkkv.ops.chaos.nemesis.Nemeses;
 import io.silkkv.ops.chaos.nemesis.Strikes;
+import io.silkkv.ops.chaos.range.RangeCheck;
+import io.silkkv.ops.chaos.range.Ranges;
 import io.silkkv.ops.chaos.report.ChaosText;
 import io.silkkv.ops.chaos.run.ChaosPlan;
 import io.silkkv.ops.chaos.run.ChaosResult;
@@ -19,7 +22,8 @@ import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +87,11 @@ class SabotageIT {
   }
 
   @Test
+  void rangeConditionsIgnored() throws Exception {
+    assertFound(Bug.RANGE_CONDITIONS_IGNORED);
+  }
+
+  @Test
   void tombstonesDropped() throws Exception {
     assertFound(Bug.TOMBSTONES_DROPPED);
   }
@@ -111,6 +120,10 @@ class SabotageIT {
         BackupCheck backups =
             bug.checks().contains(BackupCheck.NAME)
                 ? new BackupCheck(cluster, dir, launcher, new Bank(), System::nanoTime)
+                : null;
+        RangeCheck ranges =
+            bug.checks().contains(Ranges.NAME)
+                ? new RangeCheck(cluster, seed, System::nanoTime)
                 : null) {
       ChaosPlan plan =
           new ChaosPlan(
@@ -129,7 +142,7 @@ class SabotageIT {
                   cluster,
                   System::nanoTime,
                   System.out::println,
-                  backups == null ? List.of() : List.of(backups))
+                  Stream.<SideCheck>of(backups, ranges).filter(Objects::nonNull).toList())
               .run();
       assertThat(result.findings())
           .as(ChaosText.of(result))

@@ -6,6 +6,7 @@ import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.node.sim.ClusterSimulation;
 import io.silkkv.node.sim.ReshapeSimulation;
 import io.silkkv.ops.chaos.client.ClientSimulation;
+import io.silkkv.ops.chaos.range.RangeSimulation;
 import io.silkkv.ops.chaos.txn.TransactionSimulation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -226,6 +227,56 @@ class SimulationSabotageIT {
                 "backup-without-votes",
                 "KILL"))
         .containsPattern("a backup has");
+  }
+
+  @Test
+  void rangeConditionsIgnored() throws Exception {
+    assertThat(
+            search(
+                RangeSimulation.class,
+                SabotageAgent.class,
+                Bug.RANGE_CONDITIONS_IGNORED.name(),
+                "KILL"))
+        .contains("phantom or torn read");
+  }
+
+  @Test
+  @Tag("soak")
+  void rangeLocksIgnored() throws Exception {
+    assertThat(search(RangeSimulation.class, RangeAgent.class, "range-locks-ignored", "KILL"))
+        .contains("phantom or torn read");
+  }
+
+  @Test
+  void pagesSeemOlder() throws Exception {
+    assertThat(search(RangeSimulation.class, RangeAgent.class, "pages-seem-older", "KILL"))
+        .contains("conflict without a change");
+  }
+
+  @Test
+  void versionsOffByOne() throws Exception {
+    assertThat(search(RangeSimulation.class, RangeAgent.class, "versions-off-by-one", "KILL"))
+        .contains("wrong version");
+  }
+
+  @Test
+  void secondLookBlind() throws Exception {
+    assertThat(search(RangeSimulation.class, RangeAgent.class, "second-look-blind", "KILL"))
+        .contains("phantom or torn read");
+  }
+
+  @Test
+  @Tag("soak")
+  void pinsPassLocks() throws Exception {
+    assertThat(search(RangeSimulation.class, RangeAgent.class, "pins-pass-locks", "KILL"))
+        .contains("phantom or torn read");
+  }
+
+  @Test
+  @Tag("soak")
+  void viewsMissExpiry() throws Exception {
+    assertThat(search(RangeSimulation.class, RangeAgent.class, "views-miss-expiry", "KILL"))
+        .contains("phantom or torn read");
   }
 
   @Test

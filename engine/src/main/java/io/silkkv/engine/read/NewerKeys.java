@@ -1,4 +1,5 @@
 package io.silkkv.engine.read;
+import java.util.Objects;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
@@ -30,7 +31,7 @@ record NewerKeys(ReadState state, long sequence, long clock) {
       while (entries.valid() && entries.key().compareTo(end) < 0) {
         if (entries.sequence() <= after) {
           entries.skip(older, true);
-        } else if (entries.sequence() > sequence || entries.key().equals(dead)) {
+        } else if (entries.sequence() > sequence || Objects.equals(entries.key(), dead)) {
           entries.next();
         } else if (isLive(entries, ranges)) {
           return entries.key().copy();

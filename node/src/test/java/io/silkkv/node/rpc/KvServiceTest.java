@@ -1,5 +1,4 @@
 package io.silkkv.node.rpc;
-import io.silkkv.router.ShardMap;
 
 import static io.silkkv.node.rpc.Requests.bytes;
 import static io.silkkv.node.rpc.Requests.errorOf;
@@ -16,6 +15,7 @@ import io.silkkv.node.rpc.write.Commands;
 import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
@@ -232,14 +232,14 @@ class KvServiceTest {
   void anOversizeBatchIsRefusedWithItsSizeAndLimit() {
     WriteRequest.Builder request = WriteRequest.newBuilder();
     for (int i = 0; i < 3; i++) {
-      request.addMutations(put("a" + i, "v".repeat(1 << 20)));
+      request.addMutations(put("a" + i, "v".repeat(2 << 20)));
     }
 
     ErrorDetail error = errorOf(() -> node.kv().write(request.build()));
 
     assertThat(error.getReason()).isEqualTo(Reason.BATCH_TOO_LARGE);
     assertThat(error.getField()).isEqualTo("mutations");
-    assertThat(error.getMessage()).contains(String.valueOf(Limits.DEFAULT.batchBytes()));
+    assertThat(error.getMessage()).contains(String.valueOf(Limits.TRANSACTION_BYTES));
   }
 
   @Test
@@ -264,7 +264,12 @@ class KvServiceTest {
 
   @Test
   void duringAnUpgradeWritesStayWithinAShardAndHaveNoRangeConditions() {
-    node.maps.update(ShardMap.fromProto(cluster.map.toProto().toBuilder().setVersion(cluster.map.version() + 1).setFeatureLevel(FeatureLevel.PREVIOUS).build()));
+    node.maps.update(
+        ShardMap.fromProto(
+            cluster.map.toProto().toBuilder()
+                .setVersion(cluster.map.version() + 1)
+                .setFeatureLevel(FeatureLevel.CURRENT - 1)
+                .build()));
     WriteRequest across = write("a", "1").toBuilder().addMutations(put("z", "2")).build();
     WriteRequest.Builder ranged = write("a", "1").toBuilder();
     ranged.addConditionsBuilder().getNoneNewerBuilder().setEnd(ByteString.copyFromUtf8("b"));

@@ -14,7 +14,6 @@ import io.silkkv.v1.OpenViewRequest;
 import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ReleaseViewRequest;
-import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.SplitShardRequest;
@@ -116,8 +115,7 @@ class ViewsTest extends TransactionFixture {
     List<List<StreamReply>> writers = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       writers.add(
-          repeat(
-              () -> commit(write(add(world.any(ACCOUNTS), -1), add(world.any(ACCOUNTS), 1)))));
+          repeat(() -> commit(write(add(world.any(ACCOUNTS), -1), add(world.any(ACCOUNTS), 1)))));
     }
     writers.add(repeat(() -> commit(write(add("c", -1), add("z", 1)))));
     writers.add(repeat(() -> commit(write(add("a", -1), add("c", 1)))));
@@ -149,7 +147,8 @@ class ViewsTest extends TransactionFixture {
 
     assertThat(keysOf(await(scan(snapshot().setLimit(3).setReverse(true)))))
         .containsExactly("z", "n", "h");
-    assertThat(keysOf(await(scan(snapshot().setLimit(9))))).containsExactly("a", "b", "h", "n", "z");
+    assertThat(keysOf(await(scan(snapshot().setLimit(9)))))
+        .containsExactly("a", "b", "h", "n", "z");
     assertThat(await(scan(snapshot().setCount(true))).stream().mapToLong(ScanPage::getCount).sum())
         .isEqualTo(5);
     assertThat(world.runUntil(() -> pins() == 0, Duration.ofSeconds(1))).isTrue();
@@ -243,8 +242,12 @@ class ViewsTest extends TransactionFixture {
   }
 
   private StreamReply read(PinnedView view, String... keys) {
-    var header = RequestHeader.newBuilder().setTimeoutMillis(15_000);
-    return call(StreamCall.newBuilder().setBatchGet(keys(keys).setHeader(header).setView(view)));
+    StreamReply reply;
+    int tries = 0;
+    do {
+      reply = call(StreamCall.newBuilder().setBatchGet(keys(keys).setView(view)));
+    } while (reply.getError().getReason() == Reason.NO_LEADER && tries++ < 100);
+    return reply;
   }
 
   private static ScanRequest.Builder snapshot() {

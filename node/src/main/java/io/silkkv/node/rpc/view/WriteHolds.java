@@ -10,6 +10,7 @@ import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.node.rpc.commit.StepProposer;
 import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.rpc.wait.LockWaits;
+import io.silkkv.node.runtime.EventLoops;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.router.Routing;
 import io.silkkv.v1.Mutation;
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
  */
 public final class WriteHolds {
   private final CallWork work;
+  private final EventLoops threads;
   private final Consumer<PendingCall> route;
 
   @GuardedBy("this")
@@ -51,7 +53,8 @@ public final class WriteHolds {
   /**
    * @param route takes a write on that has waited
    */
-  public WriteHolds(CallWork work, Consumer<PendingCall> route) {
+  public WriteHolds(CallWork work, EventLoops threads, Consumer<PendingCall> route) {
+    this.threads = threads;
     this.work = work;
     this.route = route;
   }
@@ -89,13 +92,17 @@ public final class WriteHolds {
       waiting = staying;
       holding = !holds.isEmpty();
     }
-    for (PendingCall call : going) {
-      work.enter(call, Stage.OTHER);
-      if (work.isAwaited(call)) {
-        route.accept(call);
-      }
-      call.letGo();
+    if (!going.isEmpty()) {
+      threads.current().execute(() -> going.forEach(this::goOn));
     }
+  }
+
+  private void goOn(PendingCall call) {
+    work.enter(call, Stage.OTHER);
+    if (work.isAwaited(call)) {
+      route.accept(call);
+    }
+    call.letGo();
   }
 
   /** Whether a call may go on now. If not, it is answered, or routed again later. */

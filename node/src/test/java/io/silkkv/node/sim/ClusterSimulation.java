@@ -168,6 +168,7 @@ public final class ClusterSimulation {
       } else if (world.since(began).compareTo(HEALING) > 0) {
         world.found("no rest after healing: " + left.get());
       }
+      world.show("waiting: " + left.get());
       world.run(Duration.ofMillis(700));
     }
   }

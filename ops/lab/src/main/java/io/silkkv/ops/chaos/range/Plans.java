@@ -19,11 +19,13 @@ final class Plans {
 
   private static final int MOST_TTL_MILLIS = 60;
 
-  /** The narrow ones aim at torn views that calls drawn by chance rarely show. */
+  /** The narrow ones aim at anomalies that calls drawn by chance rarely show. */
   private enum Theme {
     /** An expiry excuses a conflict, so this one finds those without a cause. */
     ANYTHING_BUT_TTLS,
     ANYTHING,
+    /** Two transactions each write into the range that the other has found empty. */
+    SKEW,
     /** A key moves back and forth, so a slot changes and looks as it did before. */
     TOKEN,
     /** One slot is written once the other has expired, which is a change that nobody writes. */
@@ -51,7 +53,7 @@ final class Plans {
     this.other = (one + random.nextInt(1, slots.count())) % slots.count();
     this.expiring =
         switch (theme) {
-          case ANYTHING_BUT_TTLS, TOKEN -> List.of();
+          case ANYTHING_BUT_TTLS, SKEW, TOKEN -> List.of();
           case ANYTHING -> random.ints(EXPIRING_SLOTS, 0, slots.count()).boxed().toList();
           case LEASE -> List.of(one);
         };
@@ -68,6 +70,7 @@ final class Plans {
   Plan next() {
     return switch (theme) {
       case ANYTHING_BUT_TTLS, ANYTHING -> anything();
+      case SKEW -> random.nextInt(3) == 0 ? deleteAll() : skew();
       case TOKEN -> random.nextBoolean() ? readBoth() : moveToken();
       case LEASE -> random.nextBoolean() ? readBoth() : useLease();
     };
@@ -80,6 +83,12 @@ final class Plans {
       case 1 -> new Plan(Way.VIEW, List.of(both));
       default -> new Plan(Way.VIEW, List.of(Read.get(one), Read.get(other)));
     };
+  }
+
+  private Plan skew() {
+    int read = random.nextBoolean() ? one : other;
+    Read scan = new Read(Read.Kind.SCAN, read, read + 1, random.nextBoolean(), 0);
+    return new Plan(Way.TRANSACT, List.of(scan, put(one + other - read)));
   }
 
   private Plan moveToken() {

@@ -269,7 +269,7 @@ class SimulationSabotageIT {
   @Tag("soak")
   void pinsPassLocks() throws Exception {
     assertThat(search(RangeSimulation.class, RangeAgent.class, "pins-pass-locks", "KILL"))
-        .contains("phantom or torn read");
+        .containsPattern("phantom or torn read|wrong version");
   }
 
   @Test

@@ -268,7 +268,7 @@ class KvServiceTest {
         ShardMap.fromProto(
             cluster.map.toProto().toBuilder()
                 .setVersion(cluster.map.version() + 1)
-                .setFeatureLevel(FeatureLevel.CURRENT - 1)
+                .setFeatureLevel(FeatureLevel.PREVIOUS)
                 .build()));
     WriteRequest across = write("a", "1").toBuilder().addMutations(put("z", "2")).build();
     WriteRequest.Builder ranged = write("a", "1").toBuilder();

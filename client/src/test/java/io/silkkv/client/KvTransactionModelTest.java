@@ -82,7 +82,9 @@ class KvTransactionModelTest {
     for (int round = 0; round < ROUNDS; round++) {
       List<Step> steps = steps(random);
       Model first = new Model(stored);
-      for (Step step : steps) { var unused = step.expected().apply(first); }
+      for (Step step : steps) {
+        var unused = step.expected().apply(first);
+      }
       List<String> unread =
           first.overwritten.stream().filter(each -> !first.read.contains(each)).sorted().toList();
       String key =

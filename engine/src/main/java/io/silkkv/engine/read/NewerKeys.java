@@ -1,5 +1,4 @@
 package io.silkkv.engine.read;
-import java.util.Objects;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
@@ -7,6 +6,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletion;
 import io.silkkv.engine.range.RangeUnion;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**

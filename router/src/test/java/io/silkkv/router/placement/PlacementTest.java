@@ -45,6 +45,10 @@ class PlacementTest {
         mostShards);
   }
 
+  private static ShardMap atLevel(ShardMap map, int level) {
+    return ShardMap.fromProto(map.toProto().toBuilder().setFeatureLevel(level).build());
+  }
+
   private static Duration minutes(int count) {
     return Duration.ofMinutes(count);
   }
@@ -126,13 +130,11 @@ class PlacementTest {
   @Test
   void nothingIsSplitBeforeAnUpgradeIsFinished() {
     SimulatedCluster cluster = founded(3, 1, 600 * MIB, 1);
-    cluster.map =
-        ShardMap.fromProto(
-            cluster.map.toProto().toBuilder().setFeatureLevel(FeatureLevel.CURRENT - 1).build());
+    cluster.map = atLevel(cluster.map, FeatureLevel.PREVIOUS);
     assertThat(withoutLeads(cluster.run(minutes(5)))).isEmpty();
     assertThat(notes(cluster)).contains("600 MiB and is not split", "finish the upgrade");
 
-    cluster.map = FeatureLevel.raised(cluster.map);
+    cluster.map = atLevel(cluster.map, FeatureLevel.CURRENT);
     cluster.run(minutes(1));
     assertThat(cluster.map.shards()).hasSize(2);
   }

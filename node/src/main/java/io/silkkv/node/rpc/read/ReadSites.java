@@ -248,7 +248,7 @@ public final class ReadSites {
     if (what.hasGet()) {
       loads.read(shard, what.getGet().getKey());
     } else if (what.hasBatchGet()) {
-      loads.read(shard, what.getBatchGet().getKeys(0));
+      loads.read(shard, what.getBatchGet().getKeysList());
     } else if (what.hasScan()) {
       loads.read(shard, what.getScan().getStart());
     } else if (what.getPin().getTake().getNeededCount() > 0) {

@@ -72,7 +72,6 @@ final class ChaosCommand implements Callable<Integer> {
   /** The load's shards grow and shrink across these limits all the time. */
   private static final List<String> EAGER_PLANNER =
       List.of(
-          "cluster.keep-together=none",
           "placement.split-bytes=256KiB",
           "placement.split-load=200",
           "placement.dead-after-millis=8s",

@@ -182,7 +182,8 @@ public final class DataPlane implements AutoCloseable {
     this.forwarder = new Forwarder(nodeId, locator, leaders, inFlight, channels, nanoTime);
     this.warmer = new CacheWarmer(new RecentReads(), maps, replicas, forwarder, nanoTime);
     TransactionCalls inner = new TransactionCalls(this::dispatch, channels.threads(), nanoTime);
-    this.transactions = new Transactions(nodeId, inner, locator::map, replicas, loop);
+    this.transactions =
+        new Transactions(nodeId, inner, locator::map, replicas, loop, window(options));
     this.lockQueue = new LockQueue(channels.threads(), nanoTime, transactions.report());
     LockWaits locks = new LockWaits(lockQueue, work, this::dispatch);
     ReadLocks readLocks = new ReadLocks(locks, transactions.ages(), work, forwarder);
@@ -218,8 +219,7 @@ public final class DataPlane implements AutoCloseable {
     WriteProposer step =
         new StepProposer(locator, forwarder, work, locks, loads.hotKeys(), transactions.budget());
     WritePath steps = new WritePath(replicas, forwarder, work, loads, step);
-    int window = Math.max(1, options.requests().queueRequests() / 2);
-    PinCalls pinCalls = new PinCalls(this::dispatch, locator::map, threads, loop, window);
+    PinCalls pinCalls = new PinCalls(this::dispatch, locator::map, threads, loop, window(options));
     ViewPath wide = new ViewPath(views, pinCalls, forwarder, work);
     return new RequestPath.Branches(
         new GetPath(limits, locator, reads, work, warmer.recent(), threads.loops()),
@@ -229,6 +229,11 @@ public final class DataPlane implements AutoCloseable {
         wide,
         new PinPath(reads, work, locks, views, holds, forwarder),
         holds);
+  }
+
+  /** How many calls to shards one call has under way. */
+  private static int window(RequestPathOptions options) {
+    return Math.max(1, options.requests().queueRequests() / 2);
   }
 
   private MapBootstrap bootstrap(

@@ -157,9 +157,10 @@ final class Transaction {
         });
   }
 
+  /** Asks all other parts but the decider, a {@link Transactions#window} of them at a time. */
   private CompletableFuture<Answer> askTogether(Attempt attempt, Votes votes) {
     Map<Integer, CompletableFuture<Answer>> asked = new TreeMap<>();
-    for (int part = 0; part < plan.parts().size(); part++) {
+    for (int part = 0; part < plan.parts().size() && asked.size() < node.window(); part++) {
       if (votes.needs(part) && part != plan.decider()) {
         CompletableFuture<Answer> vote = prepare(attempt, part, false);
         asked.put(part, vote);
@@ -176,7 +177,7 @@ final class Transaction {
         CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new)),
         all -> {
           asked.forEach((part, vote) -> votes.add(part, vote.join()));
-          return askDecider(attempt, votes);
+          return askTogether(attempt, votes);
         });
   }
 

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Transactions {
   private final ReplicaDirectory replicas;
   private final ControlLoop loop;
+  private final int window;
   private final Attempts attempts;
   private final SilentShards silent;
   private final Decisions decisions;
@@ -41,13 +42,17 @@ public final class Transactions {
 
   /**
    * @param calls for steps that no client waits for
+   * @param window how many prepares an attempt has under way. More than a queue holds would always
+   *     fail
    */
   public Transactions(
       String nodeId,
       Calls calls,
       Supplier<ShardMap> map,
       ReplicaDirectory replicas,
-      ControlLoop loop) {
+      ControlLoop loop,
+      int window) {
+    this.window = window;
     this.replicas = replicas;
     this.loop = loop;
     this.attempts = new Attempts(nodeId, loop.platform());
@@ -164,6 +169,10 @@ public final class Transactions {
 
   Decisions decisions() {
     return decisions;
+  }
+
+  int window() {
+    return window;
   }
 
   ControlLoop loop() {

@@ -126,6 +126,7 @@ public final class ClusterSimulation {
     healing = true;
     world.note("the faults end");
     faults.heal();
+    workload.endFaults();
     world.every(() -> Duration.ofSeconds(30), faults::heal);
     world.every(() -> Duration.ofSeconds(10), operator::tidyUp);
     await(invariants::unrest);

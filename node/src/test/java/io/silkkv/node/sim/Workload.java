@@ -14,6 +14,11 @@ public interface Workload {
       }
 
       @Override
+      public void endFaults() {
+        parts.forEach(Workload::endFaults);
+      }
+
+      @Override
       public void stop() {
         parts.forEach(Workload::stop);
       }
@@ -34,6 +39,9 @@ public interface Workload {
    * @param reshape asks for one more split or merge, unless the faults are over
    */
   default void start(Runnable reshape) {}
+
+  /** No further fault begins. The cluster must come to rest under the load that goes on. */
+  default void endFaults() {}
 
   /** The faults are over, and no further write begins. */
   default void stop() {}

@@ -30,6 +30,7 @@ public final class RangeSimulation implements Workload {
   private static final int MOST_MILLIS_TO_BURST = 2_000;
   private static final int MOST_MILLIS_TO_RESHAPE = 4_000;
   private static final Duration BURST = Duration.ofMillis(200);
+  private static final Duration AFTER_FAULTS = Duration.ofSeconds(3);
 
   private final SimulatedCluster cluster;
   private final World world;
@@ -39,6 +40,7 @@ public final class RangeSimulation implements Workload {
   private final boolean[] busy = new boolean[CALLERS];
   private long mapVersion;
   private long burstUntil;
+  private long quietFrom = Long.MAX_VALUE;
 
   private RangeSimulation(SimulatedCluster cluster, Slots slots) {
     this.cluster = cluster;
@@ -93,7 +95,7 @@ public final class RangeSimulation implements Workload {
       burst();
     }
     mapVersion = map.version();
-    if (!busy[caller] && world.now() < burstUntil) {
+    if (!busy[caller] && world.now() < Math.min(burstUntil, quietFrom)) {
       ranges.begin(caller).ifPresent(call -> carryOut(caller, call));
     }
   }
@@ -108,8 +110,15 @@ public final class RangeSimulation implements Workload {
         answer -> {});
   }
 
+  /** Under this load, the log of a group with many shards would not become short. */
+  @Override
+  public void endFaults() {
+    quietFrom = world.now() + AFTER_FAULTS.toNanos();
+  }
+
   @Override
   public void stop() {
+    quietFrom = Long.MAX_VALUE;
     applications.forEach(Application::calmDown);
     ranges.stop();
   }

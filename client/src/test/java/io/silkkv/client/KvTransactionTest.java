@@ -107,7 +107,6 @@ class KvTransactionTest {
 
   @Test
   void limitsAreNamed() {
-
     String[] many = IntStream.rangeClosed(0, 10_000).mapToObj(i -> "k" + i).toArray(String[]::new);
 
     assertThatThrownBy(() -> client.snapshotGet(keys(many))).hasMessageContaining("10000 keys");

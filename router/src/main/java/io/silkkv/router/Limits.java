@@ -228,9 +228,9 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
             Reason.BATCH_TOO_LARGE,
             field,
             field
-                + " names more keys than the "
+                + " names more than the "
                 + TRANSACTION_KEYS
-                + " that a transaction may read: split it");
+                + " keys that a transaction may read: split it");
   }
 
   private @Nullable ErrorDetail checkItems(WriteRequest request) {

@@ -24,6 +24,8 @@ final class Plans {
     /** An expiry excuses a conflict, so this one finds those without a cause. */
     ANYTHING_BUT_TTLS,
     ANYTHING,
+    /** Only this one has several slots that expire: a view does not keep the order of expiries. */
+    ANYTHING_BUT_VIEWS,
     /** Two transactions each write into the range that the other has found empty. */
     SKEW,
     /** A key moves back and forth, so a slot changes and looks as it did before. */
@@ -54,8 +56,8 @@ final class Plans {
     this.expiring =
         switch (theme) {
           case ANYTHING_BUT_TTLS, SKEW, TOKEN -> List.of();
-          case ANYTHING -> random.ints(EXPIRING_SLOTS, 0, slots.count()).boxed().toList();
-          case LEASE -> List.of(one);
+          case ANYTHING_BUT_VIEWS -> random.ints(EXPIRING_SLOTS, 0, slots.count()).boxed().toList();
+          case ANYTHING, LEASE -> List.of(one);
         };
   }
 
@@ -70,6 +72,7 @@ final class Plans {
   Plan next() {
     return switch (theme) {
       case ANYTHING_BUT_TTLS, ANYTHING -> anything();
+      case ANYTHING_BUT_VIEWS -> anythingButViews();
       case SKEW -> random.nextInt(3) == 0 ? deleteAll() : skew();
       case TOKEN -> random.nextBoolean() ? readBoth() : moveToken();
       case LEASE -> random.nextBoolean() ? readBoth() : useLease();
@@ -101,6 +104,12 @@ final class Plans {
     return random.nextInt(4) == 0
         ? new Plan(Way.WRITE, List.of(put(one)))
         : new Plan(Way.TRANSACT, List.of(Read.get(one), put(other)));
+  }
+
+  /** A transaction that only reads may run on a view. */
+  private Plan anythingButViews() {
+    Plan plan = anything();
+    return plan.writes() || plan.way() == Way.GET ? plan : anythingButViews();
   }
 
   private Plan anything() {

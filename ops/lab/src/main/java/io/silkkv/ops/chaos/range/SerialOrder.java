@@ -60,7 +60,7 @@ final class SerialOrder {
         .forEach(call -> details.add(call.toString()));
     String text =
         new SerialOrder(calls.stream().map(Call::withoutVersions).toList()).found
-            ? "wrong version: a batch has returned one that its key did not have"
+            ? "wrong version: a read and a batch disagree on that of a key"
             : "phantom or torn read: no serial order explains what was read";
     return Optional.of(new Finding(Ranges.NAME, text, details));
   }

@@ -30,10 +30,9 @@ final class KeySpaceModel {
     VERSIONS_COME_FROM_THE_COMMIT,
     LOOK_SEES_WRITES,
     LOOK_SEES_KEYS_THAT_CAME_AND_WENT,
-    LOOK_SEES_EXPIRY,
+    EXPIRY_RENEWS_THE_PINS,
     PIN_SEES_LOCKS,
-    LOOK_SEES_LOCKS,
-    LOCKS_OF_VIEWS_LAPSE
+    LOOK_SEES_LOCKS
   }
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -42,6 +41,9 @@ final class KeySpaceModel {
 
   /** What a page has shown of a slot; the row is null for an absent key. */
   private record Shown(Stored row, long sequence) {}
+
+  /** A slot in a view, and how often it had been written. */
+  private record Pin(Stored row, long writes) {}
 
   /** From {@code lapsesAt} on it blocks readers too. */
   private record Lock(Object holder, int slot, long lapsesAt) {}
@@ -54,7 +56,7 @@ final class KeySpaceModel {
   private final NavigableMap<Integer, Long> shards = new TreeMap<>(Map.of(0, 0L));
 
   private final Map<Integer, Stored> stored = new HashMap<>();
-  private final Map<Integer, Long> writtenAt = new HashMap<>();
+  private final Map<Integer, Long> writes = new HashMap<>();
   private final List<Lock> locks = new ArrayList<>();
 
   KeySpaceModel(World world, Slots slots, Set<Rule> rules) {
@@ -81,7 +83,7 @@ final class KeySpaceModel {
           done.run();
         };
     switch (call.plan.way()) {
-      case VIEW, SNAPSHOT_SCAN -> view(call, () -> end.accept(Map.of()));
+      case VIEW, SNAPSHOT_SCAN -> new Opening(call, () -> end.accept(Map.of())).run();
       case GET, WRITE, TRANSACT -> new Run(call, end).read(0);
     }
   }
@@ -192,7 +194,7 @@ final class KeySpaceModel {
         long version = shards.merge(shards.floorKey(slot), 1L, Long::sum);
         Stored row = draft.get(slot);
         stored.put(slot, row == null ? null : new Stored(row.value, version, row.expiresAt));
-        writtenAt.put(slot, version);
+        writes.merge(slot, 1L, Long::sum);
         if (rules.contains(Rule.VERSIONS_COME_FROM_THE_COMMIT)) {
           versions.put(slot, row == null ? 0 : version);
         }
@@ -200,61 +202,62 @@ final class KeySpaceModel {
     }
   }
 
-  private void view(Ranges.Open call, Runnable end) {
-    List<Integer> range = slotsOf(call.plan.reads());
-    Map<Integer, Shown> pinned = new HashMap<>();
-    Map<Integer, Stored> rows = new HashMap<>();
-    Runnable answer =
-        () -> {
-          Consumer<Sight> sights = call.run();
-          call.plan.reads().forEach(read -> sights.accept(Sight.of(table(rows).rows(read))));
-          end.run();
-        };
-    Runnable look =
-        () ->
-            visit(
-                shuffled(range),
-                slot -> true,
-                slot -> {
-                  if (isClean(slot, pinned.get(slot))) {
-                    rows.put(slot, pinned.get(slot).row);
-                  }
-                },
-                () -> pinUnlessClean(range, rows, answer));
-    visit(
-        shuffled(range),
-        slot -> !(isLocked(slot, false) && rules.contains(Rule.PIN_SEES_LOCKS)),
-        slot -> pinned.put(slot, new Shown(live(slot), sequence(slot))),
-        look);
-  }
+  /** One attempt to open a view. No write is held back, since that only saves attempts. */
+  private final class Opening {
+    private final Ranges.Open call;
+    private final Runnable end;
+    private final List<Integer> range;
+    private final Map<Integer, Pin> first = new HashMap<>();
+    private final Map<Integer, Stored> rows = new HashMap<>();
+    private boolean changed;
+    private boolean expired;
 
-  private boolean isClean(int slot, Shown pin) {
-    boolean written = writtenAt.getOrDefault(slot, 0L) > pin.sequence;
-    boolean cameAndWent = pin.row == null && live(slot) == null;
-    Rule forWrites = cameAndWent ? Rule.LOOK_SEES_KEYS_THAT_CAME_AND_WENT : Rule.LOOK_SEES_WRITES;
-    return !(written && rules.contains(forWrites))
-        && !(expiresAt(pin.row) <= world.now() && rules.contains(Rule.LOOK_SEES_EXPIRY))
-        && !(isLocked(slot, false) && rules.contains(Rule.LOOK_SEES_LOCKS));
-  }
-
-  private void pinUnlessClean(List<Integer> range, Map<Integer, Stored> rows, Runnable answer) {
-    if (rows.size() == range.size()) {
-      answer.run();
-      return;
+    Opening(Ranges.Open call, Runnable end) {
+      this.call = call;
+      this.end = end;
+      this.range = slotsOf(call.plan.reads());
     }
-    Object view = new Object();
-    boolean lapses = rules.contains(Rule.LOCKS_OF_VIEWS_LAPSE);
-    visit(
-        range,
-        slot -> !isLocked(slot, false),
-        slot -> {
-          rows.put(slot, live(slot));
-          locks.add(new Lock(view, slot, lapses ? expiresAt(live(slot)) : NEVER));
-        },
-        () -> {
-          locks.removeIf(lock -> lock.holder == view);
-          answer.run();
-        });
+
+    void run() {
+      pinAndLook(
+          () -> {
+            if (expired && rules.contains(Rule.EXPIRY_RENEWS_THE_PINS)) {
+              pinAndLook(this::answer);
+            } else {
+              answer();
+            }
+          });
+    }
+
+    private void pinAndLook(Runnable then) {
+      visit(
+          shuffled(range),
+          slot -> !(isLocked(slot, false) && rules.contains(Rule.PIN_SEES_LOCKS)),
+          slot -> {
+            first.putIfAbsent(slot, new Pin(live(slot), writes.getOrDefault(slot, 0L)));
+            rows.put(slot, live(slot));
+          },
+          () -> visit(shuffled(range), slot -> true, this::look, then));
+    }
+
+    private void look(int slot) {
+      Pin pin = first.get(slot);
+      boolean cameAndWent = pin.row == null && live(slot) == null;
+      Rule rule = cameAndWent ? Rule.LOOK_SEES_KEYS_THAT_CAME_AND_WENT : Rule.LOOK_SEES_WRITES;
+      changed |= writes.getOrDefault(slot, 0L) > pin.writes && rules.contains(rule);
+      changed |= isLocked(slot, false) && rules.contains(Rule.LOOK_SEES_LOCKS);
+      expired |= expiresAt(pin.row) <= world.now();
+    }
+
+    private void answer() {
+      if (changed) {
+        new Opening(call, end).run();
+        return;
+      }
+      Consumer<Sight> sights = call.run();
+      call.plan.reads().forEach(read -> sights.accept(Sight.of(table(rows).rows(read))));
+      end.run();
+    }
   }
 
   /**

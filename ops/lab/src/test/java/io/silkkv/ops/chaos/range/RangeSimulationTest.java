@@ -17,7 +17,7 @@ class RangeSimulationTest {
 
   @Test
   void rangeReadsViewsAndBatchesAreStrictlySerializableWhileShardsChange() {
-    assertNoFinding(2 * Rounds.of(4), Duration.ofMinutes(1), RangeSimulation::variant);
+    assertNoFinding(2 * Rounds.of(4), Duration.ofSeconds(40), RangeSimulation::variant);
   }
 
   @Test

@@ -28,11 +28,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimulationSabotageIT {
   private static final String MINUTES = "3";
 
+  /** A torn read shows as the second if the old value equals the new one. */
+  private static final String NO_SERIAL_ORDER = "phantom or torn read|wrong version";
+
   @TempDir private Path dir;
 
   @ParameterizedTest
   @Tag("soak")
-  @ValueSource(classes = {ClusterSimulation.class, ClientSimulation.class})
+  @ValueSource(classes = {ClusterSimulation.class, ClientSimulation.class, RangeSimulation.class})
   void oneSeedGivesOneTraceInEveryProcess(Class<?> simulation) throws Exception {
     String seed = Long.toString(Math.floorMod(Seeded.ofThisRun(), 1L << 40));
 
@@ -237,23 +240,25 @@ class SimulationSabotageIT {
                 SabotageAgent.class,
                 Bug.RANGE_CONDITIONS_IGNORED.name(),
                 "KILL"))
-        .contains("phantom or torn read");
+        .containsPattern(NO_SERIAL_ORDER);
   }
 
   @Test
   @Tag("soak")
   void rangeLocksIgnored() throws Exception {
     assertThat(search(RangeSimulation.class, RangeAgent.class, "range-locks-ignored", "KILL"))
-        .contains("phantom or torn read");
+        .containsPattern(NO_SERIAL_ORDER);
   }
 
   @Test
+  @Tag("soak")
   void pagesSeemOlder() throws Exception {
     assertThat(search(RangeSimulation.class, RangeAgent.class, "pages-seem-older", "KILL"))
         .contains("conflict without a change");
   }
 
   @Test
+  @Tag("soak")
   void versionsOffByOne() throws Exception {
     assertThat(search(RangeSimulation.class, RangeAgent.class, "versions-off-by-one", "KILL"))
         .contains("wrong version");
@@ -262,21 +267,21 @@ class SimulationSabotageIT {
   @Test
   void secondLookBlind() throws Exception {
     assertThat(search(RangeSimulation.class, RangeAgent.class, "second-look-blind", "KILL"))
-        .contains("phantom or torn read");
+        .containsPattern(NO_SERIAL_ORDER);
   }
 
   @Test
   @Tag("soak")
   void pinsPassLocks() throws Exception {
     assertThat(search(RangeSimulation.class, RangeAgent.class, "pins-pass-locks", "KILL"))
-        .containsPattern("phantom or torn read|wrong version");
+        .containsPattern(NO_SERIAL_ORDER);
   }
 
   @Test
   @Tag("soak")
   void viewsMissExpiry() throws Exception {
     assertThat(search(RangeSimulation.class, RangeAgent.class, "views-miss-expiry", "KILL"))
-        .contains("phantom or torn read");
+        .containsPattern(NO_SERIAL_ORDER);
   }
 
   @Test

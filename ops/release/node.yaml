@@ -24,9 +24,9 @@ cluster:
   # Shards of a new cluster.
   # shards: 1
 
-  # Splits avoid to part keys that are equal up to their second "/", such as user/17/profile and
-  # user/17/cart, so that transactions of them stay cheap. See docs/placement.md.
-  # keep-together: "2:/"
+  # With "2:/", splits avoid parting keys that are equal up to their second "/", such as user/17/profile
+  # and user/17/cart, so that their transactions stay cheap. See docs/placement.md.
+  # keep-together: unset
 
   # Copies of each shard, once there are nodes for them.
   # replicas: 3

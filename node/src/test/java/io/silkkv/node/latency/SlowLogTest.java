@@ -42,9 +42,11 @@ class SlowLogTest {
     put.getPutBuilder()
         .setKey(ByteString.copyFromUtf8("k"))
         .setValue(ByteString.copyFromUtf8("secret"));
+    Mutation.Builder delete = Mutation.newBuilder();
+    delete.getDeleteBuilder().setKey(ByteString.copyFromUtf8("l"));
     StreamCall call =
         StreamCall.newBuilder()
-            .setWrite(WriteRequest.newBuilder().addMutations(put).addMutations(put))
+            .setWrite(WriteRequest.newBuilder().addMutations(put).addMutations(delete))
             .build();
     Timeline timeline = new Timeline(0);
     timeline.logged(new EntryTimes(1_900, 5_003_800, 6_005_700, 6_005_800));

@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.silkkv.engine.NativeLibraries;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.admin.FailedCalls;
@@ -63,6 +64,8 @@ public final class IngestClient implements IngestCalls {
    * @throws OpsException when the cluster cannot ingest, or the caller may not
    */
   public IngestClient(AdminClient admin) {
+    // Before the cluster is changed for tables that could not be built.
+    NativeLibraries.load();
     this.admin = admin;
     this.known = admin.map();
     this.limits = askForLimits();

@@ -1,7 +1,6 @@
 package io.silkkv.ops.ingest;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.engine.NativeLibraries;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.OpsException;
@@ -88,7 +87,6 @@ public final class Ingester implements AutoCloseable {
   private final AtomicReference<Totals> done = new AtomicReference<>(Totals.NONE);
   private final Options options;
   private final IngestClient client;
-
   private final Scratch scratch;
   private final TableCutter cutter;
   private int underWay;
@@ -103,7 +101,6 @@ public final class Ingester implements AutoCloseable {
 
   /** One of several for a cluster. */
   public Ingester(IngestClient client, Options options) {
-    NativeLibraries.load();
     this.options = options;
     this.client = client;
     this.scratch = Scratch.inUsersDirectory(options.scratch());

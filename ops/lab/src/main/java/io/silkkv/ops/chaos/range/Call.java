@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.range;
 
 import io.silkkv.ops.chaos.txn.Outcome;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -38,7 +39,8 @@ record Call(
 
   @Override
   public String toString() {
-    return "called %s, returned %s, %s: %s".formatted(called, returned, outcome, plan)
+    return String.format(
+            Locale.ROOT, "called %s, returned %s, %s: %s", called, returned, outcome, plan)
         + (sights().isEmpty() ? "" : " saw " + sights())
         + (versions.isEmpty() ? "" : " gave the versions " + versions);
   }

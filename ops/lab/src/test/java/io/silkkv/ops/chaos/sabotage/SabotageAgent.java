@@ -80,11 +80,8 @@ public final class SabotageAgent {
       }
       case NEEDED_LOG_PURGED -> {
         change(instrumentation, STORES + "ReplicaStore", named("hasFlushed"), NeedsNoLog.class);
-        change(
-            instrumentation,
-            "io.silkkv.raftsm.group.Snapshots",
-            named("overdue"),
-            NeverOverdue.class);
+        String snapshots = "io.silkkv.raftsm.group.Snapshots";
+        change(instrumentation, snapshots, named("overdue"), NeverOverdue.class);
       }
       case FLUSHED_AHEAD -> {
         change(
@@ -96,11 +93,8 @@ public final class SabotageAgent {
             instrumentation, "io.silkkv.engine.flush.FlushJob", named("run"), LatePosition.class);
       }
       case CUT_WITHOUT_HOLD -> {
-        change(
-            instrumentation,
-            "io.silkkv.raftsm.propose.HoldingSink",
-            named("append"),
-            NotHeld.class);
+        String sink = "io.silkkv.raftsm.propose.HoldingSink";
+        change(instrumentation, sink, named("append"), NotHeld.class);
         change(instrumentation, "io.silkkv.node.backup.Cut", named("pin"), LatePin.class);
       }
       case LIFETIMES_HALVED ->

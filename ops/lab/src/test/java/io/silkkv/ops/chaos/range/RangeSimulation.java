@@ -30,7 +30,7 @@ public final class RangeSimulation implements Workload {
   private static final int MOST_MILLIS_TO_BURST = 2_000;
   private static final int MOST_MILLIS_TO_RESHAPE = 4_000;
   private static final Duration BURST = Duration.ofMillis(200);
-  private static final Duration AFTER_FAULTS = Duration.ofSeconds(3);
+  private static final int ODDS_WHILE_HEALING = 10;
 
   private final SimulatedCluster cluster;
   private final World world;
@@ -40,7 +40,7 @@ public final class RangeSimulation implements Workload {
   private final boolean[] busy = new boolean[CALLERS];
   private long mapVersion;
   private long burstUntil;
-  private long quietFrom = Long.MAX_VALUE;
+  private boolean healing;
 
   private RangeSimulation(SimulatedCluster cluster, Slots slots) {
     this.cluster = cluster;
@@ -85,7 +85,9 @@ public final class RangeSimulation implements Workload {
   }
 
   private void burst() {
-    burstUntil = world.now() + BURST.toNanos();
+    if (!healing || world.random().nextInt(ODDS_WHILE_HEALING) == 0) {
+      burstUntil = world.now() + BURST.toNanos();
+    }
   }
 
   private void call(int caller) {
@@ -95,7 +97,7 @@ public final class RangeSimulation implements Workload {
       burst();
     }
     mapVersion = map.version();
-    if (!busy[caller] && world.now() < Math.min(burstUntil, quietFrom)) {
+    if (!busy[caller] && world.now() < burstUntil) {
       ranges.begin(caller).ifPresent(call -> carryOut(caller, call));
     }
   }
@@ -110,15 +112,18 @@ public final class RangeSimulation implements Workload {
         answer -> {});
   }
 
-  /** Under this load, the log of a group with many shards would not become short. */
+  /**
+   * Bursts become rare, so that logs can become short. They must not end: after a backlog, only
+   * further writes make a group flush the last stretch of its log.
+   */
   @Override
   public void endFaults() {
-    quietFrom = world.now() + AFTER_FAULTS.toNanos();
+    healing = true;
   }
 
   @Override
   public void stop() {
-    quietFrom = Long.MAX_VALUE;
+    healing = false;
     applications.forEach(Application::calmDown);
     ranges.stop();
   }

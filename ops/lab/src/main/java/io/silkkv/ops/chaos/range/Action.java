@@ -13,7 +13,7 @@ sealed interface Action {
   /**
    * @param limit 0 for none
    */
-  record Read(Kind kind, int from, int to, boolean reversed, int limit) implements Action {
+  record Read(Read.Kind kind, int from, int to, boolean reversed, int limit) implements Action {
     enum Kind {
       GET,
       SCAN,
@@ -21,7 +21,7 @@ sealed interface Action {
     }
 
     static Read get(int slot) {
-      return new Read(Kind.GET, slot, slot + 1, false, 0);
+      return new Read(Read.Kind.GET, slot, slot + 1, false, 0);
     }
 
     /** The part that it has read: a scan that stops at its limit ends with its last row. */
@@ -36,7 +36,7 @@ sealed interface Action {
     @Override
     public String toString() {
       String how = (reversed ? " reversed" : "") + (limit > 0 ? " limit " + limit : "");
-      return kind + " " + from + (kind == Kind.GET ? "" : ".." + (to - 1)) + how;
+      return kind + " " + from + (kind == Read.Kind.GET ? "" : ".." + (to - 1)) + how;
     }
   }
 
@@ -44,7 +44,7 @@ sealed interface Action {
    * @param value of a put, which no other put has
    * @param ttlMillis of a put or touch; 0 for none
    */
-  record Change(Kind kind, int from, int to, long value, int ttlMillis) implements Action {
+  record Change(Change.Kind kind, int from, int to, long value, int ttlMillis) implements Action {
     enum Kind {
       PUT,
       DELETE,
@@ -54,17 +54,18 @@ sealed interface Action {
       TOUCH
     }
 
-    static Change of(Kind kind, int slot, long value, int ttlMillis) {
+    static Change of(Change.Kind kind, int slot, long value, int ttlMillis) {
       return new Change(kind, slot, slot + 1, value, ttlMillis);
     }
 
     static Change deleteRange(int from, int to) {
-      return new Change(Kind.DELETE_RANGE, from, to, 0, 0);
+      return new Change(Change.Kind.DELETE_RANGE, from, to, 0, 0);
     }
 
     @Override
     public String toString() {
-      String what = kind == Kind.DELETE_RANGE ? ".." + (to - 1) : value > 0 ? "=" + value : "";
+      String what =
+          kind == Change.Kind.DELETE_RANGE ? ".." + (to - 1) : value > 0 ? "=" + value : "";
       return kind + " " + from + what + (ttlMillis > 0 ? " for " + ttlMillis + " ms" : "");
     }
   }

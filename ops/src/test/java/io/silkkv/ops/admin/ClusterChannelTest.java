@@ -2,6 +2,7 @@ package io.silkkv.ops.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.CallOptions;
@@ -102,12 +103,15 @@ class ClusterChannelTest {
 
     behindAddress = map(otherId, 20);
     routes.open(address()).enterIdle();
+    // gRPC drops the connection later if another thread is at work in the channel.
+    Awaitility.await().forever().until(() -> catchThrowable(() -> call(FLUSH)) != null);
+    served.clear();
     METHODS.forEach(this::assertRefused);
-    assertThat(served).isEqualTo(METHODS);
+    assertThat(served).isEmpty();
 
     behindAddress = OWN;
     call(FLUSH);
-    assertThat(served).hasSize(METHODS.size() + 1);
+    assertThat(served).containsExactly(FLUSH);
   }
 
   @ParameterizedTest

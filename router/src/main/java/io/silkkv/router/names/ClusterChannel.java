@@ -7,6 +7,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientTransportFilter;
 import io.grpc.CompositeCallCredentials;
+import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
@@ -121,6 +122,7 @@ public final class ClusterChannel extends ManagedChannel {
   /** Judges a node's answer to the question. */
   private final class Answer implements StreamObserver<GetShardMapResponse> {
     private final CompletableFuture<Void> checked;
+    private boolean answered;
 
     Answer(CompletableFuture<Void> checked) {
       this.checked = checked;
@@ -128,12 +130,17 @@ public final class ClusterChannel extends ManagedChannel {
 
     @Override
     public void onNext(GetShardMapResponse answer) {
+      answered = true;
       String mismatch = pin.admit(ClusterIdentity.of(answer));
       if (mismatch == null) {
         checked.complete(null);
       } else {
+        // The calls fail only once the connection is gone, or a retry could get it again. gRPC
+        // drops it later if another thread is at work in the channel.
+        channel.notifyWhenStateChanged(
+            ConnectivityState.READY,
+            () -> checked.completeExceptionally(Addressee.wrongCluster(mismatch)));
         channel.enterIdle();
-        checked.completeExceptionally(Addressee.wrongCluster(mismatch));
       }
     }
 
@@ -144,7 +151,7 @@ public final class ClusterChannel extends ManagedChannel {
 
     @Override
     public void onCompleted() {
-      if (!checked.isDone()) {
+      if (!answered) {
         onError(Status.UNAVAILABLE.withDescription("the node names no cluster").asException());
       }
     }

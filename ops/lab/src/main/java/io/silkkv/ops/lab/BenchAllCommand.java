@@ -37,7 +37,7 @@ final class BenchAllCommand implements Callable<Integer> {
       split = ",",
       description =
           "Measure only these, and keep the figures of the others: slice, slice-peers,"
-              + " small-slice, eventful, faults, peaks, orders, throughput,"
+              + " overload, overload-peers, small-slice, eventful, faults, peaks, orders, throughput,"
               + " capacity, engine, transactions, bulk, speed.")
   private List<String> only = List.of();
 

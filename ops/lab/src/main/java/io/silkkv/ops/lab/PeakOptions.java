@@ -52,6 +52,10 @@ final class PeakOptions {
           Map.entry("--valley-seconds", 30),
           Map.entry("--max-rounds", 45));
 
+  /** The rate puts 2.9 MB/s. */
+  private static final Map<String, ?> OVERLOAD =
+      Map.of("--rate", 178.0, "--peak-seconds", 60, "--valley-seconds", 0, "--max-rounds", 20);
+
   /** How often Kubernetes compacts the history of its etcd. */
   private static final int SLICE_UPKEEP_SECONDS = 300;
 
@@ -73,6 +77,8 @@ final class PeakOptions {
               + " Systems run one after another. Needs root. Changes the defaults to --rate 500,"
               + " --value 16384 and --warm-up-seconds 60. Or slice: the highest steady rate and the highest"
               + " burst of a slice of a real node under --profile cloud; small-slice has a twelfth of its data."
+              + " Or overload: that slice at 0.5, 1, 2 and 1.5 times --rate, for --max-rounds"
+              + " minutes at the highest and --rounds minutes at the others."
               + " Or eventful, which needs no root: a steady"
               + " load meets --events in turn, with the defaults --rate 500 and --keys 100000.")
   private @Nullable String workload;
@@ -211,13 +217,27 @@ final class PeakOptions {
   }
 
   private boolean isSlice() {
-    return "slice".equals(workload) || "small-slice".equals(workload);
+    return "slice".equals(workload) || "small-slice".equals(workload) || isOverload();
+  }
+
+  private boolean isOverload() {
+    return Peaks.OVERLOAD.equals(workload);
   }
 
   /** A slice is a set of defaults, so that each of its figures can be changed. */
   void setSliceDefaults(TypedOptions typed) {
     if ("small-slice".equals(workload)) {
       typed.setDefaults(Map.of("--prefill", "64MB", "--shards", List.of(1)));
+    }
+    if (isOverload()) {
+      typed.refuse(
+          " does not go with --workload overload",
+          "--climb",
+          "--valley-seconds",
+          "--valley-rate",
+          "--tail-limit",
+          "--fault");
+      typed.setDefaults(OVERLOAD);
     }
     if (isSlice()) {
       typed.setDefaults(SLICE);
@@ -233,11 +253,11 @@ final class PeakOptions {
       throw Flags.bad(
           "--workload is '"
               + workload
-              + "': choose from burst, long-peak, slice, small-slice and eventful");
+              + "': choose from burst, long-peak, slice, small-slice, overload and eventful");
     }
     Peaks peaks =
         new Peaks(
-            burst ? Peaks.BURST : "long-peak",
+            isOverload() ? Peaks.OVERLOAD : burst ? Peaks.BURST : "long-peak",
             rate,
             Objects.requireNonNullElse(peakSeconds, burst ? 50 : 60),
             Objects.requireNonNullElse(valleyRate, Math.max(1, rate / PEAK_TO_VALLEY)),
@@ -253,7 +273,11 @@ final class PeakOptions {
     }
     Flags.within("--max-rounds", peaks.mostRounds(), times.rounds(), ClusterOptions.MOST_ROUNDS);
     Flags.within("--peak-seconds", peaks.peakSeconds(), 1, MOST_SECONDS);
-    Flags.within("--valley-seconds", peaks.valleySeconds(), isSlice() ? 1 : 0, MOST_SECONDS);
+    Flags.within(
+        "--valley-seconds",
+        peaks.valleySeconds(),
+        isSlice() && !isOverload() ? 1 : 0,
+        MOST_SECONDS);
     Flags.within("--valley-rate", peaks.valleyRate(), 1, rate);
     return peaks;
   }

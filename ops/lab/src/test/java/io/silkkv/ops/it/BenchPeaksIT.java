@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.Tool;
+import io.silkkv.ops.bench.report.Loads;
 import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.RunReport;
@@ -70,6 +71,22 @@ class BenchPeaksIT {
         .contains("silkkv_engine_debt_bytes");
     assertThat(Files.readString(Path.of("/proc/mounts"))).doesNotContain(dir.toString());
     assertThat(Path.of("/sys/fs/cgroup/blkio/silkkv-bench-" + process.pid() + "-0")).doesNotExist();
+  }
+
+  @Test
+  void anOverloadReportsFourRatesWithTheNodesOwnP99() throws Exception {
+    String arguments =
+        "bench cluster --workload overload --prefill 8MB --peak-seconds 2 --rounds 1 --max-rounds 2 --warm-up-seconds 2 --rate 20";
+    ProcessBuilder bench = TestCluster.launcher().command(List.of(arguments.split(" ")));
+    bench.command().add("--json=" + dir.resolve("a.json"));
+
+    assertThat(Programs.output(bench)).contains("Goodput against the offered rate");
+
+    assertThat(Loads.of(ReportJson.read(dir.resolve("a.json"))).rows())
+        .filteredOn(row -> row.op().equals("put"))
+        .allMatch(row -> row.figure(Metric.ADMITTED_US).isKnown())
+        .extracting(row -> row.workload().replaceFirst("/.*", ""))
+        .containsExactlyInAnyOrder("overload-10", "overload-20", "overload-40", "overload-30");
   }
 
   @Test

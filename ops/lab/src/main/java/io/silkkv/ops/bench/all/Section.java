@@ -5,6 +5,7 @@ import io.silkkv.ops.bench.capacity.Goodput;
 import io.silkkv.ops.bench.engine.SpeedReport;
 import io.silkkv.ops.bench.engine.SpeedStep;
 import io.silkkv.ops.bench.eventful.EventfulResult;
+import io.silkkv.ops.bench.peaks.OverloadCurve;
 import io.silkkv.ops.bench.peaks.PeakTable;
 import io.silkkv.ops.bench.peaks.SliceRates;
 import io.silkkv.ops.bench.report.Loads;
@@ -22,6 +23,11 @@ public enum Section {
   SLICE(90, "cluster --workload slice --systems silkkv,silkkv-none", SliceRates::document),
   SLICE_PEERS(
       75, "cluster --workload slice --systems rheakv,etcd --device-size 4GB", SliceRates::tables),
+  OVERLOAD(70, "cluster --workload overload --systems silkkv,silkkv-none", "overload.svg"),
+  OVERLOAD_PEERS(
+      70,
+      "cluster --workload overload --systems rheakv,etcd --device-size 5GB",
+      "overload-peers.svg"),
   SMALL_SLICE(40, "cluster --workload small-slice --systems silkkv,etcd", SliceRates::tables),
   EVENTFUL(
       22,
@@ -122,6 +128,15 @@ public enum Section {
         file -> shown.apply(rates(file)));
   }
 
+  /** A section that overloads a slice, with the file of its plot. */
+  Section(int minutes, String command, String plot) {
+    this(
+        minutes,
+        command,
+        "--prefill 8MB --peak-seconds 2 --rounds 1 --max-rounds 1 --warm-up-seconds 2",
+        file -> OverloadCurve.of(ReportJson.read(file), plot));
+  }
+
   /** Its name on the command line, in the pages' markers and among the results. */
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -137,7 +152,7 @@ public enum Section {
   }
 
   boolean needsCloudVolumes() {
-    return command.contains("slice");
+    return command.contains("slice") || command.contains("--workload overload");
   }
 
   /** What follows {@code silkkv bench}. */

@@ -34,7 +34,8 @@ import java.util.Locale;
  * @param hardware its disks have no size, if that is to follow from the load
  * @param fault none, or one that {@link Fault#isReturn}
  * @param bothOrders whether the systems run once more, the last one first
- * @param slice whether the data is aged, and {@link Climb#throughSlice} is the search
+ * @param slice whether the data is aged, and the search is {@link Climb#throughSlice} or a {@link
+ *     Sweep}
  */
 public record PeakPlan(
     List<String> systems,
@@ -95,7 +96,14 @@ public record PeakPlan(
           return cluster;
         };
     return Scenario.of(List.of(name), environment, warmUp(name, pass))
-        .then(runner -> new PeakRounds(this, pass, runner, runner.system(name)).search());
+        .then(
+            runner -> {
+              if (peaks.isOverload()) {
+                Sweep.run(this, pass, runner, runner.system(name));
+              } else {
+                new PeakRounds(this, pass, runner, runner.system(name)).search();
+              }
+            });
   }
 
   ClusterEnvironment environment(String system) {
@@ -189,7 +197,11 @@ public record PeakPlan(
                     peaks.rounds(),
                     peaks.text()));
     LoadReport.of(document, report, Loads::isMeasured);
-    if (peaks.climb() > 1) {
+    if (peaks.isOverload()) {
+      document
+          .heading("Goodput against the offered rate")
+          .append(OverloadCurve.of(report, "overload.svg"));
+    } else if (peaks.climb() > 1) {
       document
           .heading("The highest rates")
           .append(slice ? SliceRates.of(report).document() : Curve.of(report, "").document());

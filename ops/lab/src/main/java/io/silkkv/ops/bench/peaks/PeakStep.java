@@ -86,13 +86,13 @@ record PeakStep(PeakPlan plan, Peaks peaks, Stretch stretch, String suffix, int 
   }
 
   /**
-   * A slice's loads are long, so a round ends once it has broken the limit, and any load once a
-   * call has failed.
+   * The loads of a slice's searches are long, so a round ends once it has broken the limit, and any
+   * load once a call has failed.
    */
   private Drive drive() {
     Drive drive = stretch.drive(peaks.rate(), peaks.valleyRate());
     long limit = Loads.isMeasured(suffix) ? peaks.limitMillis() : Retries.DEADLINE.toMillis();
-    return plan.slice() ? drive.untilP99Exceeds((double) limit) : drive;
+    return plan.slice() && !peaks.isOverload() ? drive.untilP99Exceeds((double) limit) : drive;
   }
 
   /** Of the fullest device, logs included. Each node has one to itself. */

@@ -38,6 +38,9 @@ public record Peaks(
   /** The name of a slice's load without valleys. */
   static final String STEADY = "steady";
 
+  /** The name of the loads of a {@link Sweep}. */
+  public static final String OVERLOAD = "overload";
+
   private static final int START_SECONDS = 30;
 
   /** The next step of a climb. */
@@ -53,6 +56,25 @@ public record Peaks(
   /** Rounds of the same length that are all peak. */
   Peaks steady() {
     return at(STEADY, rate, valleyRate, 0);
+  }
+
+  /** So many rounds as one, at a multiple of the rate. */
+  Peaks lasting(double times, int length) {
+    return new Peaks(
+        name,
+        Math.ceil(rate * times),
+        length * peakSeconds,
+        valleyRate,
+        0,
+        warmUpSeconds,
+        1,
+        1,
+        1,
+        limitMillis);
+  }
+
+  boolean isOverload() {
+    return name.equals(OVERLOAD);
   }
 
   private Peaks at(String called, double peak, double valley, int inValley) {

@@ -22,6 +22,8 @@ public enum Metric {
   P999_US("p999_us", "p99.9", Unit.MICROS, Better.LESS, Scope.OPERATION),
   P9999_US("p9999_us", "p99.99", Unit.MICROS, Better.LESS, Scope.OPERATION),
   MAX_US("max_us", "max", Unit.MICROS, Better.LESS, Scope.OPERATION),
+  /** A bound on the p99 of the attempts to write that SilkKV's nodes admitted, by their count. */
+  ADMITTED_US("admitted_us", "admitted p99", Unit.MICROS, Better.LESS, Scope.RUN),
   /** Seconds whose p99 is over ten times the median second's; see {@link BadSeconds}. */
   BAD_SECONDS("bad_seconds", "bad s", Unit.COUNT, Better.LESS, Scope.OPERATION),
   /** Those of them in which a processor of the machine stood still; see {@link BadSeconds}. */

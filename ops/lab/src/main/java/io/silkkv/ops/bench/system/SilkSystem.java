@@ -183,6 +183,15 @@ public final class SilkSystem implements ClusterSystem {
     return sum;
   }
 
+  /** Of all nodes that answer, since their start. */
+  public CallTimes writeTimes() throws InterruptedException {
+    StringBuilder metrics = new StringBuilder();
+    for (String id : nodeIds) {
+      metrics.append(io.all(httpAddress(id)));
+    }
+    return CallTimes.ofWrites(metrics.toString());
+  }
+
   public LocalCluster cluster() {
     return cluster;
   }

@@ -148,7 +148,7 @@ public final class SilkSystem implements ClusterSystem {
         String wanted = nodeIds.get(groups.size() % MEMBERS);
         @Nullable String leader = map.leaders().get(shard.shardId());
         if (groups.add(shard.groupId()) && leader != null && !leader.equals(wanted)) {
-          admin.transferLeadership(map.shards().node(leader).address(), shard.shardId(), wanted);
+          admin.moveLeader(shard.shardId(), wanted);
         }
       }
     }

@@ -262,17 +262,22 @@ public final class Snapshots {
     }
   }
 
-  /** The stores that hold back the oldest roster which should be flushed by now. */
+  /**
+   * The stores that hold back the oldest roster which should be flushed by now: the one before it
+   * would keep too long a log. Its own age says little, because marks may lie far apart.
+   */
   private synchronized List<ReplicaStore> due() {
     long entries = limitEntries.getAsLong();
+    Mark before = durable;
     for (Mark mark : marks) {
-      if (bytes - mark.bytes() >= limitBytes - limitBytes / MARKS_PER_LIMIT
-          || applied - mark.roster().index() >= entries - entries / 4) {
+      if (bytes - before.bytes() >= limitBytes
+          || applied - before.roster().index() >= entries - entries / 4) {
         List<ReplicaStore> found = unflushed(mark.roster());
         if (!found.isEmpty()) {
           return found;
         }
       }
+      before = mark;
     }
     return change != null && nanoTime.getAsLong() - change.nanos() >= SETTLE_NANOS
         ? unflushed(change.roster())

@@ -63,6 +63,17 @@ class SnapshotsTest {
   }
 
   @Test
+  void aLogThatGotLongInOneStepIsFlushedWithoutFurtherWrites() throws IOException {
+    GroupState group = node.group(2);
+    history.put(1);
+    group.snapshots().applied(group.roster(), 5 * SimulatedNode.LOG_LIMIT);
+
+    assertThat(group.snapshots().overdue()).extracting(ReplicaStore::shardId).containsExactly(2L);
+    assertThat(snapshotAfterFlushOf(2)).isEqualTo(group.roster().index());
+    assertThat(group.snapshots().unflushedBytes()).isZero();
+  }
+
+  @Test
   void aLogOfManySmallEntriesIsLongToo() throws IOException {
     node.entryLimit = 8;
     history.put(1, 1, 1);

@@ -1,17 +1,14 @@
 package io.silkkv.raftsm.apply;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import static io.silkkv.raftsm.apply.SessionOutcomes.RESULT_BYTES;
+
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.CommandResult.Counted;
 import io.silkkv.raftsm.command.CommandResult.SessionExpired;
 import io.silkkv.raftsm.command.CommandResult.TooManyClients;
-import io.silkkv.raftsm.command.CommandResult.Unsettled;
-import io.silkkv.raftsm.command.CommandResult.Written;
 import io.silkkv.raftsm.command.EntryFormatException;
-import io.silkkv.raftsm.command.ResultCodec;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.Versions;
@@ -21,8 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,9 +47,7 @@ import org.jspecify.annotations.Nullable;
  *            count:varint  session*                        (longest idle first)
  *          | version:u8 (3)  the same fields  settled:tombstones  unsettled:tombstones
  *                                                          (only with {@link SessionTombstones})
- * session  = client-id:16 bytes  idle-millis:varint  floor:varint  count:varint  result*
- * result   = sequence-step:varint  (from floor, then from the sequence before)
- *            outcome               ({@link ResultCodec})
+ * session  = client-id:16 bytes  idle-millis:varint  outcomes    ({@link SessionOutcomes})
  * </pre>
  *
  * <p>Not thread-safe: guarded by the mutex of {@link ReplicaStore}.
@@ -69,10 +64,9 @@ public final class SessionTable {
   /** A client that was idle for less keeps its place although others want one. */
   static final long PLACE_KEPT_MILLIS = 300_000;
 
-  /** What a client and an outcome take in memory, about. */
+  /** What a client and a tombstone take in memory, about. */
   static final long SESSION_BYTES = 176;
 
-  static final long RESULT_BYTES = 80;
   static final long TOMBSTONE_BYTES = 104;
 
   /** New clients are turned away from this many unsettled tombstones per place on. */
@@ -84,7 +78,6 @@ public final class SessionTable {
   private static final SessionExpired EXPIRED = new SessionExpired();
   private static final TooManyClients TOO_MANY = new TooManyClients();
   private static final int SMALLEST_SESSION_BYTES = 19;
-  private static final int SMALLEST_RESULT_BYTES = 3;
 
   private final SessionOptions options;
   private final long idleLimitMillis;
@@ -97,64 +90,20 @@ public final class SessionTable {
   // The last entry's term and leader time.
   private long clockTerm;
   private long clockMillis;
+  // The weight of all outcomes.
   private int resultCount;
+  private final IntConsumer weighed = change -> resultCount += change;
   // Bound of memory, said by the last entry.
   private long limitBytes = Long.MAX_VALUE;
 
   /** What is known of one client. */
   private static final class Session {
-    private final TreeMap<Long, CommandResult> results = new TreeMap<>();
+    private final SessionOutcomes outcomes;
     private long lastUsedMillis;
-    // Outcomes of sequences below are forgotten.
-    private long floor;
 
-    // The weight of the versions in its results.
-    private int versionWeight;
-
-    /** By which the one is chosen that loses outcomes. */
-    int load() {
-      return results.size() + versionWeight;
+    Session(IntConsumer weighed) {
+      this.outcomes = new SessionOutcomes(weighed);
     }
-
-    int weight() {
-      return results.values().stream().mapToInt(SessionTable::weight).sum();
-    }
-  }
-
-  /** As how many outcomes one counts: three values of counters take the memory of another. */
-  private static int weight(CommandResult result) {
-    List<Long> values = List.of();
-    if (result instanceof Counted counted) {
-      values = counted.values();
-    } else if (result instanceof Written written) {
-      values = written.counters();
-    } else if (result instanceof Unsettled unsettled) {
-      values = unsettled.counters();
-    }
-    return 1 + values.size() / 3 + versionWeight(result);
-  }
-
-  private static int versionWeight(CommandResult result) {
-    return result instanceof Written written
-        ? 1 + (int) (written.versions().bytes() / RESULT_BYTES)
-        : 0;
-  }
-
-  /** Sets an outcome, and returns the one that it replaces. */
-  @CanIgnoreReturnValue
-  private @Nullable CommandResult put(Session session, long sequence, CommandResult result) {
-    CommandResult old = session.results.put(sequence, result);
-    resultCount += weight(result) - (old == null ? 0 : weight(old));
-    session.versionWeight += versionWeight(result) - (old == null ? 0 : versionWeight(old));
-    return old;
-  }
-
-  /** Whether one outcome can be what a settle has made of the other. */
-  private static boolean settles(CommandResult later, CommandResult earlier) {
-    return later instanceof Written written
-        && earlier instanceof Unsettled unsettled
-        && written.version() == 0
-        && written.counters().equals(unsettled.counters());
   }
 
   /** The clock of the log. */
@@ -195,25 +144,10 @@ public final class SessionTable {
   }
 
   private void absorb(UUID clientId, Session other, long shiftMillis) {
-    Session session = sessions.computeIfAbsent(clientId, id -> new Session());
+    Session session = sessions.computeIfAbsent(clientId, id -> new Session(weighed));
     session.lastUsedMillis = Math.max(session.lastUsedMillis, other.lastUsedMillis + shiftMillis);
-    raiseFloor(session, other.floor);
-    other
-        .results
-        .tailMap(session.floor)
-        .forEach(
-            (sequence, result) -> {
-              CommandResult known = session.results.get(sequence);
-              if (known == null || settles(result, known)) {
-                put(session, sequence, result);
-              } else if (!known.equals(result) && !settles(known, result)) {
-                // One number for two writes: a retry must not get the outcome of the other.
-                raiseFloor(session, sequence + 1);
-              }
-            });
-    while (session.results.size() > options.maxResultsPerSession()) {
-      raiseFloor(session, session.results.firstKey() + 1);
-    }
+    session.outcomes.absorb(other.outcomes);
+    session.outcomes.keep(options.maxResultsPerSession());
   }
 
   private void restoreOrderAndBounds() {
@@ -227,7 +161,7 @@ public final class SessionTable {
       made = makePlace();
     }
     while (resultCount > options.maxResults()) {
-      forgetHalf(largest());
+      largest().forgetHalf();
     }
     trimTombstones(sessions.size());
   }
@@ -247,7 +181,7 @@ public final class SessionTable {
       if (logMillis - session.lastUsedMillis < idleLimitMillis) {
         return;
       }
-      resultCount -= session.weight();
+      session.outcomes.discard();
       eldestFirst.remove();
     }
   }
@@ -309,11 +243,11 @@ public final class SessionTable {
     // Somewhat more than needed, so that the search is not made for every command.
     long target = room / RESULT_BYTES / 8 * 7;
     while (resultCount > target) {
-      Session largest = largest();
+      SessionOutcomes largest = largest();
       if (largest.load() < FEW_RESULTS) {
         forgetLongestIdle(target);
       } else {
-        forgetHalf(largest);
+        largest.forgetHalf();
       }
     }
   }
@@ -323,9 +257,7 @@ public final class SessionTable {
       if (resultCount <= target) {
         return;
       }
-      if (!session.results.isEmpty()) {
-        raiseFloor(session, session.results.lastKey() + 1);
-      }
+      session.outcomes.keep(0);
     }
   }
 
@@ -351,26 +283,22 @@ public final class SessionTable {
       if (!admit()) {
         return TOO_MANY;
       }
-      session = new Session();
+      session = new Session(weighed);
       sessions.put(stamp.clientId(), session);
     }
     session.lastUsedMillis = logMillis;
-    raiseFloor(session, stamp.acknowledgedBelow());
-    if (stamp.sequence() < session.floor) {
-      return EXPIRED;
-    }
-    return session.results.get(stamp.sequence());
+    SessionOutcomes outcomes = session.outcomes;
+    outcomes.forgetBelow(stamp.acknowledgedBelow());
+    return outcomes.hasForgotten(stamp.sequence()) ? EXPIRED : outcomes.get(stamp.sequence());
   }
 
   /** Remembers the result of a command for which {@link #begin} returned null just before. */
   void record(SessionStamp stamp, CommandResult result) {
     Session session = sessions.get(stamp.clientId());
-    if (session == null || put(session, stamp.sequence(), result) != null) {
+    if (session == null || session.outcomes.put(stamp.sequence(), result) != null) {
       throw new IllegalStateException("result without begin: " + stamp);
     }
-    if (session.results.size() > options.maxResultsPerSession()) {
-      raiseFloor(session, session.results.firstKey() + 1);
-    }
+    session.outcomes.forgetOneOver(options.maxResultsPerSession());
     keepBounds();
   }
 
@@ -382,16 +310,14 @@ public final class SessionTable {
     }
     // The lookup has moved it to the end of the order.
     session.lastUsedMillis = logMillis;
-    if (session.results.get(stamp.sequence()) instanceof Unsettled outcome
-        && outcome.attempt().equals(attempt)) {
-      put(session, stamp.sequence(), new Written(0, outcome.counters(), versions));
+    if (session.outcomes.settle(stamp.sequence(), attempt, versions)) {
       keepBounds();
     }
   }
 
   private void keepBounds() {
     while (resultCount > options.maxResults()) {
-      forgetHalf(largest());
+      largest().forgetHalf();
     }
     forgetResultsOverLimit();
   }
@@ -400,7 +326,7 @@ public final class SessionTable {
   void close(SessionClose close) {
     Session session = sessions.remove(close.clientId());
     if (session != null) {
-      resultCount -= session.weight();
+      session.outcomes.discard();
     } else if (isClosed(close.clientId()) || !admit()) {
       // Safe without room too: a write that is still to come would be applied for the first time.
       return;
@@ -423,28 +349,20 @@ public final class SessionTable {
     if (logMillis - eldest.lastUsedMillis < PLACE_KEPT_MILLIS) {
       return false;
     }
-    resultCount -= eldest.weight();
+    eldest.outcomes.discard();
     eldestFirst.remove();
     return true;
   }
 
-  /** The session with most outcomes; of equal ones the longest idle. */
-  private Session largest() {
-    Session largest = null;
+  /** Those of the session that has most; of equal ones the longest idle. */
+  private SessionOutcomes largest() {
+    SessionOutcomes largest = null;
     for (Session session : sessions.values()) {
-      if (largest == null || session.load() > largest.load()) {
-        largest = session;
+      if (largest == null || session.outcomes.load() > largest.load()) {
+        largest = session.outcomes;
       }
     }
     return Objects.requireNonNull(largest, "outcomes without sessions");
-  }
-
-  /** At once and not one by one, because finding the largest session takes a look at all. */
-  private void forgetHalf(Session session) {
-    int keep = session.results.size() / 2;
-    while (session.results.size() > keep) {
-      raiseFloor(session, session.results.firstKey() + 1);
-    }
   }
 
   /** Whether a session is open. Changes nothing, not even the order of use. */
@@ -462,18 +380,6 @@ public final class SessionTable {
     return resultCount;
   }
 
-  private void raiseFloor(Session session, long floor) {
-    if (floor <= session.floor) {
-      return;
-    }
-    session.floor = floor;
-    while (!session.results.isEmpty() && session.results.firstKey() < floor) {
-      CommandResult forgotten = session.results.pollFirstEntry().getValue();
-      resultCount -= weight(forgotten);
-      session.versionWeight -= versionWeight(forgotten);
-    }
-  }
-
   /** The table as bytes; equal tables give equal bytes. */
   public byte[] encode() {
     ByteWriter out =
@@ -484,14 +390,8 @@ public final class SessionTable {
     for (Map.Entry<UUID, Session> entry : sessions.entrySet()) {
       Session session = entry.getValue();
       out.uuid(entry.getKey());
-      out.varint(logMillis - session.lastUsedMillis).varint(session.floor);
-      out.varint(session.results.size());
-      long previous = session.floor;
-      for (Map.Entry<Long, CommandResult> result : session.results.entrySet()) {
-        out.varint(result.getKey() - previous);
-        previous = result.getKey();
-        ResultCodec.writeOutcome(result.getValue(), out);
-      }
+      out.varint(logMillis - session.lastUsedMillis);
+      session.outcomes.encode(out);
     }
     if (version == TOMBSTONES_VERSION) {
       settled.encode(out, logMillis);
@@ -535,19 +435,9 @@ public final class SessionTable {
   }
 
   private Session decodeSession(ByteReader in) {
-    Session session = new Session();
+    Session session = new Session(weighed);
     session.lastUsedMillis = logMillis - in.varint();
-    session.floor = in.varint();
-    int count = in.count(SMALLEST_RESULT_BYTES);
-    long sequence = session.floor;
-    for (int i = 0; i < count; i++) {
-      long step = in.varint();
-      if (step > Long.MAX_VALUE - sequence || (step == 0 && i > 0)) {
-        throw in.corrupt("sequences out of order");
-      }
-      sequence += step;
-      put(session, sequence, ResultCodec.readOutcome(in));
-    }
+    session.outcomes.decode(in);
     return session;
   }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * writes, with version 0, and what it reads twice gives the same entries. Thread-safe; of no use
  * once the function has ended.
  */
-public final class KvTransaction {
+public final class KvTransaction implements Reads {
   private final RunSource source;
 
   /** Keys as of one moment, with which the run before this one ended. */
@@ -53,6 +53,7 @@ public final class KvTransaction {
   }
 
   /** The value of a key; empty when it is absent. */
+  @Override
   public Optional<KvEntry> get(byte[] key) {
     Wanted wanted = want(key);
     return entry(wanted, wanted.lacking() ? source.get(key) : null);
@@ -69,6 +70,7 @@ public final class KvTransaction {
   }
 
   /** {@link #get(byte[])} without blocking. */
+  @Override
   public CompletableFuture<Optional<KvEntry>> getAsync(byte[] key) {
     Wanted wanted = want(key);
     return wanted.lacking()
@@ -82,6 +84,7 @@ public final class KvTransaction {
   }
 
   /** The values of several keys in one round trip, one for each, in their order. */
+  @Override
   public List<Optional<KvEntry>> batchGet(List<byte[]> keys) {
     List<Wanted> wanted = keys.stream().map(this::want).toList();
     List<ByteString> lacking =
@@ -101,6 +104,7 @@ public final class KvTransaction {
    * @throws KvException.InvalidRequest as soon as the run has read more than 10,000 keys, or its
    *     scans more than 64 MiB
    */
+  @Override
   public List<KvEntry> scan(ScanOptions options) {
     RunScan scan = begin(options);
     ScanOptions lacking = advance(scan);
@@ -111,6 +115,7 @@ public final class KvTransaction {
   }
 
   /** {@link #scan} without blocking. */
+  @Override
   public CompletableFuture<List<KvEntry>> scanAsync(ScanOptions options) {
     return CompletableFuture.completedFuture(options)
         .thenApply(this::begin)
@@ -126,11 +131,13 @@ public final class KvTransaction {
   }
 
   /** How many entries {@link #scan} would give. It reads the same keys, within the same limits. */
+  @Override
   public long count(ScanOptions options) {
     return scan(options.keysOnly()).size();
   }
 
   /** {@link #count} without blocking. */
+  @Override
   public CompletableFuture<Long> countAsync(ScanOptions options) {
     return scanAsync(options.keysOnly()).thenApply(keys -> (long) keys.size());
   }

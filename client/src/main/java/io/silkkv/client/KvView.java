@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * {@link KvException.ViewExpired}, and the function runs again. Thread-safe; of no use once the
  * function has ended.
  */
-public final class KvView {
+public final class KvView implements Reads {
   private static final Page NOTHING = new Page(List.of(), 0, null, null, 0, OptionalLong.empty());
 
   private final ViewRun run;
@@ -31,6 +31,7 @@ public final class KvView {
   }
 
   /** The value of a key; empty when it is absent. */
+  @Override
   public Optional<KvEntry> get(byte[] key) {
     return batchGet(List.of(key)).get(0);
   }
@@ -46,6 +47,7 @@ public final class KvView {
   }
 
   /** {@link #get(byte[])} without blocking. */
+  @Override
   public CompletableFuture<Optional<KvEntry>> getAsync(byte[] key) {
     return batchGetAsync(List.of(key)).thenApply(found -> found.get(0));
   }
@@ -66,6 +68,7 @@ public final class KvView {
   }
 
   /** The values of several keys, one for each, in their order. */
+  @Override
   public List<Optional<KvEntry>> batchGet(List<byte[]> keys) {
     if (keys.isEmpty()) {
       return Requests.noEntries();
@@ -121,21 +124,25 @@ public final class KvView {
    * The entries of a range, in order. They are all in memory at once: stream a large range with
    * {@link ScanOptions#snapshot} instead.
    */
+  @Override
   public List<KvEntry> scan(ScanOptions options) {
     return walk(new Walk(options, false)).entries;
   }
 
   /** {@link #scan} without blocking. */
+  @Override
   public CompletableFuture<List<KvEntry>> scanAsync(ScanOptions options) {
     return walkAsync(options, false).thenApply(walk -> walk.entries);
   }
 
   /** How many entries a scan would return. The nodes count, and send no keys. */
+  @Override
   public long count(ScanOptions options) {
     return walk(new Walk(options, true)).keys;
   }
 
   /** {@link #count} without blocking. */
+  @Override
   public CompletableFuture<Long> countAsync(ScanOptions options) {
     return walkAsync(options, true).thenApply(walk -> walk.keys);
   }

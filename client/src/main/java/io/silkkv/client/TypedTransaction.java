@@ -1,18 +1,14 @@
 package io.silkkv.client;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /** A {@link KvTransaction} with the keys and values of a {@link TypedClient}. Thread-safe. */
-public final class TypedTransaction<K, V> {
+public final class TypedTransaction<K, V> extends TypedReads<K, V> {
   private final KvTransaction run;
-  private final Codecs<K, V> codecs;
 
   TypedTransaction(KvTransaction run, Codecs<K, V> codecs) {
+    super(run, codecs);
     this.run = run;
-    this.codecs = codecs;
   }
 
   /**
@@ -20,41 +16,6 @@ public final class TypedTransaction<K, V> {
    */
   public KvTransaction untyped() {
     return run;
-  }
-
-  /** See {@link KvTransaction#get(byte[])}. */
-  public Optional<TypedEntry<K, V>> get(K key) {
-    return run.get(codecs.key(key)).map(codecs::entry);
-  }
-
-  /** {@link #get} without blocking. */
-  public CompletableFuture<Optional<TypedEntry<K, V>>> getAsync(K key) {
-    return run.getAsync(codecs.key(key)).thenApply(found -> found.map(codecs::entry));
-  }
-
-  /** See {@link KvTransaction#batchGet}. */
-  public List<Optional<TypedEntry<K, V>>> batchGet(List<K> keys) {
-    return codecs.found(run.batchGet(codecs.keys(keys)));
-  }
-
-  /** See {@link KvTransaction#scan}. The scan must read values. */
-  public List<TypedEntry<K, V>> scan(ScanOptions options) {
-    return codecs.entries(run.scan(Codecs.withValues(options)));
-  }
-
-  /** {@link #scan} without blocking. */
-  public CompletableFuture<List<TypedEntry<K, V>>> scanAsync(ScanOptions options) {
-    return run.scanAsync(Codecs.withValues(options)).thenApply(codecs::entries);
-  }
-
-  /** See {@link KvTransaction#count}. */
-  public long count(ScanOptions options) {
-    return run.count(options);
-  }
-
-  /** {@link #count} without blocking. */
-  public CompletableFuture<Long> countAsync(ScanOptions options) {
-    return run.countAsync(options);
   }
 
   /** Sets the value of a key. */

@@ -1,6 +1,6 @@
 package io.silkkv.ops.certs;
 
-import io.silkkv.ops.base.AtomicText;
+import io.silkkv.ops.base.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
@@ -19,11 +19,11 @@ final class PemWriter {
     for (X509Certificate certificate : certificates) {
       text.append(block("CERTIFICATE", certificate.getEncoded()));
     }
-    AtomicText.write(file, text, "rw-r--r--");
+    AtomicFiles.write(file, text, "rw-r--r--");
   }
 
   static void write(Path file, PrivateKey key) throws IOException {
-    AtomicText.write(file, block("PRIVATE KEY", key.getEncoded()), "rw-------");
+    AtomicFiles.write(file, block("PRIVATE KEY", key.getEncoded()), "rw-------");
   }
 
   private static String block(String label, byte[] der) {

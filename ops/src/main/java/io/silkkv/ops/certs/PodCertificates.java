@@ -1,6 +1,6 @@
 package io.silkkv.ops.certs;
 
-import io.silkkv.ops.base.AtomicText;
+import io.silkkv.ops.base.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,8 +88,8 @@ final class PodCertificates {
     if (stored == null) {
       create(name, Map.of(CERTIFICATE, Files.readString(certificate), KEY, Files.readString(key)));
     } else {
-      AtomicText.write(certificate, stored.getOrDefault(CERTIFICATE, ""));
-      AtomicText.write(key, stored.getOrDefault(KEY, ""), "rw-------");
+      AtomicFiles.write(certificate, stored.getOrDefault(CERTIFICATE, ""));
+      AtomicFiles.write(key, stored.getOrDefault(KEY, ""), "rw-------");
     }
     return Files.readString(certificate);
   }

@@ -9,7 +9,7 @@ import io.silkkv.client.WatchEvent;
 import io.silkkv.client.WatchOptions;
 import io.silkkv.client.WatchToken;
 import io.silkkv.ops.admin.ConnectionOptions;
-import io.silkkv.ops.base.AtomicText;
+import io.silkkv.ops.base.AtomicFiles;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.DataArgument;
@@ -259,7 +259,7 @@ final class KvWatchCommand implements Callable<Integer> {
 
   private static void save(WatchToken token, Path file) {
     try {
-      AtomicText.write(file, token + "\n");
+      AtomicFiles.write(file, token + "\n");
     } catch (IOException e) {
       throw new OpsException(
           ExitCode.BAD_INPUT,

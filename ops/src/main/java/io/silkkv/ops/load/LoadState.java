@@ -1,6 +1,6 @@
 package io.silkkv.ops.load;
 
-import io.silkkv.ops.base.AtomicText;
+import io.silkkv.ops.base.AtomicFiles;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
@@ -109,7 +109,7 @@ public record LoadState(String clusterId, BulkLoader.Totals done) {
 
   /** Stores it; a crash leaves the old or the new state. */
   public void write(Path loadFile) throws IOException {
-    AtomicText.write(
+    AtomicFiles.write(
         fileFor(loadFile),
         String.format(
             Locale.ROOT,

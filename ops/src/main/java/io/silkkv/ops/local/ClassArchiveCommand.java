@@ -1,5 +1,6 @@
 package io.silkkv.ops.local;
 
+import io.silkkv.ops.base.AtomicFiles;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -187,7 +188,7 @@ public final class ClassArchiveCommand implements Callable<Integer> {
       Path clientClasses = root.resolve("client.classes");
       run(root.resolve("cluster"), archives, commands, clientClasses);
       for (NodeArchive archive : archives) {
-        ArchiveFile.publish(archive.draft(), archive.target());
+        AtomicFiles.copy(archive.draft(), archive.target());
       }
       step(4, "writing the archive for commands");
       commands.dump(clientClasses);

@@ -2,7 +2,7 @@ package io.silkkv.ops.local;
 
 import io.silkkv.node.boot.Volume;
 import io.silkkv.node.storage.DataDirectory;
-import io.silkkv.ops.base.AtomicText;
+import io.silkkv.ops.base.AtomicFiles;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
@@ -193,7 +193,7 @@ public final class ClusterDirectory implements AutoCloseable {
   /** Stores what the cluster is; a crash leaves the old or the new file. */
   public void write(Stored stored) throws IOException {
     ClusterSpec spec = stored.spec();
-    AtomicText.write(
+    AtomicFiles.write(
         root.resolve("cluster.yaml"),
         String.format(
             Locale.ROOT,
@@ -246,7 +246,7 @@ public final class ClusterDirectory implements AutoCloseable {
                         quote(spec.raftAddress(id)),
                         quote(spec.httpAddress(id))))
             .collect(Collectors.joining());
-    AtomicText.write(
+    AtomicFiles.write(
         configFile(nodeId),
         String.format(
                 Locale.ROOT,

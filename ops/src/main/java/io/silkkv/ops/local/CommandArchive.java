@@ -1,5 +1,6 @@
 package io.silkkv.ops.local;
 
+import io.silkkv.ops.base.AtomicFiles;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import java.io.IOException;
@@ -31,7 +32,7 @@ record CommandArchive(Launcher launcher, Path file) {
               + "\" -XX:SharedArchiveFile=\""
               + draft
               + "\"");
-      ArchiveFile.publish(draft, file);
+      AtomicFiles.copy(draft, file);
     } finally {
       Files.deleteIfExists(draft);
     }

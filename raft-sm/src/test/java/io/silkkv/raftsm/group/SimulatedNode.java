@@ -51,6 +51,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
 
   SimulatedNode peer;
   long entryLimit = Long.MAX_VALUE;
+  long entryBytes = ENTRY_BYTES;
   final Members member = new Members(List.of("peer"));
 
   /** Whether {@link #catchUp} prepares the splits and merges that it is about to apply. */
@@ -176,7 +177,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     long index = group(group).roster().index() + 1;
     LogTail.Entry entry = kept(group, index);
     return group(group)
-        .apply(entry.content(), new Position(entry.term(), index), ENTRY_BYTES, false);
+        .apply(entry.content(), new Position(entry.term(), index), entryBytes, false);
   }
 
   /** Applies both logs to their ends, one of them mostly first. */

@@ -65,8 +65,8 @@ class SnapshotsTest {
   @Test
   void aLogThatGotLongInOneStepIsFlushedWithoutFurtherWrites() throws IOException {
     GroupState group = node.group(2);
+    node.entryBytes = 5 * SimulatedNode.LOG_LIMIT;
     history.put(1);
-    group.snapshots().applied(group.roster(), 5 * SimulatedNode.LOG_LIMIT);
 
     assertThat(group.snapshots().overdue()).extracting(ReplicaStore::shardId).containsExactly(2L);
     assertThat(snapshotAfterFlushOf(2)).isEqualTo(group.roster().index());

@@ -3,8 +3,12 @@ package io.silkkv.testkit;
 import io.silkkv.client.KvClient;
 import io.silkkv.testkit.internal.images.NeededImages;
 import io.silkkv.testkit.internal.nodes.Member;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +105,43 @@ public final class SilkKvContainer extends GenericContainer<SilkKvContainer> {
   /** A new client with a deadline of 30 s, which the caller closes. */
   public KvClient newClient() {
     return EmbeddedSilkKv.connect(endpoint());
+  }
+
+  /**
+   * Puts a shard boundary before a key, as the node does by itself when its data grows, and waits
+   * until it is there. Does nothing if it is there already.
+   */
+  public void split(byte[] key) {
+    if (key.length == 0) {
+      return;
+    }
+    String at = HexFormat.of().withPrefix("\\x").formatHex(key);
+    try {
+      ExecResult split =
+          execInContainer(
+              "silkkv",
+              "shard",
+              "split",
+              "--at",
+              at,
+              "--endpoint",
+              local(CLIENT_PORT),
+              "--deadline",
+              "60");
+      if (split.getExitCode() != 0) {
+        throw new IllegalStateException("the node does not split: " + split.getStderr().strip());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot run a command in the node's container", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while waiting for a split", e);
+    }
+  }
+
+  /** The same, for a key given as UTF-8. */
+  public void split(String key) {
+    split(key.getBytes(StandardCharsets.UTF_8));
   }
 
   private String published(int port) {

@@ -46,6 +46,7 @@ class SilkKvContainerIT {
       try (KvClient connected = node.newClient()) {
         KvClient client = connected.withDeadline(Duration.ofMinutes(1));
         client.put("user/1/name", "Ada");
+        node.split("user/");
 
         assertThat(client.get("user/1/name").orElseThrow().valueText()).isEqualTo("Ada");
         assertThatThrownBy(() -> client.put("user/2/name", "Grace"))
@@ -53,7 +54,8 @@ class SilkKvContainerIT {
       }
       try (var page =
           URI.create("http://" + node.httpEndpoint() + "/metrics").toURL().openStream()) {
-        assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8)).contains("silkkv_");
+        assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
+            .contains("silkkv_", "shard=\"3\"");
       }
     }
   }

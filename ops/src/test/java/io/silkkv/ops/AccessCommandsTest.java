@@ -2,7 +2,16 @@ package io.silkkv.ops;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.client.Key;
+import io.silkkv.client.KvBatch;
+import io.silkkv.client.KvClient;
+import io.silkkv.client.KvException;
+import io.silkkv.client.KvPage;
+import io.silkkv.client.KvWatch;
+import io.silkkv.client.ScanOptions;
+import io.silkkv.client.WatchOptions;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.node.KvNode;
 import io.silkkv.node.config.NodeConfigLoader;
@@ -17,9 +26,12 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +136,74 @@ class AccessCommandsTest {
       credentials = shop;
       assertThat(run(77, "kv get orders/1")).contains("revoked");
     }
+  }
+
+  @Test
+  void anOrderedKeyGrantsItsExtensionsForAllCallsAndNothingElse() throws Exception {
+    TestAuthority nodes = TestAuthority.create(dir, "nodes");
+    TestAuthority.Issued own = nodes.issue("n1");
+    Key ada = Key.of("order", "ada 100%", 7);
+    KvNode node =
+        start(
+            "tls.cert=" + own.cert(),
+            "tls.key=" + own.key(),
+            "tls.ca=" + nodes.file(),
+            "tls.client-auth=optional");
+    try (node) {
+      credentials =
+          List.of("--cacert=" + nodes.file(), "--cert=" + own.cert(), "--key=" + own.key());
+      run(0, "role add ada");
+      run(0, "role grant ada readwrite " + ada);
+      run(0, "user add ada --role ada");
+      run(0, "token create ada", "--out=" + dir.resolve("ada"));
+      run(0, "shard split --at " + ada.and(2));
+      assertThat(run(0, "role list")).contains(ada.toString());
+
+      try (KvClient client =
+          KvClient.builder()
+              .endpoint(endpoint)
+              .tls(nodes.file())
+              .tokenFile(dir.resolve("ada"))
+              .deadline(Duration.ofMinutes(1))
+              .build()) {
+        assertAllCallsWorkWithin(ada, client);
+        for (Key other :
+            List.of(
+                Key.of("order", "ada 100%"),
+                Key.of("order", "ada 100%", 70),
+                Key.of("order", "ada 100%#%a7"))) {
+          ScanOptions range = ScanOptions.prefix(other);
+          Stream.<ThrowingCallable>of(
+                  () -> client.put(other, "forged"),
+                  () -> client.page(range, 1),
+                  () -> client.read(view -> view.count(range)),
+                  () -> client.transact(tx -> tx.scan(range)))
+              .forEach(
+                  call -> assertThatThrownBy(call).isInstanceOf(KvException.AccessDenied.class));
+        }
+      }
+    }
+  }
+
+  private static void assertAllCallsWorkWithin(Key prefix, KvClient client) {
+    ScanOptions range = ScanOptions.prefix(prefix).reversed();
+    try (KvWatch watch = client.watch(WatchOptions.prefix(prefix))) {
+      for (int order = 1; order <= 3; order++) {
+        client.transact(
+            tx -> {
+              tx.put(prefix.and(tx.count(range) + 1), "open");
+              return true;
+            });
+      }
+      assertThat(watch.poll(Duration.ofMinutes(1))).isPresent();
+    }
+    KvPage first = client.page(range, 2);
+    assertThat(client.page(range.after(first.next().orElseThrow()), 2).entries())
+        .map(entry -> Key.parse(entry.key()))
+        .containsExactly(prefix.and(1));
+    assertThat(client.<Long>read(view -> view.count(range))).isEqualTo(3);
+    client.write(KvBatch.create().deletePrefix(prefix.bytes()));
+    assertThat(client.count(range.snapshot())).isZero();
   }
 
   @Test

@@ -17,13 +17,13 @@ class PresplitIT {
   @TempDir private Path dir;
 
   @Test
-  void anIngestAndARestoreCreateTheirShardsTogether() throws Exception {
+  void anIngestAndARestoreCreateTheirShardsTogetherOnThreeNodes() throws Exception {
     Path records = dir.resolve("records.tsv");
     Path backups = dir.resolve("backups");
     Files.write(
         records, IntStream.range(0, 3_000).mapToObj(i -> i + "\t" + "x".repeat(1_000)).toList());
-    try (TestCluster source = RestoreIT.cluster(dir.resolve("source"), 1, 1);
-        TestCluster target = RestoreIT.cluster(dir.resolve("target"), 1, 1)) {
+    try (TestCluster source = RestoreIT.cluster(dir.resolve("source"), 3, 1);
+        TestCluster target = RestoreIT.cluster(dir.resolve("target"), 3, 1)) {
       silkkv("settings", "placement.split-bytes=64KiB", source).ends(0, "64KiB");
 
       silkkv("load", "--ingest", records, source).ends(0, "loaded 3");

@@ -197,7 +197,10 @@ final class Expirer {
     /** Completes with whether it was applied. */
     private CompletableFuture<Boolean> propose(List<Update> deletes) {
       return replica
-          .propose(Command.updating(null, List.of(), deletes).at(clock.stamp()))
+          .time()
+          .turn()
+          .thenCompose(
+              come -> replica.propose(Command.updating(null, List.of(), deletes).at(clock.stamp())))
           .handle(
               (result, failure) -> {
                 // Followers count on from when they apply a stamp.

@@ -14,6 +14,7 @@ import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.expiry.ClockPauses;
 import io.silkkv.raftsm.expiry.Timekeeper;
 import io.silkkv.raftsm.group.Roster;
 import io.silkkv.raftsm.group.RosterEntry;
@@ -330,6 +331,11 @@ public final class ShardReplica implements Replica, AutoCloseable {
   @Override
   public void logTime(Runnable logged) {
     time.catchUp(logged);
+  }
+
+  @Override
+  public ClockPauses clockPauses() {
+    return time.pauses();
   }
 
   /** This shard's part of the entries that were written here since the start, and applied. */

@@ -1,12 +1,14 @@
 package io.silkkv.node.view;
 
 import io.silkkv.engine.api.ReadView;
+import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Locks;
 import io.silkkv.raftsm.transaction.RecentChanges;
 import io.silkkv.router.Shard;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,9 @@ public final class Pinned extends Leased {
   private final Locks locks;
   private final long loggedBefore;
   private final ReadView view;
+
+  /** The latest TTL clock that a look has found. */
+  private final AtomicLong lookedClock = new AtomicLong();
 
   /**
    * Pins the present state.
@@ -60,6 +65,16 @@ public final class Pinned extends Leased {
     return mark == null || replica.locks() != locks
         ? null
         : mark.written(view.sequence(), later.sequence());
+  }
+
+  /** Notes that its view's moment may be as late as a later state. True if the clock has moved. */
+  public boolean lookAt(ReadView later) {
+    return lookedClock.accumulateAndGet(later.clock(), Math::max) != view.clock();
+  }
+
+  /** Whether a key that it shows may have been gone at its view's moment. */
+  public boolean mayHaveExpired(long expiresAt) {
+    return VersionedValue.isOver(expiresAt, lookedClock.get());
   }
 
   long heldBytes() {

@@ -16,6 +16,7 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.expiry.ClockPauses;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
@@ -205,6 +206,11 @@ public final class FakeShard {
     @Override
     public void logTime(Runnable logged) {
       logged.run();
+    }
+
+    @Override
+    public ClockPauses clockPauses() {
+      return new ClockPauses();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.silkkv.node.sim;
 
+import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.MethodDescriptor;
@@ -11,6 +12,7 @@ import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.MergeShardsRequest;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.OpenViewRequest;
+import io.silkkv.v1.OpenViewResponse;
 import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ReleaseViewRequest;
@@ -25,6 +27,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Views and snapshot scans over four shards, which begin at g, m and t. */
 class ViewsTest extends TransactionFixture {
@@ -61,7 +65,9 @@ class ViewsTest extends TransactionFixture {
     assertThat(values(read(next, "c"))).as("written together with h").containsExactly("3");
     assertThat(read(view, "a").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
 
-    unary(KvGrpc.getReleaseViewMethod(), ReleaseViewRequest.newBuilder().setView(next).build());
+    await(
+        unary(
+            KvGrpc.getReleaseViewMethod(), ReleaseViewRequest.newBuilder().setView(next).build()));
     assertThat(world.runUntil(() -> pins() == 0, Duration.ofSeconds(1))).isTrue();
   }
 
@@ -75,8 +81,7 @@ class ViewsTest extends TransactionFixture {
     set("1", "b", "h");
     assertThat(read(view, "h").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
 
-    var brief = Mutation.ExpiringPut.newBuilder().setKey(bytes("e")).setValue(bytes("1"));
-    call(commit(write(Mutation.newBuilder().setExpiringPut(brief.setTtlMillis(1000)))));
+    call(commit(write(brief("e", 1000))));
     PinnedView other = open(PinnedView.getDefaultInstance());
     assertThat(values(read(other, "e"))).containsExactly("1");
     world.run(Duration.ofSeconds(2));
@@ -87,9 +92,9 @@ class ViewsTest extends TransactionFixture {
 
   @Test
   void aViewThatBeginsAfterATtlLacksTheKey() {
-    var brief = Mutation.ExpiringPut.newBuilder().setKey(bytes("e")).setValue(bytes("1"));
+
     for (int i = 0; i < 4; i++) {
-      call(commit(write(Mutation.newBuilder().setExpiringPut(brief.setTtlMillis(20)))));
+      call(commit(write(brief("e", 20))));
       world.run(Duration.ofMillis(21));
       if (i % 2 == 0) {
         assertThat(values(read(open(PinnedView.getDefaultInstance()), "e"))).containsExactly("");
@@ -97,6 +102,90 @@ class ViewsTest extends TransactionFixture {
         assertThat(keysOf(await(scan(snapshot())))).isEmpty();
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void allReadersAgreeOnTheOrderOfExpiriesInTwoShardsAndNobodyStarves(boolean byFunction) {
+    var batch = write();
+    for (int i = 0; i < 200; i++) {
+      batch.addMutations(brief("n" + i, 300 + 5 * i)).addMutations(brief("h" + i, 300 + 5 * i));
+    }
+    assertThat(call(commit(batch)).getWrite().getApplied()).isTrue();
+    List<List<StreamReply>> writers = new ArrayList<>();
+    for (String key : List.of("g", "g2", "p", "q")) {
+      writers.add(repeat(() -> StreamCall.newBuilder().setWrite(write(brief(key, 60_000)))));
+    }
+    List<Left> sights = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      watchExpiries(byFunction, sights);
+    }
+
+    assertThat(world.runUntil(() -> sights.contains(new Left(0, 0)), Duration.ofSeconds(5)))
+        .isTrue();
+    List<Left> between = sights.stream().filter(left -> left.h % 200 > 0).distinct().toList();
+
+    assertThat(between).hasSizeGreaterThan(3);
+    assertThat(between.stream().sorted(comparing(Left::h).thenComparing(Left::n)).map(Left::n))
+        .isSorted();
+    assertThat(writers).allSatisfy(replies -> assertThat(applied(replies)).isGreaterThan(10));
+  }
+
+  /** How many keys begin with h, and how many with n. */
+  private record Left(long h, long n) {
+    static Left of(List<ScanPage> pages) {
+      List<String> keys = keysOf(pages);
+      long h = keys.stream().filter(key -> key.startsWith("h")).count();
+      return new Left(h, keys.size() - h);
+    }
+  }
+
+  private void watchExpiries(boolean byFunction, List<Left> sights) {
+    var range = ScanRequest.newBuilder().setStart(bytes("h")).setEnd(bytes("o"));
+    var pages =
+        byFunction ? scanInView(range, PinnedView.getDefaultInstance()) : scan(range.setPin(true));
+    var unused =
+        pages.thenAccept(
+            all -> {
+              sights.add(Left.of(all));
+              if (repeating) {
+                watchExpiries(byFunction, sights);
+              }
+            });
+  }
+
+  /** A function that scans, with all the runs that it needs. */
+  private CompletableFuture<List<ScanPage>> scanInView(
+      ScanRequest.Builder range, PinnedView previous) {
+    return opening(previous)
+        .thenCompose(
+            view ->
+                pages(range.clone().setView(view), new ArrayList<>())
+                    .thenCompose(
+                        pages ->
+                            pages.isEmpty()
+                                ? scanInView(range, view)
+                                : CompletableFuture.completedFuture(pages)));
+  }
+
+  /** None if the view expires. */
+  private CompletableFuture<List<ScanPage>> pages(ScanRequest.Builder rest, List<ScanPage> pages) {
+    return send(StreamCall.newBuilder().setScan(rest))
+        .thenCompose(
+            reply -> {
+              if (reply.hasError()) {
+                return CompletableFuture.completedFuture(List.of());
+              }
+              pages.add(reply.getScan());
+              return reply.getScan().getMore()
+                  ? pages(rest.setStart(reply.getScan().getResumeKey()), pages)
+                  : CompletableFuture.completedFuture(pages);
+            });
+  }
+
+  private static Mutation.Builder brief(String key, int ttlMillis) {
+    var put = Mutation.ExpiringPut.newBuilder().setKey(bytes(key)).setValue(bytes("1"));
+    return Mutation.newBuilder().setExpiringPut(put.setTtlMillis(ttlMillis));
   }
 
   @Test
@@ -263,14 +352,18 @@ class ViewsTest extends TransactionFixture {
   }
 
   private PinnedView open(PinnedView previous) {
-    var request = OpenViewRequest.newBuilder().setPrevious(previous).build();
-    return unary(KvGrpc.getOpenViewMethod(), request).getView();
+    return await(opening(previous));
   }
 
-  private <Q, R> R unary(MethodDescriptor<Q, R> method, Q request) {
+  private CompletableFuture<PinnedView> opening(PinnedView previous) {
+    var request = OpenViewRequest.newBuilder().setPrevious(previous).build();
+    return unary(KvGrpc.getOpenViewMethod(), request).thenApply(OpenViewResponse::getView);
+  }
+
+  private <Q, R> CompletableFuture<R> unary(MethodDescriptor<Q, R> method, Q request) {
     CompletableFuture<R> response = new CompletableFuture<>();
     stream(method, request, response::complete).halfClose();
-    return await(response);
+    return response;
   }
 
   private StreamReply read(PinnedView view, String... keys) {

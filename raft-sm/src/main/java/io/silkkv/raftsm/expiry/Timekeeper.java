@@ -46,6 +46,7 @@ public final class Timekeeper {
   private final Log log;
   private final Means means;
   private final BooleanSupplier mayShowExpiredKeys;
+  private final ClockPauses pauses = new ClockPauses();
 
   /** Held from the making of a stamp of its own until the outcome. */
   private final AtomicBoolean stamping = new AtomicBoolean();
@@ -158,16 +159,23 @@ public final class Timekeeper {
     return clock.isInDoubt(means.walls().self(), means.walls().own());
   }
 
+  public ClockPauses pauses() {
+    return pauses;
+  }
+
+  /** Completes when the leader may log a stamp of its own accord. */
+  public CompletableFuture<Void> turn() {
+    return pauses.turn(means.nanoTime().getAsLong());
+  }
+
   /** Logs the present time, unless that is under way or waits for witnesses. */
   public void catchUp() {
-    propose(
-        () -> {
-          TimeStamp stamp = stamp();
-          if (!isInDoubt()) {
-            return stamp;
-          }
-          return countDowntime() ? stamp() : null;
-        });
+    if (isBehind()) {
+      // Reads wait for this stamp, those of the view that pauses too.
+      logPresent();
+    } else {
+      var unused = turn().thenRun(this::logPresent);
+    }
   }
 
   /**
@@ -178,6 +186,17 @@ public final class Timekeeper {
   public void catchUp(Runnable logged) {
     waiter.set(logged);
     catchUp();
+  }
+
+  private void logPresent() {
+    propose(
+        () -> {
+          TimeStamp stamp = stamp();
+          if (!isInDoubt()) {
+            return stamp;
+          }
+          return countDowntime() ? stamp() : null;
+        });
   }
 
   /** False while it waits for witnesses. */

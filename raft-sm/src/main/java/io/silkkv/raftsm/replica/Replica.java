@@ -9,6 +9,7 @@ import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.expiry.ClockPauses;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.IntentMemory;
@@ -133,6 +134,9 @@ public interface Replica {
    *     under way. It replaces the callback of an earlier call.
    */
   void logTime(Runnable logged);
+
+  /** By which views keep the logged time still. */
+  ClockPauses clockPauses();
 
   /**
    * The first key that the shard has given to another one; null when it never did. To be asked

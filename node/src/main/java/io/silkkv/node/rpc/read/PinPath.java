@@ -28,6 +28,7 @@ import io.silkkv.v1.PinRequest;
 import io.silkkv.v1.PinResponse;
 import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.StreamReply;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,12 +46,15 @@ public record PinPath(
   /** More locks than this are not named one by one. */
   private static final int MOST_LOCKS = 256;
 
+  /** Nor more writes than this: a slow view meets more of them, and would become ever slower. */
+  private static final int MOST_WRITES = 64;
+
   public void step(PendingCall call) {
     PinRequest request = call.call().getPin();
     switch (request.getStepCase()) {
       case TAKE -> take(call, request.getTake());
       case LOOK -> {
-        if (isFor(call, request.getLook().getNodeId())) {
+        if (isFor(call, request.getLook().getView().getNodeId())) {
           look(call, request.getLook());
         }
       }
@@ -89,8 +93,12 @@ public record PinPath(
             null);
     RangeSet<Slice> needed = Ranges.fromWire(take.getNeededList()).subRangeSet(Ranges.of(part));
     // Once: a call that waits for a lock comes here again and again.
-    if (take.hasHold() && call.retries() == 0 && reads.leadsHere(shard)) {
+    Replica leader = take.hasHold() && call.retries() == 0 ? reads.leaderHere(shard) : null;
+    if (leader != null && !needed.isEmpty()) {
       holds.hold(take.getHold(), needed, work.now());
+      if (take.getHold().getClock()) {
+        holds.holdClock(take.getHold(), shard, leader.clockPauses(), work.now());
+      }
     }
     reads.whenReadable(
         call,
@@ -121,7 +129,7 @@ public record PinPath(
       call.fail(Failures.tooManyViews());
       return;
     }
-    changed.addAll(changes(pin, pin.view()));
+    changed.addAll(changes(pin, pin.view(), needed));
     if (site.lostBefore(part.end()) || call.isAnswered()) {
       views.end(pin);
       work.locator().moved(call, part.shardId());
@@ -168,7 +176,8 @@ public record PinPath(
   }
 
   /** Only a replica that still leads the same keys can tell that nothing else has changed. */
-  private void look(PendingCall call, PinnedView named) {
+  private void look(PendingCall call, PinRequest.Look look) {
+    PinnedView named = look.getView();
     Leased kept = views.take(named.getId());
     if (kept != null) {
       views.giveBack(kept);
@@ -189,8 +198,9 @@ public record PinPath(
             answer(
                 call,
                 PinResponse.newBuilder()
-                    .addAllChanged(Ranges.toWire(changes(pin, now)))
-                    .setClockMoved(now.clock() != pin.view().clock()));
+                    .addAllChanged(
+                        Ranges.toWire(changes(pin, now, Ranges.fromWire(look.getNeededList()))))
+                    .setClockMoved(pin.lookAt(now)));
           } finally {
             views.giveBack(pin);
           }
@@ -198,20 +208,31 @@ public record PinPath(
   }
 
   /** The keys of a pin that were written or prepared up to a later view, or given away. */
-  private static RangeSet<Slice> changes(Pinned pin, ReadView later) {
+  private static RangeSet<Slice> changes(Pinned pin, ReadView later, RangeSet<Slice> needed) {
     Range<Slice> range = Ranges.of(pin.shard());
     List<Access.Keys> written = pin.writtenUntil(later);
     RangeSet<Slice> changed = TreeRangeSet.create();
     if (written == null) {
       changed.add(range);
-    } else {
+    } else if (written.size() <= MOST_WRITES) {
       written.forEach(keys -> changed.add(range(keys.first(), keys.end())));
+    } else {
+      changed.addAll(needed.complement().subRangeSet(span(written)));
+      written.stream()
+          .filter(keys -> keys.end() != null || needed.contains(keys.first()))
+          .forEach(keys -> changed.add(range(keys.first(), keys.end())));
     }
     Slice end = pin.replica().end();
     if (end != null) {
       changed.add(Range.atLeast(end));
     }
     return changed.subRangeSet(range);
+  }
+
+  /** From the first key of any write to the last such key. */
+  private static Range<Slice> span(List<Access.Keys> written) {
+    List<Slice> firsts = written.stream().map(Access.Keys::first).toList();
+    return range(Collections.min(firsts), null).span(range(Collections.max(firsts), null));
   }
 
   /**

@@ -59,13 +59,17 @@ public record PinnedGets(
   }
 
   /**
-   * The time that a pinned key has left. No key expires within a pin. But if the call tells its
-   * view's age, a key that was overdue by then ends the pin, as soon as a new one would lack it.
+   * The time that a pinned key has left. No key expires within a pin. But one that has expired
+   * before a look ends the pin. If the call tells its view's age, so does a key that was overdue by
+   * then, as soon as a new pin would lack it.
    */
   static LongUnaryOperator millisLeft(PendingCall call, Pinned pin, long nowNanos) {
     Replica replica = pin.replica();
     long age = StreamCalls.view(call.call()).getAgeNanos();
     return expiresAt -> {
+      if (pin.mayHaveExpired(expiresAt)) {
+        throw new CallRefusedException(Failures.viewOutdated());
+      }
       if (expiresAt != 0 && age != 0 && replica.isOverdue(expiresAt, nowNanos - age)) {
         try (ReadView present = replica.engine().view()) {
           throw VersionedValue.isOver(expiresAt, present.clock())

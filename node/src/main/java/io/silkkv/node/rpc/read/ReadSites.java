@@ -123,10 +123,10 @@ public final class ReadSites {
         call, shard, site -> locks.readPage(call, shard, site, part -> read.accept(site, part)));
   }
 
-  /** A hint: the read decides. */
-  boolean leadsHere(Shard shard) {
+  /** This node's replica if it leads. A hint: the read decides. */
+  @Nullable Replica leaderHere(Shard shard) {
     Replica replica = replicas.replica(shard.shardId());
-    return replica != null && replica.leads();
+    return replica != null && replica.leads() ? replica : null;
   }
 
   /** Runs {@code read} once this very replica is known to lead its shard, or fails the call. */

@@ -40,6 +40,9 @@ final class GrowingView extends View {
   /** Whether a pin has failed. */
   private boolean broken;
 
+  /** How often that has happened. Expiries can cause it again and again. */
+  private int breaks;
+
   /**
    * A read.
    *
@@ -156,6 +159,7 @@ final class GrowingView extends View {
             failure -> {
               if (failure != null) {
                 broken = isOfThePin(failure);
+                breaks += broken ? 1 : 0;
                 return broken && tries > 1 ? read(pins, read, tries - 1) : result;
               }
               RangeSet<Slice> stretch = read.stretch().apply(result.join());
@@ -177,17 +181,18 @@ final class GrowingView extends View {
   private CompletableFuture<Boolean> extend(Pins pins, Read<?> read) {
     Moment old = moment();
     RangeSet<Slice> missing = Ranges.minus(reach.widen(pins.map(), read.target()), old.pinned());
-    return pins.take(missing, read.eager() ? read.target() : TreeRangeSet.create(), null)
+    RangeSet<Slice> needed = read.eager() ? read.target() : TreeRangeSet.create();
+    return pins.take(missing, needed, null)
         .thenCompose(
             more -> {
               Moment all = old.plus(more);
-              return pins.look(more.pins().size() == 1 ? old.pins() : all.pins())
+              List<Pin> earlier = more.pins().size() == 1 ? old.pins() : all.pins();
+              return pins.look(earlier, Ranges.plus(reach.keysRead(), needed))
                   .thenApply(
                       since -> {
-                        Moment next = all.without(since.changed());
-                        boolean holds = !since.clockMoved() && reach.isShownBy(next);
+                        boolean holds = keepsReads(all, since);
                         if (holds) {
-                          show(next);
+                          show(all.without(since.changed()));
                         } else {
                           node.release(more.pins());
                         }
@@ -199,17 +204,16 @@ final class GrowingView extends View {
   /** Moves to a moment that shows the target, and all that any run has read. */
   private CompletableFuture<Moment> reopen(Pins pins, RangeSet<Slice> target) {
     RangeSet<Slice> ranges = reach.widen(pins.map(), target);
-    List<Pin> used = moment().pins().stream().filter(pin -> reach.hasRead(pin.range())).toList();
-    return new Opening(pins, ranges, reach.need(pins.map(), target), id())
+    List<Pin> used =
+        moment().pins().stream().filter(pin -> reach.keysRead().intersects(pin.range())).toList();
+    return new Opening(pins, ranges, reach.need(pins.map(), target), id(), breaks > 1)
         .run()
         .thenCompose(
             next ->
-                pins.look(used)
+                pins.look(used, reach.keysRead())
                     .thenApply(
                         since -> {
-                          outdated =
-                              !reach.isShownBy(moment().without(since.changed()))
-                                  || (readLifetime && since.clockMoved());
+                          outdated = !keepsReads(moment(), since);
                           broken = false;
                           replace(next);
                           if (outdated) {
@@ -217,5 +221,11 @@ final class GrowingView extends View {
                           }
                           return next;
                         }));
+  }
+
+  /** Whether all that this run has read was still true at a look. */
+  private boolean keepsReads(Moment pinned, Pins.Since since) {
+    Moment unwritten = pinned.without(since.changed());
+    return (readLifetime ? unwritten.without(since.aged()) : unwritten).shows(reach.keysRead());
   }
 }

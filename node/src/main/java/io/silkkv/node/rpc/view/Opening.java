@@ -1,7 +1,9 @@
 package io.silkkv.node.rpc.view;
 
 import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.node.rpc.view.Moment.Pin;
 import io.silkkv.v1.PinRequest;
 import java.time.Duration;
 import java.util.Set;
@@ -16,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * neither locked nor written in between had its pinned value between the two rounds. From the
  * second attempt on, leaders hold younger writes to the needed keys back. That only makes attempts
  * succeed: the second round proves them all the same.
+ *
+ * <p>A key that expires in between has changed, too, but only a read finds it out. A
+ * <em>strict</em> opening cannot rely on that: it needs the TTL clocks to stand still, and holds
+ * them if they do not.
  *
  * <p>Confined to the loop of its call.
  */
@@ -33,6 +39,7 @@ final class Opening {
   private final RangeSet<Slice> ranges;
   private final RangeSet<Slice> needed;
   private final long holdId;
+  private final boolean strict;
   private final Set<String> holders = new TreeSet<>();
   private int failures;
 
@@ -40,17 +47,20 @@ final class Opening {
   private int blind;
 
   private long holdsSinceNanos;
+  private boolean holdsClocks;
 
   /**
    * @param ranges what is pinned
    * @param needed the part of it that must be valid
    * @param holdId of no other opening that is under way
+   * @param strict whether no read may meet a key that has expired meanwhile
    */
-  Opening(Pins pins, RangeSet<Slice> ranges, RangeSet<Slice> needed, long holdId) {
+  Opening(Pins pins, RangeSet<Slice> ranges, RangeSet<Slice> needed, long holdId, boolean strict) {
     this.pins = pins;
     this.ranges = ranges;
     this.needed = needed;
     this.holdId = holdId;
+    this.strict = strict;
   }
 
   CompletableFuture<Moment> run() {
@@ -69,47 +79,28 @@ final class Opening {
 
   private CompletableFuture<Moment> attempt() {
     return take()
-        .thenCompose(this::proven)
         .thenCompose(
-            moment -> {
-              if (moment.shows(needed)) {
-                return CompletableFuture.completedFuture(moment);
-              }
-              if (moment.pins().stream().anyMatch(pin -> !moment.valid().intersects(pin.range()))) {
-                blind++;
-              }
-              pins.node().release(moment.pins());
-              return again();
-            });
+            pinned ->
+                pinned.pins().size() == 1 || !pinned.shows(needed)
+                    ? judge(pinned, TreeRangeSet.create())
+                    : pins.look(pinned.pins(), needed)
+                        .thenCompose(
+                            since -> judge(pinned.without(since.changed()), since.aged())));
   }
 
-  private CompletableFuture<Moment> proven(Moment first) {
-    if (first.pins().size() == 1 || !first.shows(needed)) {
-      return CompletableFuture.completedFuture(first);
+  private CompletableFuture<Moment> judge(Moment moment, RangeSet<Slice> aged) {
+    boolean needsClocks = strict && aged.asRanges().stream().anyMatch(needed::intersects);
+    if (moment.shows(needed) && !needsClocks) {
+      return CompletableFuture.completedFuture(moment);
     }
-    return pins.look(first.pins())
-        .thenCompose(
-            since -> {
-              Moment moment = first.without(since.changed());
-              return since.clockMoved() && moment.shows(needed)
-                  ? pinnedAgain(moment)
-                  : CompletableFuture.completedFuture(moment);
-            });
-  }
-
-  /**
-   * No hold stops an expiry, and another shard's pin may show a write that it has caused. So the
-   * keys are pinned once more, in the middle of a time without writes.
-   */
-  private CompletableFuture<Moment> pinnedAgain(Moment first) {
-    return take()
-        .thenCompose(
-            second ->
-                pins.look(first.pins())
-                    .thenApply(
-                        since ->
-                            second.without(since.changed()).without(first.valid().complement())))
-        .whenComplete((moment, failure) -> pins.node().release(first.pins()));
+    holdsClocks |= needsClocks;
+    if (moment.pins().stream()
+        .map(Pin::range)
+        .anyMatch(range -> needed.intersects(range) && !moment.valid().intersects(range))) {
+      blind++;
+    }
+    pins.node().release(moment.pins());
+    return again();
   }
 
   private CompletableFuture<Moment> take() {
@@ -134,6 +125,7 @@ final class Opening {
         .setId(holdId)
         .setAgeNanos(pins.now() - holdsSinceNanos)
         .setMillis(FIRST_HOLD_MILLIS << Math.min(failures - 1, HOLD_DOUBLINGS))
+        .setClock(holdsClocks)
         .build();
   }
 

@@ -1,6 +1,8 @@
 package io.silkkv.node.rpc.view;
 
+import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.node.rpc.view.Moment.Pin;
 import io.silkkv.node.runtime.ControlLoop;
@@ -43,9 +45,13 @@ public record PinCalls(
     return timer.nanoTime().getAsLong();
   }
 
-  CompletableFuture<StreamReply> look(Pin pin, long timeoutNanos) {
+  CompletableFuture<StreamReply> look(Pin pin, RangeSet<Slice> needed, long timeoutNanos) {
+    PinRequest.Look.Builder look =
+        PinRequest.Look.newBuilder()
+            .setView(pin.view())
+            .addAllNeeded(Ranges.toWire(needed.subRangeSet(pin.range())));
     return send(
-        StreamCall.newBuilder().setPin(PinRequest.newBuilder().setLook(pin.view())), timeoutNanos);
+        StreamCall.newBuilder().setPin(PinRequest.newBuilder().setLook(look)), timeoutNanos);
   }
 
   void release(List<Pin> pins) {

@@ -43,9 +43,9 @@ record Pins(PinCalls node, PendingCall whole, Executor loop) {
   /**
    * What has happened to pinned shards since.
    *
-   * @param clockMoved whether a key may have expired
+   * @param aged the pins in which keys may have expired
    */
-  record Since(RangeSet<Slice> changed, boolean clockMoved) {}
+  record Since(RangeSet<Slice> changed, RangeSet<Slice> aged) {}
 
   ShardMap map() {
     return node.map().get();
@@ -121,26 +121,30 @@ record Pins(PinCalls node, PendingCall whole, Executor loop) {
   /**
    * Asks the pins' nodes what has happened up to a moment after this call. Never fails: where there
    * is no answer within half the time that is left, all keys count as changed.
+   *
+   * @param needed in a busy shard other keys may count as changed although they are not
    */
-  CompletableFuture<Since> look(List<Pin> pins) {
+  CompletableFuture<Since> look(List<Pin> pins, RangeSet<Slice> needed) {
     long deadline = now() + (whole.deadlineNanos() - now()) / 2;
     List<Supplier<CompletableFuture<StreamReply>>> calls = new ArrayList<>();
-    pins.forEach(pin -> calls.add(() -> node.look(pin, deadline - now())));
+    pins.forEach(pin -> calls.add(() -> node.look(pin, needed, deadline - now())));
     return all(calls)
         .thenApply(
             replies -> {
               RangeSet<Slice> changed = TreeRangeSet.create();
-              boolean clockMoved = false;
+              RangeSet<Slice> aged = TreeRangeSet.create();
               for (int i = 0; i < replies.size(); i++) {
                 StreamReply reply = replies.get(i);
                 if (reply.hasPin()) {
                   changed.addAll(Ranges.fromWire(reply.getPin().getChangedList()));
-                  clockMoved |= reply.getPin().getClockMoved();
+                  if (reply.getPin().getClockMoved()) {
+                    aged.add(pins.get(i).range());
+                  }
                 } else {
                   changed.add(pins.get(i).range());
                 }
               }
-              return new Since(changed, clockMoved);
+              return new Since(changed, aged);
             });
   }
 

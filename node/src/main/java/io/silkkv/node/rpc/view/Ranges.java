@@ -85,6 +85,15 @@ public final class Ranges {
     return rest;
   }
 
+  /** All keys with the longest prefix that those of a range have in common. */
+  static Range<Slice> prefixOf(Range<Slice> range) {
+    ByteString prefix = start(range);
+    while (!of(prefix, KeyOrder.endOfPrefix(prefix)).encloses(range)) {
+      prefix = prefix.substring(0, prefix.size() - 1);
+    }
+    return of(prefix, KeyOrder.endOfPrefix(prefix));
+  }
+
   static List<Shard> shards(ShardMap map, Range<Slice> range) {
     return map.overlapping(start(range), end(range));
   }

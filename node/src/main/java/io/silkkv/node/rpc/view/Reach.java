@@ -6,6 +6,7 @@ import com.google.common.collect.TreeRangeSet;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.node.rpc.call.Footprint;
 import io.silkkv.router.ShardMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the runs of a {@link GrowingView} have read, and how much more the view takes in for that.
@@ -17,11 +18,14 @@ final class Reach {
   /** From so many reruns on it insists on whole shards, and pins their neighbours. */
   private static final int WIDE_FROM_RERUN = 4;
 
-  /** From so many on it insists on all that it pins. */
-  private static final int ALL_FROM_RERUN = 8;
+  /** From so many on it insists on the neighbours too, within the prefix of all its keys. */
+  private static final int NEIGHBOURS_FROM_RERUN = 8;
 
   /** From so many steps into further shards on it pins neighbours, too. */
   private static final int WIDE_FROM_STEP = 16;
+
+  /** From so many moves to a later moment on it insists on whole shards, even without reruns. */
+  private static final int WIDE_FROM_MOVE = 16;
 
   /** 2^12 neighbours are all shards. */
   private static final int MOST_DOUBLINGS = 12;
@@ -37,9 +41,13 @@ final class Reach {
   /** By this run. */
   private RangeSet<Slice> read = TreeRangeSet.create();
 
+  /** From the first key that it has wanted to the last. */
+  private @Nullable Range<Slice> span;
+
   private long bytes;
   private int reruns;
   private int steps;
+  private int moves;
 
   void nextRun() {
     reruns++;
@@ -51,12 +59,9 @@ final class Reach {
     want(map, keys);
   }
 
-  boolean hasRead(Range<Slice> range) {
-    return read.intersects(range);
-  }
-
-  boolean isShownBy(Moment moment) {
-    return moment.shows(read);
+  /** By this run. */
+  RangeSet<Slice> keysRead() {
+    return read;
   }
 
   /** What to pin so that the target can be read, too. */
@@ -74,16 +79,18 @@ final class Reach {
   /** What a new moment must show; within what {@link #widen} has returned for the same target. */
   RangeSet<Slice> need(ShardMap map, RangeSet<Slice> target) {
     want(map, target);
-    if (reruns >= ALL_FROM_RERUN) {
-      return TreeRangeSet.create(pinned);
+    boolean wide = ++moves >= WIDE_FROM_MOVE || reruns >= WIDE_FROM_RERUN;
+    RangeSet<Slice> keys = wide ? Ranges.wholeShards(map, wanted, 0) : wanted;
+    if (reruns >= NEIGHBOURS_FROM_RERUN && span != null) {
+      keys = Ranges.plus(keys, Ranges.setOf(Ranges.prefixOf(span)));
     }
-    RangeSet<Slice> keys = reruns >= WIDE_FROM_RERUN ? Ranges.wholeShards(map, wanted, 0) : wanted;
     return Ranges.minus(keys, pinned.complement());
   }
 
   private void want(ShardMap map, RangeSet<Slice> keys) {
     wanted.addAll(keys);
     for (Range<Slice> range : keys.asRanges()) {
+      span = span == null ? range : span.span(range);
       bytes += Footprint.ITEM_BYTES + Ranges.start(range).size() + Ranges.end(range).size();
     }
     if (bytes > MOST_BYTES) {

@@ -47,7 +47,7 @@ final class ScanView extends View {
   private CompletableFuture<Moment> open(Pins pins, ScanRequest scan, int shards) {
     Range<Slice> head = Ranges.head(pins.map(), scan, shards);
     RangeSet<Slice> keys = Ranges.setOf(head);
-    return new Opening(pins, keys, keys, id())
+    return new Opening(pins, keys, keys, id(), /* strict= */ true)
         .run()
         .thenCompose(
             opened -> {

@@ -6,18 +6,24 @@ import com.google.common.collect.TreeRangeSet;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.node.latency.Stage;
+import io.silkkv.node.rpc.call.Bytes;
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.node.rpc.wait.CallWork;
 import io.silkkv.node.rpc.wait.LockWaits;
 import io.silkkv.node.runtime.EventLoops;
+import io.silkkv.raftsm.expiry.ClockPauses;
 import io.silkkv.router.Routing;
+import io.silkkv.router.Shard;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.PartRequest;
 import io.silkkv.v1.PinRequest;
+import io.silkkv.v1.WriteRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -29,7 +35,7 @@ import java.util.function.Consumer;
  * write, which may have been delayed for long, yields to all. A transaction that may have locks
  * elsewhere is told that the keys are locked, since the view may be waiting for those.
  *
- * <p>Thread-safe. The lock is a leaf.
+ * <p>Thread-safe. Only that of {@link ClockPauses} is taken under its lock.
  */
 public final class WriteHolds {
   private final CallWork work;
@@ -47,7 +53,42 @@ public final class WriteHolds {
   /** Whether there is a hold. Written under the lock. */
   private volatile boolean holding;
 
-  private record Hold(RangeSet<Slice> keys, long beganNanos, long endNanos) {}
+  /**
+   * @param timed the keys of the shards whose clocks stand still
+   */
+  private record Hold(
+      long id,
+      RangeSet<Slice> keys,
+      RangeSet<Slice> timed,
+      Set<ClockPauses> clocks,
+      long beganNanos,
+      long endNanos) {
+    static Hold since(long id, long beganNanos) {
+      return new Hold(
+          id,
+          TreeRangeSet.create(),
+          TreeRangeSet.create(),
+          new LinkedHashSet<>(),
+          beganNanos,
+          beganNanos);
+    }
+
+    Hold until(long nanos) {
+      return new Hold(id, keys, timed, clocks, beganNanos, nanos);
+    }
+
+    boolean covers(PendingCall call) {
+      WriteRequest write = call.write();
+      return write.getMutationsList().stream().map(WriteHolds::keys).anyMatch(keys::intersects)
+          || (!timed.isEmpty()
+              && mayCarryTime(call)
+              && Routing.keys(write).map(Bytes::slice).anyMatch(timed::contains));
+    }
+
+    void resumeClocks() {
+      clocks.forEach(clock -> clock.resume(id));
+    }
+  }
 
   /**
    * @param route takes a write on that has waited
@@ -66,19 +107,34 @@ public final class WriteHolds {
 
   /** Holds further keys, and renews the hold. */
   public synchronized void hold(PinRequest.Hold request, RangeSet<Slice> keys, long askedNanos) {
-    Hold known = holds.get(request.getId());
-    RangeSet<Slice> all = known == null ? TreeRangeSet.create() : known.keys();
-    all.addAll(keys);
-    long began = known == null ? askedNanos - request.getAgeNanos() : known.beganNanos();
-    long end = askedNanos + TimeUnit.MILLISECONDS.toNanos(request.getMillis());
-    holds.put(request.getId(), new Hold(all, began, end));
+    renewed(request, askedNanos).keys().addAll(keys);
+  }
+
+  /** Keeps the TTL clock of a shard still for as long as the hold lasts, and renews that. */
+  public synchronized void holdClock(
+      PinRequest.Hold request, Shard shard, ClockPauses clock, long askedNanos) {
+    Hold hold = renewed(request, askedNanos);
+    hold.timed().add(Ranges.of(shard));
+    hold.clocks().add(clock);
+    clock.pause(hold.id(), hold.beganNanos());
+  }
+
+  @GuardedBy("this")
+  private Hold renewed(PinRequest.Hold request, long askedNanos) {
+    Hold hold =
+        holds
+            .computeIfAbsent(
+                request.getId(), id -> Hold.since(id, askedNanos - request.getAgeNanos()))
+            .until(askedNanos + TimeUnit.MILLISECONDS.toNanos(request.getMillis()));
+    holds.put(hold.id(), hold);
     holding = true;
+    return hold;
   }
 
   /** Ends a hold; fine if it has ended. */
   public void free(long id) {
     synchronized (this) {
-      holds.remove(id);
+      holds.computeIfPresent(id, (same, hold) -> hold.until(work.now()));
     }
     tick();
   }
@@ -90,13 +146,16 @@ public final class WriteHolds {
     }
     long now = work.now();
     List<PendingCall> going = new ArrayList<>();
+    List<Hold> ended;
     synchronized (this) {
-      holds.values().removeIf(hold -> now - hold.endNanos() >= 0);
+      ended = holds.values().stream().filter(hold -> now - hold.endNanos() >= 0).toList();
+      ended.forEach(hold -> holds.remove(hold.id()));
       List<PendingCall> staying = new ArrayList<>();
       waiting.forEach(call -> (yields(call, now) ? staying : going).add(call));
       waiting = staying;
       holding = !holds.isEmpty();
     }
+    ended.forEach(Hold::resumeClocks);
     if (!going.isEmpty()) {
       threads.current().execute(() -> going.forEach(this::goOn));
     }
@@ -142,12 +201,19 @@ public final class WriteHolds {
     for (Hold hold : holds.values()) {
       if ((began - hold.beganNanos() >= 0 || call.header().getBackground())
           && now - hold.endNanos() < 0
-          && call.write().getMutationsList().stream()
-              .anyMatch(mutation -> hold.keys().intersects(keys(mutation)))) {
+          && hold.covers(call)) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Only plain puts and deletes within one shard never get a timestamp. */
+  private static boolean mayCarryTime(PendingCall call) {
+    return call.call().hasPart()
+        || call.write().getConditionsCount() > 0
+        || !call.write().getMutationsList().stream()
+            .allMatch(change -> change.hasPut() || change.hasDelete() || change.hasDeleteRange());
   }
 
   private static Range<Slice> keys(Mutation mutation) {

@@ -68,6 +68,29 @@ class ReachTest {
         runs++;
       }
     }
-    assertThat(runs).isLessThanOrEqualTo(12);
+    assertThat(runs).isLessThanOrEqualTo(13);
+  }
+
+  @Test
+  void itHoldsNoKeyOutsideThePrefixOfThoseThatItReads() {
+    var family = Ranges.setOf(Ranges.of(ByteString.copyFromUtf8("13"), key(400)));
+    RangeSet<Slice> needed = TreeRangeSet.create();
+    for (int shard = 301; shard < 390; shard++) {
+      var unused = reach.widen(map, keyIn(shard));
+      needed = reach.need(map, keyIn(shard));
+      assertThat(family.enclosesAll(needed)).isTrue();
+      reach.nextRun();
+    }
+    assertThat(needed.enclosesAll(keyIn(399))).isTrue();
+  }
+
+  @Test
+  void aRunThatMovesOnAgainAndAgainTakesItsWholeShard() {
+    var unused = reach.widen(map, keyIn(7));
+    RangeSet<Slice> needed = TreeRangeSet.create();
+    for (int i = 0; i < 16; i++) {
+      needed = reach.need(map, keyIn(7));
+    }
+    assertThat(needed).isEqualTo(Ranges.wholeShards(map, keyIn(7), 0));
   }
 }

@@ -4,6 +4,7 @@ import io.silkkv.ops.chaos.range.Action.Change;
 import io.silkkv.ops.chaos.range.Action.Read;
 import io.silkkv.ops.chaos.range.Plan.Way;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -19,19 +20,22 @@ final class Plans {
 
   private static final int MOST_TTL_MILLIS = 60;
 
+  /** About as long as a view takes to open. */
+  private static final int CASCADE_MILLIS = 10;
+
   /** The narrow ones aim at anomalies that calls drawn by chance rarely show. */
   private enum Theme {
     /** An expiry excuses a conflict, so this one finds those without a cause. */
     ANYTHING_BUT_TTLS,
     ANYTHING,
-    /** Only this one has several slots that expire: a view does not keep the order of expiries. */
-    ANYTHING_BUT_VIEWS,
     /** Two transactions each write into the range that the other has found empty. */
     SKEW,
     /** A key moves back and forth, so a slot changes and looks as it did before. */
     TOKEN,
     /** One slot is written once the other has expired, which is a change that nobody writes. */
-    LEASE
+    LEASE,
+    /** Slots expire in quick succession, and all readers must agree on the order. */
+    CASCADE
   }
 
   private final int slots;
@@ -56,8 +60,14 @@ final class Plans {
     this.expiring =
         switch (theme) {
           case ANYTHING_BUT_TTLS, SKEW, TOKEN -> List.of();
-          case ANYTHING_BUT_VIEWS -> random.ints(EXPIRING_SLOTS, 0, slots.count()).boxed().toList();
-          case ANYTHING, LEASE -> List.of(one);
+          case ANYTHING, CASCADE ->
+              random
+                  .ints(0, slots.count())
+                  .distinct()
+                  .limit(Math.min(EXPIRING_SLOTS, slots.count()))
+                  .boxed()
+                  .toList();
+          case LEASE -> List.of(one);
         };
   }
 
@@ -72,10 +82,11 @@ final class Plans {
   Plan next() {
     return switch (theme) {
       case ANYTHING_BUT_TTLS, ANYTHING -> anything();
-      case ANYTHING_BUT_VIEWS -> anythingButViews();
+
       case SKEW -> random.nextInt(3) == 0 ? deleteAll() : skew();
       case TOKEN -> random.nextBoolean() ? readBoth() : moveToken();
       case LEASE -> random.nextBoolean() ? readBoth() : useLease();
+      case CASCADE -> random.nextInt(12) > 0 ? readExpiring() : putExpiring();
     };
   }
 
@@ -106,10 +117,20 @@ final class Plans {
         : new Plan(Way.TRANSACT, List.of(Read.get(one), put(other)));
   }
 
-  /** A transaction that only reads may run on a view. */
-  private Plan anythingButViews() {
-    Plan plan = anything();
-    return plan.writes() || plan.way() == Way.GET ? plan : anythingButViews();
+  private Plan readExpiring() {
+    Read all =
+        new Read(
+            Read.Kind.SCAN, Collections.min(expiring), Collections.max(expiring) + 1, false, 0);
+    return new Plan(random.nextBoolean() ? Way.VIEW : Way.SNAPSHOT_SCAN, List.of(all));
+  }
+
+  private Plan putExpiring() {
+    int ttl = ttl();
+    return new Plan(
+        Way.WRITE,
+        expiring.stream()
+            .<Action>map(slot -> put(slot, ttl + random.nextInt(CASCADE_MILLIS)))
+            .toList());
   }
 
   private Plan anything() {
@@ -173,8 +194,12 @@ final class Plans {
   }
 
   private Change put(int slot) {
+    return put(slot, expiring.contains(slot) ? ttl() : 0);
+  }
+
+  private Change put(int slot, int ttlMillis) {
     value += VALUE_STEP;
-    return Change.of(Change.Kind.PUT, slot, value, expiring.contains(slot) ? ttl() : 0);
+    return Change.of(Change.Kind.PUT, slot, value, ttlMillis);
   }
 
   private int slot() {

@@ -30,7 +30,7 @@ final class KeySpaceModel {
     VERSIONS_COME_FROM_THE_COMMIT,
     LOOK_SEES_WRITES,
     LOOK_SEES_KEYS_THAT_CAME_AND_WENT,
-    EXPIRY_RENEWS_THE_PINS,
+    LOOK_SEES_EXPIRIES,
     PIN_SEES_LOCKS,
     LOOK_SEES_LOCKS
   }
@@ -207,10 +207,8 @@ final class KeySpaceModel {
     private final Ranges.Open call;
     private final Runnable end;
     private final List<Integer> range;
-    private final Map<Integer, Pin> first = new HashMap<>();
-    private final Map<Integer, Stored> rows = new HashMap<>();
+    private final Map<Integer, Pin> pins = new HashMap<>();
     private boolean changed;
-    private boolean expired;
 
     Opening(Ranges.Open call, Runnable end) {
       this.call = call;
@@ -219,34 +217,20 @@ final class KeySpaceModel {
     }
 
     void run() {
-      pinAndLook(
-          () -> {
-            if (expired && rules.contains(Rule.EXPIRY_RENEWS_THE_PINS)) {
-              pinAndLook(this::answer);
-            } else {
-              answer();
-            }
-          });
-    }
-
-    private void pinAndLook(Runnable then) {
       visit(
           shuffled(range),
           slot -> !(isLocked(slot, false) && rules.contains(Rule.PIN_SEES_LOCKS)),
-          slot -> {
-            first.putIfAbsent(slot, new Pin(live(slot), writes.getOrDefault(slot, 0L)));
-            rows.put(slot, live(slot));
-          },
-          () -> visit(shuffled(range), slot -> true, this::look, then));
+          slot -> pins.put(slot, new Pin(live(slot), writes.getOrDefault(slot, 0L))),
+          () -> visit(shuffled(range), slot -> true, this::look, this::answer));
     }
 
     private void look(int slot) {
-      Pin pin = first.get(slot);
+      Pin pin = pins.get(slot);
       boolean cameAndWent = pin.row == null && live(slot) == null;
       Rule rule = cameAndWent ? Rule.LOOK_SEES_KEYS_THAT_CAME_AND_WENT : Rule.LOOK_SEES_WRITES;
       changed |= writes.getOrDefault(slot, 0L) > pin.writes && rules.contains(rule);
       changed |= isLocked(slot, false) && rules.contains(Rule.LOOK_SEES_LOCKS);
-      expired |= expiresAt(pin.row) <= world.now();
+      changed |= expiresAt(pin.row) <= world.now() && rules.contains(Rule.LOOK_SEES_EXPIRIES);
     }
 
     private void answer() {
@@ -254,6 +238,8 @@ final class KeySpaceModel {
         new Opening(call, end).run();
         return;
       }
+      Map<Integer, Stored> rows = new HashMap<>();
+      pins.forEach((slot, pin) -> rows.put(slot, pin.row));
       Consumer<Sight> sights = call.run();
       call.plan.reads().forEach(read -> sights.accept(Sight.of(table(rows).rows(read))));
       end.run();

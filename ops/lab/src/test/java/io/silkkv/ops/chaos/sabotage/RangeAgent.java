@@ -26,7 +26,11 @@ public final class RangeAgent {
       case "pins-pass-locks" ->
           change(instrumentation, PINS, "locksOn", TransactionAgent.Nothing.class);
       case "views-miss-expiry" ->
-          change(instrumentation, "io.silkkv.node.rpc.view.Pins$Since", "clockMoved", Never.class);
+          SabotageAgent.change(
+              instrumentation,
+              "io.silkkv.node.view.Pinned",
+              named("lookAt").or(named("mayHaveExpired")),
+              Never.class);
       default -> throw new IllegalArgumentException(bug);
     }
   }

@@ -10,32 +10,22 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 
 /** Tells a node that no read will come back for a view. */
-final class ReleaseViewOperation extends Operation<Boolean> {
-  private final PinnedView view;
+final class ReleaseViewOperation extends KeeperOperation<Boolean> {
+
   private final ByteString key;
 
   /**
    * @param key any key of the view's shard
    */
   ReleaseViewOperation(PinnedView view, ByteString key, long deadlineNanos) {
-    super(deadlineNanos, 0);
-    this.view = view;
+    super(view, deadlineNanos, 0);
+
     this.key = key;
   }
 
   @Override
   Shard target(ShardMap map) {
     return map.find(key);
-  }
-
-  @Override
-  boolean namesShard() {
-    return false;
-  }
-
-  @Override
-  String wantedNode() {
-    return view.getNodeId();
   }
 
   @Override

@@ -11,17 +11,15 @@ import io.silkkv.v1.StreamReply;
  * A batch get or a page from a {@link KvView}. It does not wait for the view's node to come back,
  * since the function can run again at another.
  */
-final class ViewOperation<T> extends Operation<T> {
+final class ViewOperation<T> extends KeeperOperation<T> {
   private final Operation<T> read;
-  private final PinnedView view;
 
   /**
    * @param read only makes the request and reads the reply, and is never started
    */
   ViewOperation(Operation<T> read, PinnedView view) {
-    super(read.deadlineNanos(), read.weight());
+    super(view, read.deadlineNanos(), read.weight());
     this.read = read;
-    this.view = view;
   }
 
   /** For what a node of the release before does not know. */
@@ -36,16 +34,6 @@ final class ViewOperation<T> extends Operation<T> {
   @Override
   Shard target(ShardMap map) {
     return read.target(map);
-  }
-
-  @Override
-  boolean namesShard() {
-    return false;
-  }
-
-  @Override
-  String wantedNode() {
-    return view.getNodeId();
   }
 
   @Override

@@ -1,0 +1,23 @@
+package io.silkkv.client;
+
+import io.silkkv.v1.PinnedView;
+
+/** A call to the node that keeps a view, whoever leads the shards of its keys. */
+abstract class KeeperOperation<T> extends Operation<T> {
+  final PinnedView view;
+
+  KeeperOperation(PinnedView view, long deadlineNanos, int weight) {
+    super(deadlineNanos, weight);
+    this.view = view;
+  }
+
+  @Override
+  final boolean namesShard() {
+    return false;
+  }
+
+  @Override
+  final String wantedNode() {
+    return view.getNodeId();
+  }
+}

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.MethodDescriptor;
 import io.silkkv.node.config.Setting;
 import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.ChangeReplicasRequest;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.MergeShardsRequest;
 import io.silkkv.v1.Mutation;
@@ -21,10 +23,13 @@ import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
+import io.silkkv.v1.TransferLeadershipRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +41,7 @@ class ViewsTest extends TransactionFixture {
 
   @Override
   Layout layout() {
-    return twoGroupsOn(3)
+    return twoGroupsOn(4)
         .with(Setting.VIEWS_LEASE_MILLIS, "4s")
         .with(Setting.REQUESTS_QUEUE_REQUESTS, "4");
   }
@@ -205,8 +210,7 @@ class ViewsTest extends TransactionFixture {
     PinnedView view = open(PinnedView.getDefaultInstance());
     assertThat(values(read(view, "a", "z"))).containsExactly("1", "1");
     set("2", "a", "c", "z");
-    var nothing = ScanRequest.newBuilder().setStart(bytes("a")).setEnd(bytes("a")).setView(view);
-    repeat(() -> StreamCall.newBuilder().setScan(nothing));
+    keepAlive(view);
 
     splitAndMerge();
     world.run(Duration.ofSeconds(6));
@@ -285,6 +289,95 @@ class ViewsTest extends TransactionFixture {
     assertThat(values(read(open(view), "a", "b", "z"))).containsExactly("1", "", "1");
   }
 
+  @Test
+  void aViewKeepsItsMomentWhenTheLeadMovesButLearnsOfWritesAtTheNewLeader() {
+    set("1", "a", "b", "z");
+    PinnedView view = open(PinnedView.getDefaultInstance());
+    assertThat(values(read(view, "a"))).containsExactly("1");
+    keepAlive(view);
+
+    Shard shard = cluster.map().find(bytes("a"));
+    SimulatedNode leader = cluster.leaderOf(shard.groupNumber()).orElseThrow();
+    String next =
+        holders(shard).stream().filter(node -> !node.equals(leader.name)).findFirst().orElseThrow();
+    var request =
+        TransferLeadershipRequest.newBuilder().setShardId(shard.shardId()).setTargetNodeId(next);
+    cluster.call(leader, AdminGrpc.getTransferLeadershipMethod(), request.build(), r -> {});
+    runUntil(
+        () ->
+            cluster.leaderOf(shard.groupNumber()).filter(node -> !node.equals(leader)).isPresent());
+    set("2", "a", "b", "z");
+
+    assertThat(values(read(view, "b"))).containsExactly("1");
+    assertThat(read(view, "z").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
+    assertThat(values(read(open(view), "a", "b", "z"))).containsExactly("2", "2", "2");
+  }
+
+  @Test
+  void aViewNeitherStopsAReplicaFromMovingAwayAndBackNorShowsALaterWrite() {
+    set("1", "a", "b", "z");
+    PinnedView view = open(PinnedView.getDefaultInstance());
+    assertThat(values(read(view, "a"))).containsExactly("1");
+    keepAlive(view);
+
+    Shard shard = cluster.map().find(bytes("a"));
+    SimulatedNode leader = cluster.leaderOf(shard.groupNumber()).orElseThrow();
+    SimulatedNode spare =
+        cluster.nodes.stream()
+            .filter(node -> !holders(shard).contains(node.name))
+            .findFirst()
+            .orElseThrow();
+    move(shard.shardId(), leader, spare);
+    set("2", "a", "b", "z");
+    assertThat(values(read(view, "b"))).containsExactly("1");
+
+    move(shard.shardId(), spare, leader);
+    assertThat(read(view, "z").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
+    assertThat(values(read(open(view), "a", "b", "z"))).containsExactly("2", "2", "2");
+  }
+
+  @Test
+  void aViewTellsItsKeysFromManyWrittenOnesAroundThem() {
+    set("1", "c", "h", "z");
+    PinnedView view = open(PinnedView.getDefaultInstance());
+    assertThat(values(read(view, "c"))).containsExactly("1");
+    String[] around =
+        IntStream.range(0, 70).mapToObj(i -> (i % 2 == 0 ? "b" : "d") + i).toArray(String[]::new);
+
+    set("2", around);
+    assertThat(values(read(view, "h"))).containsExactly("1");
+    assertThat(values(read(view, "b0", "d69"))).containsExactly("2", "2");
+
+    set("3", around);
+    set("3", "c", "z");
+    assertThat(read(view, "z").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
+  }
+
+  private void move(long shardId, SimulatedNode from, SimulatedNode to) {
+    var change = ChangeReplicasRequest.newBuilder().setShardId(shardId);
+    admin(
+        AdminGrpc.getChangeReplicasMethod(),
+        change.setAddNodeId(to.name).setRemoveNodeId(from.name).build());
+    runUntil(
+        () ->
+            cluster.map().atRest(shardId)
+                && !holders(cluster.map().byId(shardId)).contains(from.name)
+                && from.running().orElseThrow().core().replicas().replica(shardId) == null);
+  }
+
+  private static List<String> holders(Shard shard) {
+    return shard.replicas().stream().map(replica -> replica.nodeId()).toList();
+  }
+
+  private void keepAlive(PinnedView view) {
+    var nothing = ScanRequest.newBuilder().setStart(bytes("a")).setEnd(bytes("a")).setView(view);
+    repeat(() -> StreamCall.newBuilder().setScan(nothing));
+  }
+
+  private void runUntil(BooleanSupplier done) {
+    assertThat(world.runUntil(done, Duration.ofSeconds(60))).isTrue();
+  }
+
   /** Reads each account by a call of its own, in a few runs. */
   private long sumOneByOne() {
     PinnedView view = PinnedView.getDefaultInstance();
@@ -325,16 +418,12 @@ class ViewsTest extends TransactionFixture {
     admin(
         AdminGrpc.getSplitShardMethod(),
         SplitShardRequest.newBuilder().setShardId(left).setAt(bytes("b")).build());
-    assertThat(
-            world.runUntil(
-                () -> cluster.map().find(bytes("c")).shardId() != left, Duration.ofSeconds(30)))
-        .isTrue();
+    runUntil(() -> cluster.map().find(bytes("c")).shardId() != left);
     long right = cluster.map().find(bytes("c")).shardId();
     admin(
         AdminGrpc.getMergeShardsMethod(),
         MergeShardsRequest.newBuilder().setLeftShardId(left).setRightShardId(right).build());
-    assertThat(world.runUntil(() -> cluster.map().byId(left) == null, Duration.ofSeconds(30)))
-        .isTrue();
+    runUntil(() -> cluster.map().byId(left) == null);
   }
 
   private <Q, R> void admin(MethodDescriptor<Q, R> method, Q request) {

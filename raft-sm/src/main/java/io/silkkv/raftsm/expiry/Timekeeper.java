@@ -170,11 +170,12 @@ public final class Timekeeper {
 
   /** Logs the present time, unless that is under way or waits for witnesses. */
   public void catchUp() {
-    if (isBehind()) {
-      // Reads wait for this stamp, those of the view that pauses too.
+    CompletableFuture<Void> turn = turn();
+    // While the clock is behind, all reads wait for this stamp: those of the view that pauses too.
+    if (turn.isDone() || isBehind()) {
       logPresent();
     } else {
-      var unused = turn().thenRun(this::logPresent);
+      var unused = turn.thenRun(this::logPresent);
     }
   }
 

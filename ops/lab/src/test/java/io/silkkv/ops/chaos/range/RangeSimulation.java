@@ -112,10 +112,7 @@ public final class RangeSimulation implements Workload {
         answer -> {});
   }
 
-  /**
-   * Bursts become rare, so that logs can become short. They must not end: after a backlog, only
-   * further writes make a group flush the last stretch of its log.
-   */
+  /** Bursts become rare, so that logs can become short. */
   @Override
   public void endFaults() {
     healing = true;

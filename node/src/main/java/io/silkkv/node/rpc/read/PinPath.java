@@ -217,7 +217,7 @@ public record PinPath(
     } else if (written.size() <= MOST_WRITES) {
       written.forEach(keys -> changed.add(range(keys.first(), keys.end())));
     } else {
-      changed.addAll(needed.complement().subRangeSet(span(written)));
+      changed.addAll(Ranges.minus(Ranges.setOf(span(written)), needed));
       written.stream()
           .filter(keys -> keys.end() != null || needed.contains(keys.first()))
           .forEach(keys -> changed.add(range(keys.first(), keys.end())));

@@ -31,11 +31,14 @@ import java.util.function.Consumer;
  * The keys whose writes this node holds back while views open. A hold lives in memory and ends by
  * itself, because no view relies on it for its result.
  *
+ * <p>A hold may also keep a shard's TTL clock still. Then it covers all writes of that shard that
+ * may carry a timestamp.
+ *
  * <p>A write yields only to holds that are older than it, so views cannot starve it. A background
  * write, which may have been delayed for long, yields to all. A transaction that may have locks
  * elsewhere is told that the keys are locked, since the view may be waiting for those.
  *
- * <p>Thread-safe. Only that of {@link ClockPauses} is taken under its lock.
+ * <p>Thread-safe. Under its lock it takes only the monitor of {@link ClockPauses}.
  */
 public final class WriteHolds {
   private final CallWork work;

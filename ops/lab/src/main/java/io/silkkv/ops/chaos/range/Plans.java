@@ -82,7 +82,6 @@ final class Plans {
   Plan next() {
     return switch (theme) {
       case ANYTHING_BUT_TTLS, ANYTHING -> anything();
-
       case SKEW -> random.nextInt(3) == 0 ? deleteAll() : skew();
       case TOKEN -> random.nextBoolean() ? readBoth() : moveToken();
       case LEASE -> random.nextBoolean() ? readBoth() : useLease();

@@ -3,18 +3,12 @@ package io.silkkv.node.sim;
 import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.MethodDescriptor;
 import io.silkkv.node.config.Setting;
 import io.silkkv.raftsm.command.Attempt;
-import io.silkkv.router.Shard;
-import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
-import io.silkkv.v1.ChangeReplicasRequest;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.MergeShardsRequest;
 import io.silkkv.v1.Mutation;
-import io.silkkv.v1.OpenViewRequest;
-import io.silkkv.v1.OpenViewResponse;
 import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ReleaseViewRequest;
@@ -23,33 +17,24 @@ import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
-import io.silkkv.v1.TransferLeadershipRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Views and snapshot scans over four shards, which begin at g, m and t. */
-class ViewsTest extends TransactionFixture {
+class ViewsTest extends ViewFixture {
   private static final List<String> ACCOUNTS = List.of("a", "c", "h", "n", "z");
 
   @Override
   Layout layout() {
-    return twoGroupsOn(4)
+    return twoGroupsOn(3)
         .with(Setting.VIEWS_LEASE_MILLIS, "4s")
         .with(Setting.REQUESTS_QUEUE_REQUESTS, "4");
-  }
-
-  @AfterEach
-  void allPinsEndWithTheirLeases() {
-    repeating = false;
-    assertThat(world.runUntil(() -> pins() == 0, Duration.ofSeconds(10))).isTrue();
   }
 
   @Test
@@ -290,53 +275,6 @@ class ViewsTest extends TransactionFixture {
   }
 
   @Test
-  void aViewKeepsItsMomentWhenTheLeadMovesButLearnsOfWritesAtTheNewLeader() {
-    set("1", "a", "b", "z");
-    PinnedView view = open(PinnedView.getDefaultInstance());
-    assertThat(values(read(view, "a"))).containsExactly("1");
-    keepAlive(view);
-
-    Shard shard = cluster.map().find(bytes("a"));
-    SimulatedNode leader = cluster.leaderOf(shard.groupNumber()).orElseThrow();
-    String next =
-        holders(shard).stream().filter(node -> !node.equals(leader.name)).findFirst().orElseThrow();
-    var request =
-        TransferLeadershipRequest.newBuilder().setShardId(shard.shardId()).setTargetNodeId(next);
-    cluster.call(leader, AdminGrpc.getTransferLeadershipMethod(), request.build(), r -> {});
-    runUntil(
-        () ->
-            cluster.leaderOf(shard.groupNumber()).filter(node -> !node.equals(leader)).isPresent());
-    set("2", "a", "b", "z");
-
-    assertThat(values(read(view, "b"))).containsExactly("1");
-    assertThat(read(view, "z").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
-    assertThat(values(read(open(view), "a", "b", "z"))).containsExactly("2", "2", "2");
-  }
-
-  @Test
-  void aViewNeitherStopsAReplicaFromMovingAwayAndBackNorShowsALaterWrite() {
-    set("1", "a", "b", "z");
-    PinnedView view = open(PinnedView.getDefaultInstance());
-    assertThat(values(read(view, "a"))).containsExactly("1");
-    keepAlive(view);
-
-    Shard shard = cluster.map().find(bytes("a"));
-    SimulatedNode leader = cluster.leaderOf(shard.groupNumber()).orElseThrow();
-    SimulatedNode spare =
-        cluster.nodes.stream()
-            .filter(node -> !holders(shard).contains(node.name))
-            .findFirst()
-            .orElseThrow();
-    move(shard.shardId(), leader, spare);
-    set("2", "a", "b", "z");
-    assertThat(values(read(view, "b"))).containsExactly("1");
-
-    move(shard.shardId(), spare, leader);
-    assertThat(read(view, "z").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
-    assertThat(values(read(open(view), "a", "b", "z"))).containsExactly("2", "2", "2");
-  }
-
-  @Test
   void aViewTellsItsKeysFromManyWrittenOnesAroundThem() {
     set("1", "c", "h", "z");
     PinnedView view = open(PinnedView.getDefaultInstance());
@@ -351,31 +289,6 @@ class ViewsTest extends TransactionFixture {
     set("3", around);
     set("3", "c", "z");
     assertThat(read(view, "z").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
-  }
-
-  private void move(long shardId, SimulatedNode from, SimulatedNode to) {
-    var change = ChangeReplicasRequest.newBuilder().setShardId(shardId);
-    admin(
-        AdminGrpc.getChangeReplicasMethod(),
-        change.setAddNodeId(to.name).setRemoveNodeId(from.name).build());
-    runUntil(
-        () ->
-            cluster.map().atRest(shardId)
-                && !holders(cluster.map().byId(shardId)).contains(from.name)
-                && from.running().orElseThrow().core().replicas().replica(shardId) == null);
-  }
-
-  private static List<String> holders(Shard shard) {
-    return shard.replicas().stream().map(replica -> replica.nodeId()).toList();
-  }
-
-  private void keepAlive(PinnedView view) {
-    var nothing = ScanRequest.newBuilder().setStart(bytes("a")).setEnd(bytes("a")).setView(view);
-    repeat(() -> StreamCall.newBuilder().setScan(nothing));
-  }
-
-  private void runUntil(BooleanSupplier done) {
-    assertThat(world.runUntil(done, Duration.ofSeconds(60))).isTrue();
   }
 
   /** Reads each account by a call of its own, in a few runs. */
@@ -426,42 +339,8 @@ class ViewsTest extends TransactionFixture {
     runUntil(() -> cluster.map().byId(left) == null);
   }
 
-  private <Q, R> void admin(MethodDescriptor<Q, R> method, Q request) {
-    cluster.call(cluster.leaderOf(ShardMap.META_SHARD_ID).orElseThrow(), method, request, r -> {});
-  }
-
   private static long applied(List<StreamReply> replies) {
     return replies.stream().filter(reply -> reply.getWrite().getApplied()).count();
-  }
-
-  private void set(String value, String... keys) {
-    var batch = write();
-    List.of(keys).forEach(key -> batch.addMutations(put(key, value)));
-    assertThat(call(commit(batch)).getWrite().getApplied()).isTrue();
-  }
-
-  private PinnedView open(PinnedView previous) {
-    return await(opening(previous));
-  }
-
-  private CompletableFuture<PinnedView> opening(PinnedView previous) {
-    var request = OpenViewRequest.newBuilder().setPrevious(previous).build();
-    return unary(KvGrpc.getOpenViewMethod(), request).thenApply(OpenViewResponse::getView);
-  }
-
-  private <Q, R> CompletableFuture<R> unary(MethodDescriptor<Q, R> method, Q request) {
-    CompletableFuture<R> response = new CompletableFuture<>();
-    stream(method, request, response::complete).halfClose();
-    return response;
-  }
-
-  private StreamReply read(PinnedView view, String... keys) {
-    StreamReply reply;
-    int tries = 0;
-    do {
-      reply = call(StreamCall.newBuilder().setBatchGet(keys(keys).setView(view)));
-    } while (reply.getError().getReason() == Reason.NO_LEADER && tries++ < 100);
-    return reply;
   }
 
   private static ScanRequest.Builder snapshot() {
@@ -491,10 +370,6 @@ class ViewsTest extends TransactionFixture {
 
   private static List<String> keysOf(ScanPage page) {
     return page.getEntriesList().stream().map(entry -> entry.getKey().toStringUtf8()).toList();
-  }
-
-  private long pins() {
-    return cluster.running().stream().mapToLong(up -> up.core().data().views().open()).sum();
   }
 
   private long pinned() {

@@ -152,7 +152,7 @@ public final class WriteHolds {
     List<Hold> ended;
     synchronized (this) {
       ended = holds.values().stream().filter(hold -> now - hold.endNanos() >= 0).toList();
-      ended.forEach(hold -> holds.remove(hold.id()));
+      holds.values().removeAll(ended);
       List<PendingCall> staying = new ArrayList<>();
       waiting.forEach(call -> (yields(call, now) ? staying : going).add(call));
       waiting = staying;

@@ -106,6 +106,11 @@ class ViewsTest extends ViewFixture {
     for (String key : List.of("g", "g2", "p", "q")) {
       writers.add(repeat(() -> StreamCall.newBuilder().setWrite(write(brief(key, 60_000)))));
     }
+    // Each read that meets an expired key makes its leader log the time.
+    for (String start : List.of("h", "h", "n", "n")) {
+      var count = ScanRequest.newBuilder().setStart(bytes(start)).setCount(true);
+      repeat(() -> StreamCall.newBuilder().setScan(count));
+    }
     List<Left> sights = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
       watchExpiries(byFunction, sights);

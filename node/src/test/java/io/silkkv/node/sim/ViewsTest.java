@@ -1,16 +1,14 @@
 package io.silkkv.node.sim;
 
+import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.MethodDescriptor;
 import io.silkkv.node.config.Setting;
 import io.silkkv.raftsm.command.Attempt;
-import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.MergeShardsRequest;
 import io.silkkv.v1.Mutation;
-import io.silkkv.v1.OpenViewRequest;
 import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ReleaseViewRequest;
@@ -23,11 +21,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Views and snapshot scans over four shards, which begin at g, m and t. */
-class ViewsTest extends TransactionFixture {
+class ViewsTest extends ViewFixture {
   private static final List<String> ACCOUNTS = List.of("a", "c", "h", "n", "z");
 
   @Override
@@ -35,12 +35,6 @@ class ViewsTest extends TransactionFixture {
     return twoGroupsOn(3)
         .with(Setting.VIEWS_LEASE_MILLIS, "4s")
         .with(Setting.REQUESTS_QUEUE_REQUESTS, "4");
-  }
-
-  @AfterEach
-  void allPinsEndWithTheirLeases() {
-    repeating = false;
-    assertThat(world.runUntil(() -> pins() == 0, Duration.ofSeconds(10))).isTrue();
   }
 
   @Test
@@ -61,7 +55,9 @@ class ViewsTest extends TransactionFixture {
     assertThat(values(read(next, "c"))).as("written together with h").containsExactly("3");
     assertThat(read(view, "a").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
 
-    unary(KvGrpc.getReleaseViewMethod(), ReleaseViewRequest.newBuilder().setView(next).build());
+    await(
+        unary(
+            KvGrpc.getReleaseViewMethod(), ReleaseViewRequest.newBuilder().setView(next).build()));
     assertThat(world.runUntil(() -> pins() == 0, Duration.ofSeconds(1))).isTrue();
   }
 
@@ -75,8 +71,7 @@ class ViewsTest extends TransactionFixture {
     set("1", "b", "h");
     assertThat(read(view, "h").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
 
-    var brief = Mutation.ExpiringPut.newBuilder().setKey(bytes("e")).setValue(bytes("1"));
-    call(commit(write(Mutation.newBuilder().setExpiringPut(brief.setTtlMillis(1000)))));
+    call(commit(write(brief("e", 1000))));
     PinnedView other = open(PinnedView.getDefaultInstance());
     assertThat(values(read(other, "e"))).containsExactly("1");
     world.run(Duration.ofSeconds(2));
@@ -87,9 +82,9 @@ class ViewsTest extends TransactionFixture {
 
   @Test
   void aViewThatBeginsAfterATtlLacksTheKey() {
-    var brief = Mutation.ExpiringPut.newBuilder().setKey(bytes("e")).setValue(bytes("1"));
+
     for (int i = 0; i < 4; i++) {
-      call(commit(write(Mutation.newBuilder().setExpiringPut(brief.setTtlMillis(20)))));
+      call(commit(write(brief("e", 20))));
       world.run(Duration.ofMillis(21));
       if (i % 2 == 0) {
         assertThat(values(read(open(PinnedView.getDefaultInstance()), "e"))).containsExactly("");
@@ -97,6 +92,95 @@ class ViewsTest extends TransactionFixture {
         assertThat(keysOf(await(scan(snapshot())))).isEmpty();
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void allReadersAgreeOnTheOrderOfExpiriesInTwoShardsAndNobodyStarves(boolean byFunction) {
+    var batch = write();
+    for (int i = 0; i < 200; i++) {
+      batch.addMutations(brief("n" + i, 300 + 5 * i)).addMutations(brief("h" + i, 300 + 5 * i));
+    }
+    assertThat(call(commit(batch)).getWrite().getApplied()).isTrue();
+    List<List<StreamReply>> writers = new ArrayList<>();
+    for (String key : List.of("g", "g2", "p", "q")) {
+      writers.add(repeat(() -> StreamCall.newBuilder().setWrite(write(brief(key, 60_000)))));
+    }
+    // Each read that meets an expired key makes its leader log the time.
+    for (String start : List.of("h", "h", "n", "n")) {
+      var count = ScanRequest.newBuilder().setStart(bytes(start)).setCount(true);
+      repeat(() -> StreamCall.newBuilder().setScan(count));
+    }
+    List<Left> sights = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      watchExpiries(byFunction, sights);
+    }
+
+    assertThat(world.runUntil(() -> sights.contains(new Left(0, 0)), Duration.ofSeconds(5)))
+        .isTrue();
+    List<Left> between = sights.stream().filter(left -> left.h % 200 > 0).distinct().toList();
+
+    assertThat(between).hasSizeGreaterThan(3);
+    assertThat(between.stream().sorted(comparing(Left::h).thenComparing(Left::n)).map(Left::n))
+        .isSorted();
+    assertThat(writers).allSatisfy(replies -> assertThat(applied(replies)).isGreaterThan(10));
+  }
+
+  /** How many keys begin with h, and how many with n. */
+  private record Left(long h, long n) {
+    static Left of(List<ScanPage> pages) {
+      List<String> keys = keysOf(pages);
+      long h = keys.stream().filter(key -> key.startsWith("h")).count();
+      return new Left(h, keys.size() - h);
+    }
+  }
+
+  private void watchExpiries(boolean byFunction, List<Left> sights) {
+    var range = ScanRequest.newBuilder().setStart(bytes("h")).setEnd(bytes("o"));
+    var pages =
+        byFunction ? scanInView(range, PinnedView.getDefaultInstance()) : scan(range.setPin(true));
+    var unused =
+        pages.thenAccept(
+            all -> {
+              sights.add(Left.of(all));
+              if (repeating) {
+                watchExpiries(byFunction, sights);
+              }
+            });
+  }
+
+  /** A function that scans, with all the runs that it needs. */
+  private CompletableFuture<List<ScanPage>> scanInView(
+      ScanRequest.Builder range, PinnedView previous) {
+    return opening(previous)
+        .thenCompose(
+            view ->
+                pages(range.clone().setView(view), new ArrayList<>())
+                    .thenCompose(
+                        pages ->
+                            pages.isEmpty()
+                                ? scanInView(range, view)
+                                : CompletableFuture.completedFuture(pages)));
+  }
+
+  /** None if the view expires. */
+  private CompletableFuture<List<ScanPage>> pages(ScanRequest.Builder rest, List<ScanPage> pages) {
+    return send(StreamCall.newBuilder().setScan(rest))
+        .thenCompose(
+            reply -> {
+              if (reply.hasError()) {
+                return CompletableFuture.completedFuture(List.of());
+              }
+              pages.add(reply.getScan());
+              return reply.getScan().getMore()
+                  ? pages(rest.setStart(reply.getScan().getResumeKey()), pages)
+                  : CompletableFuture.completedFuture(pages);
+            });
+  }
+
+  private static Mutation.Builder brief(String key, int ttlMillis) {
+    var put = Mutation.ExpiringPut.newBuilder().setKey(bytes(key)).setValue(bytes("1"));
+    return Mutation.newBuilder().setExpiringPut(put.setTtlMillis(ttlMillis));
   }
 
   @Test
@@ -116,8 +200,7 @@ class ViewsTest extends TransactionFixture {
     PinnedView view = open(PinnedView.getDefaultInstance());
     assertThat(values(read(view, "a", "z"))).containsExactly("1", "1");
     set("2", "a", "c", "z");
-    var nothing = ScanRequest.newBuilder().setStart(bytes("a")).setEnd(bytes("a")).setView(view);
-    repeat(() -> StreamCall.newBuilder().setScan(nothing));
+    keepAlive(view);
 
     splitAndMerge();
     world.run(Duration.ofSeconds(6));
@@ -196,6 +279,23 @@ class ViewsTest extends TransactionFixture {
     assertThat(values(read(open(view), "a", "b", "z"))).containsExactly("1", "", "1");
   }
 
+  @Test
+  void aViewTellsItsKeysFromManyWrittenOnesAroundThem() {
+    set("1", "c", "h", "z");
+    PinnedView view = open(PinnedView.getDefaultInstance());
+    assertThat(values(read(view, "c"))).containsExactly("1");
+    String[] around =
+        IntStream.range(0, 70).mapToObj(i -> (i % 2 == 0 ? "b" : "d") + i).toArray(String[]::new);
+
+    set("2", around);
+    assertThat(values(read(view, "h"))).containsExactly("1");
+    assertThat(values(read(view, "b0", "d69"))).containsExactly("2", "2");
+
+    set("3", around);
+    set("3", "c", "z");
+    assertThat(read(view, "z").getError().getReason()).isEqualTo(Reason.VIEW_EXPIRED);
+  }
+
   /** Reads each account by a call of its own, in a few runs. */
   private long sumOneByOne() {
     PinnedView view = PinnedView.getDefaultInstance();
@@ -236,50 +336,16 @@ class ViewsTest extends TransactionFixture {
     admin(
         AdminGrpc.getSplitShardMethod(),
         SplitShardRequest.newBuilder().setShardId(left).setAt(bytes("b")).build());
-    assertThat(
-            world.runUntil(
-                () -> cluster.map().find(bytes("c")).shardId() != left, Duration.ofSeconds(30)))
-        .isTrue();
+    runUntil(() -> cluster.map().find(bytes("c")).shardId() != left);
     long right = cluster.map().find(bytes("c")).shardId();
     admin(
         AdminGrpc.getMergeShardsMethod(),
         MergeShardsRequest.newBuilder().setLeftShardId(left).setRightShardId(right).build());
-    assertThat(world.runUntil(() -> cluster.map().byId(left) == null, Duration.ofSeconds(30)))
-        .isTrue();
-  }
-
-  private <Q, R> void admin(MethodDescriptor<Q, R> method, Q request) {
-    cluster.call(cluster.leaderOf(ShardMap.META_SHARD_ID).orElseThrow(), method, request, r -> {});
+    runUntil(() -> cluster.map().byId(left) == null);
   }
 
   private static long applied(List<StreamReply> replies) {
     return replies.stream().filter(reply -> reply.getWrite().getApplied()).count();
-  }
-
-  private void set(String value, String... keys) {
-    var batch = write();
-    List.of(keys).forEach(key -> batch.addMutations(put(key, value)));
-    assertThat(call(commit(batch)).getWrite().getApplied()).isTrue();
-  }
-
-  private PinnedView open(PinnedView previous) {
-    var request = OpenViewRequest.newBuilder().setPrevious(previous).build();
-    return unary(KvGrpc.getOpenViewMethod(), request).getView();
-  }
-
-  private <Q, R> R unary(MethodDescriptor<Q, R> method, Q request) {
-    CompletableFuture<R> response = new CompletableFuture<>();
-    stream(method, request, response::complete).halfClose();
-    return await(response);
-  }
-
-  private StreamReply read(PinnedView view, String... keys) {
-    StreamReply reply;
-    int tries = 0;
-    do {
-      reply = call(StreamCall.newBuilder().setBatchGet(keys(keys).setView(view)));
-    } while (reply.getError().getReason() == Reason.NO_LEADER && tries++ < 100);
-    return reply;
   }
 
   private static ScanRequest.Builder snapshot() {
@@ -309,10 +375,6 @@ class ViewsTest extends TransactionFixture {
 
   private static List<String> keysOf(ScanPage page) {
     return page.getEntriesList().stream().map(entry -> entry.getKey().toStringUtf8()).toList();
-  }
-
-  private long pins() {
-    return cluster.running().stream().mapToLong(up -> up.core().data().views().open()).sum();
   }
 
   private long pinned() {

@@ -22,7 +22,7 @@ import java.util.function.BiConsumer;
  *
  * <pre>
  * queue, NAME, LANE, job, NUMBER    a job
- * queue, NAME, LANE, head           the number of the lane's first job
+ * queue, NAME, LANE, head           no job of the lane has a lower number
  * queue, NAME, LANE, tail           the number that its next job gets
  * queue, NAME, LANE, lock           held by its worker; expires if that dies
  * </pre>
@@ -34,14 +34,19 @@ final class JobQueue {
   /** The most jobs for one taking of a lock. */
   private static final int TURN = 32;
 
+  /** A worker looks at so many lanes first: in a busy queue, one of them has work for it. */
+  private static final int GLANCE = 4;
+
   private final KvClient client;
   private final Duration lockTtl;
   private final List<Key> lanes = new ArrayList<>();
-  private final List<byte[]> stateKeys = new ArrayList<>();
   private final Random random;
 
   /** A lane with jobs, none of which lies before the head. */
   private record Waiting(Key lane, long head) {}
+
+  /** Only the job that ends a turn moves the head. */
+  private record Job(Key lane, KvEntry entry, boolean endsTurn) {}
 
   /**
    * @param lockTtl how long the jobs of a dead worker wait. A living one may take any time.
@@ -51,11 +56,7 @@ final class JobQueue {
     this.lockTtl = lockTtl;
     this.random = random;
     for (int i = 0; i < LANES; i++) {
-      Key lane = Key.of("queue", name, i);
-      lanes.add(lane);
-      for (String part : List.of("head", "tail", "lock")) {
-        stateKeys.add(lane.and(part).bytes());
-      }
+      lanes.add(Key.of("queue", name, i));
     }
   }
 
@@ -75,7 +76,15 @@ final class JobQueue {
    * @return how many jobs it did; after 0, pause before the next call
    */
   int work(BiConsumer<KvTransaction, String> handler) {
-    for (Waiting waiting : waitingLanes()) {
+    // In random order, so that workers which look at the same moment choose different lanes.
+    List<Key> order = new ArrayList<>(lanes);
+    Collections.shuffle(order, random);
+    int done = work(order.subList(0, GLANCE), handler);
+    return done > 0 ? done : work(order.subList(GLANCE, LANES), handler);
+  }
+
+  private int work(List<Key> some, BiConsumer<KvTransaction, String> handler) {
+    for (Waiting waiting : waiting(some)) {
       LockOptions options = LockOptions.key(waiting.lane().and("lock")).ttl(lockTtl);
       Optional<KvLock> taken = client.tryLock(options, Duration.ZERO);
       if (taken.isPresent()) {
@@ -90,32 +99,31 @@ final class JobQueue {
     return 0;
   }
 
-  /** In random order, so that workers which look at the same moment choose different lanes. */
-  private List<Waiting> waitingLanes() {
-    List<Optional<KvEntry>> state = client.batchGet(stateKeys);
+  private List<Waiting> waiting(List<Key> some) {
+    List<byte[]> keys = new ArrayList<>();
+    for (Key lane : some) {
+      List.of("head", "tail", "lock").forEach(part -> keys.add(lane.and(part).bytes()));
+    }
+    List<Optional<KvEntry>> state = client.batchGet(keys);
     List<Waiting> waiting = new ArrayList<>();
-    for (int i = 0; i < LANES; i++) {
+    for (int i = 0; i < some.size(); i++) {
       long head = number(state.get(3 * i));
       if (head < number(state.get(3 * i + 1)) && state.get(3 * i + 2).isEmpty()) {
-        waiting.add(new Waiting(lanes.get(i), head));
+        waiting.add(new Waiting(some.get(i), head));
       }
     }
-    Collections.shuffle(waiting, random);
     return waiting;
   }
 
   private int turn(Waiting waiting, KvLock lock, BiConsumer<KvTransaction, String> handler) {
     Key lane = waiting.lane();
-    // From the head on, the scan meets no tombstones of the jobs that are done.
-    ScanOptions jobs = ScanOptions.prefix(lane.and("job")).from(lane.and("job", waiting.head()));
+    // From the head on, the scan meets no tombstones but those of a turn whose worker died.
+    ScanOptions rest = ScanOptions.prefix(lane.and("job")).from(lane.and("job", waiting.head()));
+    List<KvEntry> jobs = client.page(rest, TURN).entries();
     int done = 0;
     try {
-      for (KvEntry job : client.page(jobs, TURN).entries()) {
-        if (!lock.isHeld()) {
-          break;
-        }
-        run(lane, lock, job, handler);
-        done++;
+      for (; done < jobs.size() && lock.isHeld(); done++) {
+        run(new Job(lane, jobs.get(done), done == jobs.size() - 1), lock, handler);
       }
     } catch (KvException.LockLost lost) {
       // The job stays, for the lane's next worker.
@@ -123,26 +131,28 @@ final class JobQueue {
     return done;
   }
 
-  private void run(Key lane, KvLock lock, KvEntry job, BiConsumer<KvTransaction, String> handler) {
+  private void run(Job job, KvLock lock, BiConsumer<KvTransaction, String> handler) {
     try {
-      remove(lane, lock, job, handler);
+      remove(job, lock, handler);
     } catch (RuntimeException failed) {
       // A job that always fails must not block those behind it. An outage is not the job's fault.
       if (failed instanceof KvException.InvalidRequest || !(failed instanceof KvException)) {
-        remove(lane, lock, job, this::add);
+        remove(new Job(job.lane(), job.entry(), true), lock, this::add);
       }
       throw failed;
     }
   }
 
-  private void remove(Key lane, KvLock lock, KvEntry job, BiConsumer<KvTransaction, String> then) {
-    Key key = Key.parse(job.key());
+  private void remove(Job job, KvLock lock, BiConsumer<KvTransaction, String> then) {
+    byte[] key = job.entry().key();
     client.transact(
         tx -> {
           tx.ifHeld(lock);
-          then.accept(tx, job.valueText());
+          then.accept(tx, job.entry().valueText());
           tx.delete(key);
-          tx.put(lane.and("head"), Long.toString(key.number(4) + 1));
+          if (job.endsTurn()) {
+            tx.put(job.lane().and("head"), Long.toString(Key.parse(key).number(4) + 1));
+          }
           return true;
         });
   }

@@ -62,6 +62,7 @@ class JobQueueIT {
     }
     assertThat(begun).containsExactlyInAnyOrderElementsOf(jobs);
     assertThat(keys("job")).isEmpty();
+    assertThat(values("head")).isEqualTo(values("tail"));
   }
 
   @Test
@@ -112,6 +113,7 @@ class JobQueueIT {
 
     assertThatThrownBy(() -> lane.work((tx, job) -> tx.increment("done", Long.parseLong(job))))
         .isInstanceOf(NumberFormatException.class);
+    assertThat(values("head")).containsExactly("1");
 
     Queue<String> order = new ConcurrentLinkedQueue<>();
     lane.work((tx, job) -> order.add(job));
@@ -138,6 +140,10 @@ class JobQueueIT {
 
   private int drain(BiConsumer<KvTransaction, String> handler) {
     return IntStream.generate(() -> queue.work(handler)).takeWhile(done -> done > 0).sum();
+  }
+
+  private List<String> values(String kind) {
+    return keys(kind).stream().map(key -> client.get(key).orElseThrow().valueText()).toList();
   }
 
   private List<Key> keys(String kind) {

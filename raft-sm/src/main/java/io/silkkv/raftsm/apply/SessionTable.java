@@ -92,9 +92,12 @@ public final class SessionTable {
   private long clockMillis;
   // The weight of all outcomes.
   private int resultCount;
-  private final IntConsumer weighed = change -> resultCount += change;
   // Bound of memory, said by the last entry.
   private long limitBytes = Long.MAX_VALUE;
+
+  private void weighed(int change) {
+    resultCount += change;
+  }
 
   /** What is known of one client. */
   private static final class Session {
@@ -144,7 +147,7 @@ public final class SessionTable {
   }
 
   private void absorb(UUID clientId, Session other, long shiftMillis) {
-    Session session = sessions.computeIfAbsent(clientId, id -> new Session(weighed));
+    Session session = sessions.computeIfAbsent(clientId, id -> new Session(this::weighed));
     session.lastUsedMillis = Math.max(session.lastUsedMillis, other.lastUsedMillis + shiftMillis);
     session.outcomes.absorb(other.outcomes);
     session.outcomes.keep(options.maxResultsPerSession());
@@ -283,7 +286,7 @@ public final class SessionTable {
       if (!admit()) {
         return TOO_MANY;
       }
-      session = new Session(weighed);
+      session = new Session(this::weighed);
       sessions.put(stamp.clientId(), session);
     }
     session.lastUsedMillis = logMillis;
@@ -435,7 +438,7 @@ public final class SessionTable {
   }
 
   private Session decodeSession(ByteReader in) {
-    Session session = new Session(weighed);
+    Session session = new Session(this::weighed);
     session.lastUsedMillis = logMillis - in.varint();
     session.outcomes.decode(in);
     return session;

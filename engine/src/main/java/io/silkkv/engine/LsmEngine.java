@@ -400,6 +400,11 @@ public final class LsmEngine implements StorageEngine {
   }
 
   @Override
+  public long writeRate() {
+    return gate.writeRate();
+  }
+
+  @Override
   public boolean admitWrite() {
     return acceptsWrites() && gate.passesBrake();
   }

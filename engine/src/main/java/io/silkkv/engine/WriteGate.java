@@ -52,6 +52,11 @@ final class WriteGate {
     return refusedShare() > 0;
   }
 
+  long writeRate() {
+    double share = refusedShare();
+    return share == 0 ? Long.MAX_VALUE : (long) ((1 - share) * (1 << 20));
+  }
+
   /** Counts one more write, and tells whether it falls outside of that share. */
   boolean passesBrake() {
     return backpressure.admits(refusedShare());

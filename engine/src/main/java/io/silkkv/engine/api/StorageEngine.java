@@ -82,6 +82,15 @@ public interface StorageEngine extends AutoCloseable {
   boolean acceptsWrites();
 
   /**
+   * The bytes a second, of keys and values before compression, that this engine may take now: its
+   * share of what the node's volume sustains. It is {@link Long#MAX_VALUE} while the backlog is
+   * well within its budget, and never 0. Advisory, cheap, and renewed several times a second.
+   */
+  default long writeRate() {
+    return Long.MAX_VALUE;
+  }
+
+  /**
    * Asked by a leader once for each new write. Refuses a share of them that rises as the engine
    * nears a stall, and all while it does not {@linkplain #acceptsWrites accept writes}.
    */

@@ -13,6 +13,7 @@ import io.silkkv.engine.volume.Space;
 import io.silkkv.engine.volume.TableRoom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,7 @@ final class NodeModel {
   private static final long SECOND = 1_000_000_000;
   private static final int LOOKS_PER_SECOND = 10;
   private static final int THREADS = 2;
+  private static final int WRITE_BYTES = 1 << 10;
   private static final List<Lane> LANES = List.of(Lane.L0, Lane.BACKLOG, Lane.DEEP);
 
   /**
@@ -69,8 +72,17 @@ final class NodeModel {
     /** How long a write has waited at most, in seconds. */
     double longestWait;
 
-    /** For how long a shard's writes were braked while no thread worked to relieve any shard. */
-    double secondsUnrelieved;
+    /** For how long a shard with waiting writes has taken none at most, in seconds. */
+    double longestGap;
+
+    /** For how long writes have met the hard stop, of all shards together. */
+    double secondsStopped;
+
+    /** For how long a rate has held writes back, of all shards together. */
+    double secondsSlowed;
+
+    /** The bytes put in each second. */
+    final List<Long> goodput = new ArrayList<>();
 
     /** How often a write found the disk full. */
     long refusedForRoom;
@@ -80,6 +92,13 @@ final class NodeModel {
     /** Per byte put. */
     double moved() {
       return (double) movedBytes / putBytes;
+    }
+
+    /** The bytes put per second, of each ten seconds. */
+    DoubleSummaryStatistics windows() {
+      return IntStream.range(0, goodput.size() / 10)
+          .mapToDouble(i -> goodput.stream().skip(10L * i).limit(10).mapToLong(b -> b).sum() / 10.0)
+          .summaryStatistics();
     }
   }
 
@@ -101,8 +120,8 @@ final class NodeModel {
   private long reserveBytes;
   private long storedBytes;
 
-  /** What clients want to write, and have not written yet. */
-  private double wantedBytes;
+  /** The part of the writes that goes to the first shard. All shards share the rest. */
+  private double hotShare;
 
   private record Work(
       Shard shard, Agenda.Start start, ModelTree.Merged merged, VirtualVolume.Transfer bytes) {
@@ -147,6 +166,10 @@ final class NodeModel {
     reserveBytes = reserve;
   }
 
+  void heatOneShard(double share) {
+    hotShare = share;
+  }
+
   private long freeBytes() {
     double open =
         running.stream().mapToDouble(work -> work.progress() * work.merged.writtenBytes()).sum();
@@ -170,47 +193,55 @@ final class NodeModel {
       boolean busy =
           !running.isEmpty() || !flushing.isEmpty() || bytesPerSecond > setup.memoryBytes / 100.0;
       int looks = busy ? LOOKS_PER_SECOND : 1;
+      long before = result.putBytes;
       for (int look = 0; look < looks; look++) {
-        write(bytesPerSecond, looks);
+        write(bytesPerSecond, 1.0 / looks);
         work(volume.now() + SECOND / looks);
-        noteRelief(1.0 / looks);
       }
+      result.goodput.add(result.putBytes - before);
       beat();
+    }
+  }
+
+  /** As {@link #run}, but what has waited for half a second is refused. */
+  void offer(long seconds, double bytesPerSecond) {
+    for (long second = 0; second < seconds; second++) {
+      run(1, bytesPerSecond);
+      for (Shard shard : shards) {
+        shard.wantedBytes = Math.min(shard.wantedBytes, shard.share() * bytesPerSecond / 2);
+      }
     }
   }
 
   /** Nothing is written for so long. Only the seconds in which the node has work are played. */
   void rest(long seconds) {
-    wantedBytes = 0;
+    shards.forEach(shard -> shard.wantedBytes = 0);
     volume.runUntil(volume.now() + seconds * SECOND);
     for (int idle = 0; idle < 12; idle = running.isEmpty() && flushing.isEmpty() ? idle + 1 : 0) {
       run(1, 0);
     }
   }
 
-  private void write(double bytesPerSecond, int looks) {
-    wantedBytes += bytesPerSecond / looks;
-    // The log takes at most half of the volume, and so slows clients down.
-    double most = setup.volumeBytesPerSecond / 2.0 / looks;
-    double written = 0;
-    boolean refused = false;
-    while (wantedBytes > 0 && written < most && !refused) {
-      Shard shard = shards.get(random.nextInt(shards.size()));
-      refused = !shard.admits();
-      long bytes = refused ? 0 : shard.write();
-      wantedBytes -= (double) bytes;
-      written += (double) bytes;
+  private void write(double bytesPerSecond, double seconds) {
+    boolean full = reserveBytes > 0 && freeBytes() - memoryUsed <= reserveBytes;
+    result.refusedForRoom += full ? 1 : 0;
+    double[] admitted = new double[shards.size()];
+    for (Shard shard : shards) {
+      shard.wantedBytes += shard.share() * bytesPerSecond * seconds;
+      admitted[shard.number] = full ? 0 : shard.admit(seconds);
     }
-    // A key stands for many writes, which the log sees one by one.
-    volume.log(
-        (long)
-            (wantedBytes > 0
-                ? written
-                : Math.max(
-                    bytesPerSecond / looks,
-                    written - setup.shardBytes / (double) setup.keysPerShard)));
+    // The log takes at most half of the volume, and so slows clients down.
+    double most = setup.volumeBytesPerSecond / 2.0 * seconds;
+    double part = Math.min(1, most / Math.max(1, Arrays.stream(admitted).sum()));
+    for (Shard shard : shards) {
+      long bytes = (long) (part * admitted[shard.number]);
+      shard.write(bytes);
+      shard.noteGap(bytes, seconds);
+      volume.log(bytes);
+    }
     if (bytesPerSecond > 0) {
-      result.longestWait = Math.max(result.longestWait, wantedBytes / bytesPerSecond);
+      double waiting = shards.stream().mapToLong(shard -> (long) shard.wantedBytes).sum();
+      result.longestWait = Math.max(result.longestWait, waiting / bytesPerSecond);
     }
   }
 
@@ -304,25 +335,6 @@ final class NodeModel {
     shard.request();
   }
 
-  /**
-   * A shard is relieved by a job on its level 0, or waits for a thread that does that for another.
-   */
-  private void noteRelief(double seconds) {
-    List<Work> relieving =
-        running.stream()
-            .filter(work -> work.lane() != Lane.DEEP && work.start.candidate().job().level() == 0)
-            .toList();
-    for (Shard shard : shards) {
-      boolean queued =
-          LANES.stream().anyMatch(lane -> lane != Lane.DEEP && queues.get(lane).contains(shard));
-      if (shard.runs() > options.l0BrakeWrites()
-          && running.stream().noneMatch(work -> work.shard == shard && work.lane() != Lane.DEEP)
-          && !(queued && !relieving.isEmpty())) {
-        result.secondsUnrelieved += seconds;
-      }
-    }
-  }
-
   private long seconds() {
     return volume.now() / SECOND;
   }
@@ -361,11 +373,25 @@ final class NodeModel {
     long liveBytes;
     long firstWrite;
 
+    /** What clients want to write, and have not written yet. */
+    double wantedBytes;
+
+    /** A key stands for many writes. The next one, and how many of its bytes are written. */
+    Cell next;
+
+    long ofNext;
+
+    /** Since the last whole write, while others have waited. */
+    double gapSeconds;
+
+    long gapBytes;
+
     Shard(int number) {
       this.number = number;
       this.load = new ModelLoad(setup.keys, setup.keysPerShard, setup.shardBytes, random);
       this.tree = new ModelTree(options, load.data());
       this.picker = new ModelPicker(tree, options, room);
+      this.next = load.next();
       load.data().forEach(this::noteLive);
       storedBytes += tree.diskBytes();
     }
@@ -383,34 +409,50 @@ final class NodeModel {
       return tree.levels().tables(0).size();
     }
 
-    boolean admits() {
-      int brake = options.l0BrakeWrites();
-      double near =
-          Math.max(
-              0, (double) (runs() - brake) / (options.get(EngineOption.L0_STOP_WRITES) - brake));
-      near = Math.max(near, 3 * picker.crowding() - 2);
-      boolean full = reserveBytes > 0 && freeBytes() - memoryUsed <= reserveBytes;
-      result.refusedForRoom += full ? 1 : 0;
-      return memoryUsed < setup.memoryBytes
-          && waiting.size() < options.get(EngineOption.MAX_WAITING_MEMTABLES)
-          && (near == 0 || random.nextDouble() >= near * near)
-          && !full;
+    double share() {
+      return (1 - hotShare) / shards.size() + (number == 0 ? hotShare : 0);
     }
 
-    long write() {
-      Cell cell = load.next();
-      firstWrite = activeBytes == 0 ? seconds() : firstWrite;
-      active.put(cell.key(), cell);
-      long bytes = cell.putBytes();
-      activeBytes += bytes;
+    /** The bytes that it takes in so many seconds. */
+    double admit(double seconds) {
+      boolean stopped =
+          memoryUsed >= setup.memoryBytes
+              || waiting.size() >= options.get(EngineOption.MAX_WAITING_MEMTABLES)
+              || runs() >= options.get(EngineOption.L0_STOP_WRITES);
+      result.secondsStopped += stopped ? seconds : 0;
+      return stopped ? 0 : wantedBytes;
+    }
+
+    void noteGap(long bytes, double seconds) {
+      gapSeconds += seconds;
+      gapBytes += bytes;
+      if (gapBytes >= WRITE_BYTES || wantedBytes < WRITE_BYTES) {
+        gapSeconds = 0;
+        gapBytes = 0;
+      }
+      result.longestGap = Math.max(result.longestGap, gapSeconds);
+    }
+
+    void write(long bytes) {
+      wantedBytes -= (double) bytes;
       writtenBytes += bytes;
       memoryUsed += bytes;
       result.putBytes += bytes;
-      result.deletedBytes += cell.kind() == ModelTree.Kind.DELETE ? cell.bytes() : 0;
-      if (activeBytes >= options.get(EngineOption.MEMTABLE_BYTES)) {
-        rotate();
+      for (long left = bytes, step; left > 0; left -= step) {
+        step = Math.min(left, next.putBytes() - ofNext);
+        firstWrite = activeBytes == 0 ? seconds() : firstWrite;
+        activeBytes += step;
+        ofNext += step;
+        if (ofNext == next.putBytes()) {
+          active.put(next.key(), next);
+          result.deletedBytes += next.kind() == ModelTree.Kind.DELETE ? next.bytes() : 0;
+          next = load.next();
+          ofNext = 0;
+          if (activeBytes >= options.get(EngineOption.MEMTABLE_BYTES)) {
+            rotate();
+          }
+        }
       }
-      return bytes;
     }
 
     void rotate() {

@@ -101,7 +101,7 @@ class PolicyModelTest {
               + " bytes, "
               + (long) rate
               + " a second";
-      assertThat(result.secondsUnrelieved).as(load).isZero();
+      assertThat(result.secondsStopped).as(load).isZero();
       // An engine begins with the credit for one rewrite.
       assertThat(result.movedBytes)
           .as(load)
@@ -133,7 +133,7 @@ class PolicyModelTest {
 
       Result result = node.takeResult();
       assertThat(result.longestWait).isGreaterThan(1);
-      assertThat(result.secondsUnrelieved).as("%s with a stop at %d", keys, stop).isZero();
+      assertThat(result.secondsStopped).as("%s with a stop at %d", keys, stop).isZero();
       assertThat(result.putBytes).isGreaterThan(8 * MIB);
     }
   }
@@ -285,7 +285,7 @@ class PolicyModelTest {
     Result result = many.takeResult();
     assertThat(result.space.getMax()).isLessThan(1.35);
     assertThat(result.moved()).isLessThan(9);
-    assertThat(result.secondsUnrelieved).isZero();
+    assertThat(result.secondsStopped).isZero();
   }
 
   @Test

@@ -184,6 +184,11 @@ public final class Block {
     return kind;
   }
 
+  /** Under the lock of the cache, while it is in no queue. */
+  void setKind(Kind value) {
+    kind = value;
+  }
+
   /** Whether it has an array of its own, which the cache does not keep. */
   boolean isOutside() {
     return cache == null;

@@ -2,6 +2,7 @@ package io.silkkv.engine.cache;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * EvictionOrder}). Blocks that lead to others (indexes and filters) have priority: data blocks get
  * only the room that these leave, so that a scan over cold data cannot make every lookup read two
  * blocks more. They may take up to three quarters of the whole.
+ *
+ * <p>A block that comes {@linkplain Kind#isAhead ahead} of its readers gets free room, or that of a
+ * data block which readers have not come back to. It has no priority until one of them uses it.
  *
  * <p>Blocks lie in {@link BlockMemory}, and whoever looks at one holds a pin. A block that leaves
  * the cache while somebody reads it keeps its slot until the last pin is gone. When a new block
@@ -46,7 +50,21 @@ public final class BlockCache {
     /** Entries. */
     DATA,
     /** An index or a filter. */
-    META
+    META,
+    /** Entries that no reader has asked for yet. */
+    DATA_AHEAD,
+    /** An index or a filter that no reader has asked for yet. */
+    META_AHEAD;
+
+    /** Whether it comes before any reader asks for it. */
+    public boolean isAhead() {
+      return this == DATA_AHEAD || this == META_AHEAD;
+    }
+
+    /** The kind of the same block if it comes ahead. */
+    public Kind ahead() {
+      return this == DATA || this == DATA_AHEAD ? DATA_AHEAD : META_AHEAD;
+    }
   }
 
   private final long capacityBytes;
@@ -95,8 +113,8 @@ public final class BlockCache {
     this.table = new BlockTable(memory, capacityBytes / USUAL_BLOCK_BYTES);
     EvictionOrder.Neighbours neighbours = new EvictionOrder.Neighbours(memory.slots());
     Ghosts ghosts = new Ghosts(capacityBytes / USUAL_BLOCK_BYTES);
-    this.data = new EvictionOrder(memory, neighbours, ghosts);
-    this.meta = new EvictionOrder(memory, neighbours, ghosts);
+    this.meta = new EvictionOrder(memory, neighbours, ghosts, null);
+    this.data = new EvictionOrder(memory, neighbours, ghosts, meta);
   }
 
   /**
@@ -184,6 +202,28 @@ public final class BlockCache {
     return block;
   }
 
+  /** {@link #peek} that is no use of the block either, so it leaves no later. */
+  public @Nullable Block find(long cacheId, long offset) {
+    return table.find(cacheId, offset);
+  }
+
+  /**
+   * Whether it is worth reading so many bytes ahead of their readers. Indexes and filters must not
+   * displace others that came ahead: those would have been read for nothing.
+   */
+  public boolean hasRoomAhead(Kind kind, int length) {
+    lock.lock();
+    try {
+      long room = mostWeight - meta.bytes() - data.bytes() + data.unprovenBytes();
+      if (kind.ahead() == Kind.META_AHEAD) {
+        room = Math.min(room, mostMetaWeight() - meta.bytes()) - data.metaAheadBytes();
+      }
+      return room >= length + ENTRY_OVERHEAD_BYTES;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /**
    * {@link #get} of a block that the caller has met before and remembers, at a fraction of the
    * cost.
@@ -214,7 +254,7 @@ public final class BlockCache {
             || !makeRoom(kind, memory.slotBytes(length) + ENTRY_OVERHEAD_BYTES)) {
           break;
         }
-        Block block = allocate(length);
+        Block block = allocate(kind, length);
         grow = !growing && memory.wantedBytes() > 0;
         growing |= grow;
         if (block != null) {
@@ -228,16 +268,24 @@ public final class BlockCache {
         }
       }
     }
-    outside.increment();
+    if (!kind.isAhead()) {
+      outside.increment();
+    }
     return Block.outside(length);
   }
 
   /** A slot, if there is one, or one can be had by evictions. */
   @GuardedBy("lock")
-  private @Nullable Block allocate(int length) {
+  private @Nullable Block allocate(Kind kind, int length) {
     Block block = memory.allocate(length);
     if (block == null && memory.isFullSize()) {
-      for (Block victim : memory.victims(length)) {
+      List<Block> victims = memory.victims(length);
+      if (kind.isAhead() && victims.stream().anyMatch(EvictionOrder::isWanted)) {
+        // The next attempt may find the slot of another.
+        var unused = evicted(data.evictUnproven());
+        return null;
+      }
+      for (Block victim : victims) {
         if (victim.isCached()) {
           of(victim.kind()).remove(victim);
           leave(victim);
@@ -251,13 +299,17 @@ public final class BlockCache {
   /** Evicts until blocks weigh so much less than they may; false when readers hold too many. */
   @GuardedBy("lock")
   private boolean makeRoom(Kind kind, int weight) {
-    while (kind == Kind.META && meta.bytes() + weight > mostMetaWeight()) {
-      if (!evict(meta)) {
+    while (meta.bytes() + (kind == Kind.META ? weight : 0) > mostMetaWeight()) {
+      if (!evicted(meta.evict())) {
         return false;
       }
     }
     while (data.bytes() + meta.bytes() + weight > mostWeight) {
-      if (!evict(data) && !evict(meta)) {
+      boolean freed =
+          kind.isAhead()
+              ? evicted(data.evictUnproven())
+              : evicted(data.evict()) || evicted(meta.evict());
+      if (!freed) {
         return false;
       }
     }
@@ -265,8 +317,7 @@ public final class BlockCache {
   }
 
   @GuardedBy("lock")
-  private boolean evict(EvictionOrder order) {
-    Block victim = order.evict();
+  private boolean evicted(@Nullable Block victim) {
     if (victim != null) {
       leave(victim);
     }
@@ -359,7 +410,7 @@ public final class BlockCache {
 
   @GuardedBy("lock")
   private EvictionOrder of(Kind kind) {
-    return kind == Kind.DATA ? data : meta;
+    return kind == Kind.META ? meta : data;
   }
 
   /** The bound given at construction. */
@@ -381,7 +432,7 @@ public final class BlockCache {
   public long metaBytes() {
     lock.lock();
     try {
-      return meta.bytes();
+      return meta.bytes() + data.metaAheadBytes();
     } finally {
       lock.unlock();
     }

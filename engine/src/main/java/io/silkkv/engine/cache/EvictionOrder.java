@@ -1,5 +1,6 @@
 package io.silkkv.engine.cache;
 
+import io.silkkv.engine.cache.BlockCache.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * passes by. Who comes back soon after that ({@link Ghosts}) goes to the main queue at once. There
  * a block that was used gets another turn, up to three. A use is counted in the block and moves
  * nothing, so readers need no lock here.
+ *
+ * <p>Blocks that came {@linkplain Kind#isAhead ahead} of their readers wait in the short queue of
+ * the data, and only readers take them further.
  *
  * <p>Blocks that readers hold are passed over. Under the lock of the cache.
  */
@@ -30,7 +34,15 @@ final class EvictionOrder {
   private final Queue fresh;
   private final Queue main;
 
-  EvictionOrder(BlockMemory memory, Neighbours neighbours, Ghosts ghosts) {
+  /** Where an index or filter that came ahead goes on, if it was used. */
+  private final EvictionOrder indexes;
+
+  /**
+   * @param indexes the order of indexes and filters; null if this is it
+   */
+  EvictionOrder(
+      BlockMemory memory, Neighbours neighbours, Ghosts ghosts, @Nullable EvictionOrder indexes) {
+    this.indexes = indexes == null ? this : indexes;
     this.memory = memory;
     this.ghosts = ghosts;
     this.fresh = new Queue(neighbours);
@@ -57,6 +69,7 @@ final class EvictionOrder {
     private int first = NONE;
     private int last = NONE;
     private long bytes;
+    private long metaAheadBytes;
     private int count;
 
     Queue(Neighbours neighbours) {
@@ -74,8 +87,7 @@ final class EvictionOrder {
         behind[last] = slot;
       }
       last = slot;
-      bytes += BlockCache.weigh(block);
-      count++;
+      count(block, 1);
     }
 
     void remove(Block block) {
@@ -90,8 +102,14 @@ final class EvictionOrder {
       } else {
         before[behind[slot]] = before[slot];
       }
-      bytes -= BlockCache.weigh(block);
-      count--;
+      count(block, -1);
+    }
+
+    private void count(Block block, int sign) {
+      int weight = sign * BlockCache.weigh(block);
+      bytes += weight;
+      metaAheadBytes += block.kind() == Kind.META_AHEAD ? weight : 0;
+      count += sign;
     }
   }
 
@@ -100,12 +118,23 @@ final class EvictionOrder {
     return fresh.bytes + main.bytes;
   }
 
+  /** What those in the short queue weigh. */
+  long unprovenBytes() {
+    return fresh.bytes;
+  }
+
+  /** What the indexes and filters among those weigh that came ahead. */
+  long metaAheadBytes() {
+    return fresh.metaAheadBytes;
+  }
+
   private static long hashOf(Block block) {
     return BlockTable.hash(block.cacheId(), block.fileOffset());
   }
 
   void add(Block block) {
-    block.setProven(ghosts.take(hashOf(block), fresh.count + main.count));
+    block.setProven(
+        !block.kind().isAhead() && ghosts.take(hashOf(block), fresh.count + main.count));
     queueOf(block).append(block);
   }
 
@@ -130,13 +159,9 @@ final class EvictionOrder {
       if (block.isInUse()) {
         queue.append(block);
       } else if (queue == fresh) {
-        if (block.uses() < PROOF || !patient) {
-          ghosts.add(hashOf(block));
-          return block;
+        if (!patient || !promote(block)) {
+          return unproven(block);
         }
-        block.setProven(true);
-        block.setUses(0);
-        main.append(block);
       } else {
         if (block.uses() == 0 || !patient) {
           return block;
@@ -146,5 +171,50 @@ final class EvictionOrder {
       }
     }
     return null;
+  }
+
+  /** {@link #evict} from the short queue alone, of a block that has not earned its place. */
+  @Nullable Block evictUnproven() {
+    for (int step = 0; step < MOST_STEPS && fresh.count > 0; step++) {
+      Block block = memory.block(fresh.first);
+      fresh.remove(block);
+      if (block.isInUse()) {
+        fresh.append(block);
+      } else if (!promote(block)) {
+        return unproven(block);
+      }
+    }
+    return null;
+  }
+
+  /** Whether a block has shown that readers need it. */
+  static boolean isWanted(Block block) {
+    return block.kind() == Kind.META
+        || block.isProven()
+        || block.uses() >= (block.kind() == Kind.META_AHEAD ? 1 : PROOF);
+  }
+
+  /** Lets a block from the short queue go on, if its uses suffice. */
+  private boolean promote(Block block) {
+    if (block.kind() == Kind.META_AHEAD && block.uses() > 0) {
+      block.setKind(Kind.META);
+      indexes.add(block);
+      return true;
+    }
+    if (block.uses() < PROOF) {
+      return false;
+    }
+    block.setProven(true);
+    block.setUses(0);
+    main.append(block);
+    return true;
+  }
+
+  /** A block leaves from the short queue. If a reader has wanted it, it is remembered. */
+  private Block unproven(Block block) {
+    if (!block.kind().isAhead() || block.uses() > 0) {
+      ghosts.add(hashOf(block));
+    }
+    return block;
   }
 }

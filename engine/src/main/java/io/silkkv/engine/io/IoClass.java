@@ -25,7 +25,9 @@ public enum IoClass {
   /** Background verification, and surveys of sizes and garbage. */
   SCRUB,
   /** Removal of obsolete files. */
-  DELETE;
+  DELETE,
+  /** Blocks for the cache that no reader has asked for yet. Gets only what would go unused. */
+  WARM;
 
   /** Whether the I/O scheduler may let such bytes wait. */
   public boolean isThrottled() {

@@ -14,6 +14,8 @@ public enum Lane {
   CLEANUP,
   /** Verification of tables. */
   SCRUB,
+  /** Reads for the block cache, ahead of its readers. */
+  WARM,
   /** Calls to the owners of engines. */
   NOTICE
 }

@@ -10,8 +10,12 @@ import org.jspecify.annotations.Nullable;
  * and their order. Not thread-safe.
  */
 final class BodyWriter {
-  /** Where the parts behind the data begin. */
-  record Parts(long dictionary, long filters, long indexes, long top) {}
+  /**
+   * Where the parts behind the data begin.
+   *
+   * @param written their bytes
+   */
+  record Parts(long dictionary, long filters, long indexes, long top, Slice written) {}
 
   /**
    * A block ends when the values that it refers to would fill so many blocks. Otherwise the index,
@@ -99,6 +103,10 @@ final class BodyWriter {
     }
     long dictionaryAt = output.size();
     byte[] dictionary = packer.dictionary();
+    ByteSink copy =
+        new ByteSink(
+            Math.toIntExact(partitions.sizeBytes() + (dictionary == null ? 0 : dictionary.length)));
+    output.copyTo(copy);
     if (dictionary != null) {
       ByteSink sink = new ByteSink(dictionary.length + SSTableFormat.TRAILER_BYTES);
       sink.put(dictionary, 0, dictionary.length);
@@ -106,7 +114,9 @@ final class BodyWriter {
       packer.writeTo(output);
     }
     PartitionWriter.Parts parts = partitions.finish(output);
-    return new Parts(dictionaryAt, parts.filters(), parts.indexes(), parts.top());
+    output.copyTo(null);
+    Slice written = Slice.wrap(copy.array(), 0, copy.size());
+    return new Parts(dictionaryAt, parts.filters(), parts.indexes(), parts.top(), written);
   }
 
   /** Writes the data block at hand, which has an entry. */

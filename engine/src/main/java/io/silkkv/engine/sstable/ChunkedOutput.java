@@ -4,6 +4,7 @@ import io.silkkv.engine.api.EngineIoException;
 import io.silkkv.engine.io.WritableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gathers what a table consists of and writes it in chunks: few system calls, and each small enough
@@ -17,6 +18,9 @@ final class ChunkedOutput {
   private final String name;
   private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
   private long size;
+
+  /** Gets what is written, too. */
+  private @Nullable ByteSink copy;
 
   ChunkedOutput(WritableFile file, String name) {
     this.file = file;
@@ -43,6 +47,14 @@ final class ChunkedOutput {
       }
     }
     size += length;
+    if (copy != null) {
+      copy.put(bytes, 0, length);
+    }
+  }
+
+  /** From now on all bytes also go to a sink; null ends that. */
+  void copyTo(@Nullable ByteSink sink) {
+    copy = sink;
   }
 
   void syncAndClose() {

@@ -62,8 +62,13 @@ final class ReadAheadBlocks implements BlockSource {
 
   /** A data block, with a pin, which is in the cache from now on. */
   Block keep(BlockHandle handle, TableBlocks blocks) {
+    return keep(handle, Kind.DATA, blocks);
+  }
+
+  /** The same for any kind. */
+  Block keep(BlockHandle handle, Kind kind, TableBlocks blocks) {
     int start = provide(handle);
-    return blocks.take(handle, Kind.DATA, window, start, why);
+    return blocks.take(handle, kind, window, start, why);
   }
 
   /** Where the block begins in the window. */

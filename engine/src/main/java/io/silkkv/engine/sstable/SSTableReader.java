@@ -20,6 +20,8 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An open table. The {@link TopIndex} stays in memory until it is closed; index and filter
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * cannot be read, also when it is tried again.
  */
 public final class SSTableReader implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SSTableReader.class);
+
   /** Objects of an open table and its file, roughly. */
   private static final int BASE_BYTES = 600;
 
@@ -46,6 +50,8 @@ public final class SSTableReader implements AutoCloseable {
   private final long sequenceShift;
   private final List<Long> blobFiles;
   private final HiddenSpans hidden = new HiddenSpans();
+
+  private volatile boolean indexesOffered;
 
   /**
    * What the manifest adds to a file.
@@ -180,6 +186,64 @@ public final class SSTableReader implements AutoCloseable {
     } finally {
       index.leave();
     }
+  }
+
+  /** Whether {@link #keepIndexes} or {@link #loadIndexes} has been called. */
+  public boolean hasOfferedIndexes() {
+    return indexesOffered;
+  }
+
+  /**
+   * Offers the filters and indexes of a table that was just written to the cache.
+   *
+   * @param written see {@link SSTableWriter#indexes}
+   * @param why class of the read, if the cache has no room for the dictionary
+   */
+  public void keepIndexes(Slice written, IoClass why) {
+    indexesOffered = true;
+    for (BlockHandle handle : indexBlocks()) {
+      int start = written.offset() + (int) (handle.offset() - footer.dataEnd());
+      blocks.take(handle, Kind.META_AHEAD, written.array(), start, why).release();
+    }
+  }
+
+  /**
+   * Reads the filters and indexes that the cache lacks, many per request and as class WARM, while
+   * it has room for them. Ends at the first damage, which a reader or the scrub will report.
+   *
+   * @param stopped asked for every block
+   */
+  public void loadIndexes(BooleanSupplier stopped) {
+    indexesOffered = true;
+    var window =
+        new ReadAheadBlocks(file, footer.top(), ReadAheadBlocks.WINDOW_BYTES, IoClass.WARM);
+    try {
+      for (BlockHandle handle : indexBlocks()) {
+        if (stopped.getAsBoolean() || !cache.hasRoomAhead(Kind.META, handle.length())) {
+          return;
+        }
+        if (!blocks.has(handle)) {
+          window.keep(handle, Kind.META_AHEAD, blocks).release();
+        }
+      }
+    } catch (CorruptionException e) {
+      LOG.warn("not all indexes of an SST file are loaded: {}", e.getMessage());
+    }
+  }
+
+  /** All that a lookup needs before its data block, in the order of the file. */
+  private List<BlockHandle> indexBlocks() {
+    List<BlockHandle> handles = new ArrayList<>();
+    if (footer.hasDictionary()) {
+      handles.add(footer.dictionaryHandle());
+    }
+    for (int at = 0; footer.hasFilters() && at < top.size(); at++) {
+      handles.add(Objects.requireNonNull(top.get(at).filter()));
+    }
+    for (int at = 0; at < top.size(); at++) {
+      handles.add(top.get(at).index());
+    }
+    return handles;
   }
 
   /** Bytes of heap that the table holds while it is open, outside of the cache. */

@@ -43,6 +43,7 @@ public final class SSTableWriter {
   private long deletions;
   private long rawKeyBytes;
   private long rawValueBytes;
+  private Slice indexes = Slice.EMPTY;
 
   /**
    * @param file new and empty; belongs to the writer until it ends
@@ -157,6 +158,7 @@ public final class SSTableWriter {
       endSampling(sampler);
     }
     BodyWriter.Parts parts = body.finish();
+    indexes = parts.written();
     long propertiesAt = output.size();
     ByteSink sink = new ByteSink(1 << 10);
     properties(largest, 0, ranges).encode(sink);
@@ -177,6 +179,11 @@ public final class SSTableWriter {
     output.syncAndClose();
     state = State.CLOSED;
     return properties(largest, output.size(), ranges);
+  }
+
+  /** After {@link #finish}: the bytes behind the data, for {@link SSTableReader#keepIndexes}. */
+  public Slice indexes() {
+    return indexes;
   }
 
   /**

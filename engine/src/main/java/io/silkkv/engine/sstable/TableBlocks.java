@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The blocks of an open table: from the cache, or from the file and then in the cache. All of them
  * come with a pin, which the caller gives back. Filters and indexes of partitions are remembered
- * where they were last found, so that a lookup need not search the cache for them. Thread-safe.
+ * where they were last found, so that a lookup need not search the cache for them. What {@link
+ * IoClass#WARM} asks for comes ahead of its readers, and counts as neither hit nor miss.
+ * Thread-safe.
  */
 final class TableBlocks {
   private final BlockFile file;
@@ -47,7 +49,7 @@ final class TableBlocks {
 
   private @Nullable Block recall(int at, BlockHandle handle, IoClass why, boolean memoryOnly) {
     Block last = remembered.getAcquire(at);
-    if (last != null && cache.getAgain(last, cacheId, handle.offset())) {
+    if (last != null && why != IoClass.WARM && cache.getAgain(last, cacheId, handle.offset())) {
       return last;
     }
     Block found =
@@ -65,6 +67,15 @@ final class TableBlocks {
   /** A block if it is in the cache. */
   @Nullable Block cached(BlockHandle handle) {
     return cache.peek(cacheId, handle.offset());
+  }
+
+  /** Whether a block is in the cache. That is no use of it. */
+  boolean has(BlockHandle handle) {
+    Block block = cache.find(cacheId, handle.offset());
+    if (block != null) {
+      block.release();
+    }
+    return block != null;
   }
 
   /** Forgets a block. */
@@ -96,11 +107,14 @@ final class TableBlocks {
   }
 
   private Block load(BlockHandle handle, Kind kind, IoClass why, boolean packed) {
-    Block block = cache.get(cacheId, handle.offset());
+    boolean ahead = why == IoClass.WARM;
+    Block block =
+        ahead ? cache.find(cacheId, handle.offset()) : cache.get(cacheId, handle.offset());
     if (block != null) {
       return block;
     }
-    return packed ? readPacked(handle, kind, why) : readRaw(handle, kind, why);
+    Kind kept = ahead ? kind.ahead() : kind;
+    return packed ? readPacked(handle, kept, why) : readRaw(handle, kept, why);
   }
 
   private Block readPacked(BlockHandle handle, Kind kind, IoClass why) {

@@ -106,8 +106,8 @@ public final class TableOutput {
   }
 
   /**
-   * Completes the files and opens them. Their names are durable only after {@link
-   * TableStore#syncNames}.
+   * Completes the files and opens them, and the cache gets the indexes. Their names are durable
+   * only after {@link TableStore#syncNames}.
    *
    * @param ranges range deletions that belong to the table
    * @param coveredBytes size of the deeper tables that these delete
@@ -122,12 +122,22 @@ public final class TableOutput {
     }
     try {
       TableMetadata listed = slots.listIn(plain, file -> Objects.requireNonNull(shares.get(file)));
-      return store.open(listed, files, why);
+      return withIndexes(store.open(listed, files, why));
     } finally {
       TableFile own = files.remove(blobNumber);
       if (own != null) {
         own.release();
       }
+    }
+  }
+
+  private TableFile withIndexes(TableFile opened) {
+    try {
+      opened.reader().keepIndexes(table.indexes(), why);
+      return opened;
+    } catch (RuntimeException | Error e) {
+      opened.release();
+      throw e;
     }
   }
 

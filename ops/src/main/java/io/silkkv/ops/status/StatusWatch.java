@@ -39,6 +39,7 @@ final class StatusWatch {
           "TRANSFER",
           "SCRUB",
           "DELETE",
+          "WARM",
           "RECOVERY",
           "METADATA");
 

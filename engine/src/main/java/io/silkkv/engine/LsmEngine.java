@@ -84,6 +84,7 @@ public final class LsmEngine implements StorageEngine {
   private final DamagedTables damaged;
   private final Scrubber scrubber;
   private final Upkeep upkeep;
+  private final Preloader preloader;
   private final Runnable heartbeat;
   private final EngineWriter writer;
   private final RangeBudget.Account rangeMemory;
@@ -166,6 +167,7 @@ public final class LsmEngine implements StorageEngine {
             new FlushLane.Engine(this::isStopped, this::fail, listener::flushing, this::flushed));
     this.scrubber = newScrubber();
     this.upkeep = newUpkeep();
+    this.preloader = new Preloader(resources, versions, state, damaged, io, this::isStopped);
     this.heartbeat = upkeep::look;
   }
 
@@ -207,6 +209,7 @@ public final class LsmEngine implements StorageEngine {
     rangeMemory.open();
     compactions.requestIfDue();
     purgeIfAsked();
+    preloader.requestIfDue();
     resources.heartbeat().add(heartbeat);
   }
 
@@ -467,6 +470,11 @@ public final class LsmEngine implements StorageEngine {
   }
 
   @Override
+  public void warm(List<Slice> keys) {
+    preloader.expect(keys);
+  }
+
+  @Override
   public ReadView view() {
     return view(IoClass.CLIENT_READ);
   }
@@ -547,6 +555,7 @@ public final class LsmEngine implements StorageEngine {
     rangeMemory.treeChanged();
     io.changed();
     notices.flushed(position);
+    preloader.requestIfDue();
     if (wantsRotation()) {
       // It filled up while the flush queue was full, and no further write may come.
       notices.flushWanted();
@@ -655,6 +664,7 @@ public final class LsmEngine implements StorageEngine {
     flushes.close();
     compactions.close();
     upkeep.close();
+    preloader.close();
     io.close();
     deletions.close();
     state.close();

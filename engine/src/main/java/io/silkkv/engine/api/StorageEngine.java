@@ -199,6 +199,12 @@ public interface StorageEngine extends AutoCloseable {
   /** What memtables and cached blocks say about a key. Never reads files. */
   Probe probe(Slice key);
 
+  /**
+   * Brings the blocks of keys into the cache, as far as the volume and the cache have room to
+   * spare. Returns at once. Keys are dropped that still wait after a second, or at the next call.
+   */
+  default void warm(List<Slice> keys) {}
+
   /** Pins the state as of now. */
   ReadView view();
 

@@ -5,7 +5,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.transport.Dialer;
 import io.silkkv.router.Shard;
-import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.KvGrpc;
@@ -38,10 +37,6 @@ final class TrialLoad implements AutoCloseable {
    */
   private static final int BACKGROUND_PART = 65;
 
-  /** The JIT records the branches of a method only once it has run a few hundred times. */
-  private static final int MESSAGES_BEFORE_PROFILES = 256;
-
-  private static final ByteString MIDDLE_KEY = ByteString.copyFromUtf8("key3");
   private static final int KEYS = 512;
   private static final int PACKED = 16;
   private static final int SMALL_BYTES = 1 << 10;
@@ -63,34 +58,30 @@ final class TrialLoad implements AutoCloseable {
   private long lastWrite;
   private int answered;
 
-  /** Renewed only after an error, so that calls with an old route are rehearsed too. */
-  private ShardMap routes;
-
   /**
    * How far a trial came.
    *
    * @param calls that succeeded
    * @param percent of all its messages
    */
-  record Progress(int calls, int percent, List<TrialEvents.Event> events) {
-    static final Progress NONE = new Progress(0, 0, List.of());
+  record Progress(int calls, int percent) {
+    static final Progress NONE = new Progress(0, 0);
   }
 
   private TrialLoad(TrialCluster cluster) {
     this.cluster = cluster;
-    this.routes = cluster.map();
   }
 
   static Progress run(TrialCluster cluster, BooleanSupplier over) throws InterruptedException {
     try (TrialLoad load = new TrialLoad(cluster)) {
       cluster.addresses().forEach(load::connect);
-      TrialEvents events = new TrialEvents(load.channels, MIDDLE_KEY);
+
       int message = 0;
       for (; message < MESSAGES && !over.getAsBoolean(); message++) {
-        events.advance(cluster.map(), message < MESSAGES_BEFORE_PROFILES ? 1 : 2);
+
         load.send(load.message(message));
       }
-      return new Progress(load.answered, 100 * message / MESSAGES, events.accepted());
+      return new Progress(load.answered, 100 * message / MESSAGES);
     }
   }
 
@@ -107,7 +98,7 @@ final class TrialLoad implements AutoCloseable {
     StreamRequest.Builder message = StreamRequest.newBuilder();
     for (int i = 0; i < (kind == 0 ? PACKED : 1); i++) {
       ByteString key = ByteString.copyFromUtf8("key" + random.nextInt(KEYS));
-      Shard shard = routes.find(key);
+      Shard shard = cluster.map().find(key);
       RequestHeader.Builder sent =
           RequestHeader.newBuilder()
               .setShardId(shard.shardId())
@@ -146,7 +137,7 @@ final class TrialLoad implements AutoCloseable {
     for (int i = 0; i < message.getCallsCount(); i++) {
       StreamReply reply = replies.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
       if (reply == null || reply.hasError()) {
-        routes = cluster.map();
+
         leader = (leader + 1) % streams.size();
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
         return;

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rehearses puts, gets, flushes, elections and planned events. The node's own ports are still
- * closed, so no client and no leadership reaches it while it is cold. A failure costs speed only.
+ * Rehearses puts, gets, flushes and elections. The node's own ports are still closed, so no client
+ * and no leadership reaches it while it is cold. A failure costs speed only.
  */
 public final class WarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
@@ -70,8 +69,8 @@ public final class WarmUp {
           rehearse(() -> nanoTime.getAsLong() - end >= 0 || awaited.getAsBoolean(), starter);
       long millis = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - began);
       LOG.info(
-          "warmed up for {} ms: {} calls, which is {}% of the trial, and the events {}",
-          millis, done.calls(), done.percent(), done.events().toString().toLowerCase(Locale.ROOT));
+          "warmed up for {} ms: {} calls, which is {}% of the trial",
+          millis, done.calls(), done.percent());
     } catch (IOException | RuntimeException e) {
       LOG.warn("the warm-up failed, so the first calls may be slow", e);
     } catch (InterruptedException e) {

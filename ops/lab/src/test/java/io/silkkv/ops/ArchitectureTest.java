@@ -213,9 +213,6 @@ class ArchitectureTest {
           .and()
           .doNotHaveSimpleName("SeedDiscovery")
           .and()
-          // It calls only the warm-up's own temporary cluster.
-          .doNotHaveSimpleName("TrialEvents")
-          .and()
           // It is a test's admin, and no part of a node.
           .doNotHaveSimpleName("GuestAdmin")
           .should()

@@ -30,9 +30,7 @@ class WarmUpIT {
       TestCluster.within(TestCluster.START_LIMIT).until(() -> Files.exists(scratch));
       node.kill();
       cluster.local().restart("n1", WARM, Duration.ofMinutes(3));
-      assertThat(node.logFile())
-          .content()
-          .containsPattern("warmed up for .*: [1-9].* events .transfer, split, merge");
+      assertThat(node.logFile()).content().containsPattern("warmed up for .*: [1-9][0-9]* calls");
       assertThat(scratch).doesNotExist();
 
       node.kill();

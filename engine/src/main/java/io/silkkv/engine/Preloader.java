@@ -156,7 +156,7 @@ final class Preloader {
         over,
         () -> {
           for (Slice key : wanted.keys()) {
-            if (over.getAsBoolean() || !cache.hasRoomAhead(Kind.DATA, 0)) {
+            if (over.getAsBoolean() || !cache.hasRoomAhead(Kind.DATA)) {
               return;
             }
             if (!state.hasUnflushedChange(key, 0)) {

@@ -228,7 +228,7 @@ public final class NodeCore implements AutoCloseable {
     access = closers.add("access control", accessControl(faults));
     backups = new LastBackups(data.meta(), loop);
     status = new StatusReport(facts(), replicas, maps, state, contact::leaderless, data, nanoTime);
-    successors = new Successors(maps, peers::recent, data::warm, loop);
+    successors = new Successors(maps, peers::recent, loop);
     LongSupplier calls = data.background().foreground()::calls;
     lostLeads =
         new LostLeads(

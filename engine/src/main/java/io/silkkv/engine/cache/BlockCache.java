@@ -45,7 +45,10 @@ public final class BlockCache {
   /** How often a block that finds no slot evicts others, before it goes without one. */
   private static final int MOST_ATTEMPTS = 8;
 
-  /** What a block is for. */
+  /** Less than this part of the whole is no room for blocks ahead: the next one may be larger. */
+ private static final int LEAST_ROOM_PART = 64;
+
+ /** What a block is for. */
   public enum Kind {
     /** Entries. */
     DATA,
@@ -208,17 +211,17 @@ public final class BlockCache {
   }
 
   /**
-   * Whether it is worth reading so many bytes ahead of their readers. Indexes and filters must not
+   * Whether it is worth reading blocks ahead of their readers. Indexes and filters must not
    * displace others that came ahead: those would have been read for nothing.
    */
-  public boolean hasRoomAhead(Kind kind, int length) {
+  public boolean hasRoomAhead(Kind kind) {
     lock.lock();
     try {
       long room = mostWeight - meta.bytes() - data.bytes() + data.unprovenBytes();
       if (kind.ahead() == Kind.META_AHEAD) {
         room = Math.min(room, mostMetaWeight() - meta.bytes()) - data.metaAheadBytes();
       }
-      return room >= length + ENTRY_OVERHEAD_BYTES;
+      return room > mostWeight / LEAST_ROOM_PART;
     } finally {
       lock.unlock();
     }

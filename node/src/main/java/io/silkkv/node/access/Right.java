@@ -28,6 +28,7 @@ enum Right {
     need(MONITOR, "silkkv.v1.Diagnostics", "GetRecording");
     need(NODE, "silkkv.v1.Console", "GetVitals");
     need(NODE, "silkkv.v1.PeerHealth", "GetDelays");
+    need(NODE, "silkkv.v1.PeerCache", "Warm");
     need(NODE, "silkkv.v1.Founders", "Meet");
     need(PUBLIC, "grpc.health.v1.Health", "Check", "Watch");
     need(PUBLIC, "grpc.reflection.v1.ServerReflection", "ServerReflectionInfo");

@@ -99,7 +99,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
       DataPlane data,
       Peers peers,
       ControlLoop loop) {
-    this.successors = new Successors(maps, peers, data::warm, loop);
+    this.successors = new Successors(maps, peers, loop);
     this.nodeId = facts.nodeId();
     this.events = facts.events();
     this.engine = facts.engine();

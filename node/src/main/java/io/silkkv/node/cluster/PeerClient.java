@@ -29,6 +29,7 @@ import io.silkkv.v1.Introduction;
 import io.silkkv.v1.JoinClusterRequest;
 import io.silkkv.v1.JoinClusterResponse;
 import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.PeerCacheGrpc;
 import io.silkkv.v1.PeerHealthGrpc;
 import io.silkkv.v1.PlacementGrpc;
 import io.silkkv.v1.PlacementReport;
@@ -38,6 +39,8 @@ import io.silkkv.v1.RefreshShardMapResponse;
 import io.silkkv.v1.TransferLeadershipRequest;
 import io.silkkv.v1.TransferLeadershipResponse;
 import io.silkkv.v1.Vitals;
+import io.silkkv.v1.WarmRequest;
+import io.silkkv.v1.WarmResponse;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -212,6 +215,17 @@ public record PeerClient(NodeChannels channels) implements Peers {
         PeerHealthGrpc::newStub,
         SHORT_SECONDS,
         (stub, out) -> stub.getDelays(request, out));
+  }
+
+  /** Tells a follower's node of hot keys. They may get lost, as they do at a node of 0.5.0. */
+  public void warm(String nodeId, WarmRequest request) {
+    var unused =
+        this.<PeerCacheGrpc.PeerCacheStub, WarmResponse>call(
+            nodeId,
+            Link.BULK,
+            PeerCacheGrpc::newStub,
+            SHORT_SECONDS,
+            (stub, out) -> stub.warm(request, out));
   }
 
   private <R> CompletableFuture<R> ask(

@@ -134,7 +134,7 @@ public final class NodeListener implements ReplicaListener {
   @Override
   public CompletableFuture<List<String>> chooseSuccessors(long group, List<String> peerIds) {
     return successors
-        .map(by -> by.prepare(group, peerIds, (node, rank) -> true))
+        .map(by -> by.ranked(group, peerIds, (node, rank) -> true))
         .orElse(CompletableFuture.completedFuture(peerIds));
   }
 

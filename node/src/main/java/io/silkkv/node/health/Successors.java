@@ -16,23 +16,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * How a node gives a lead away: it orders the candidates by {@link Rank}, warms the cache of the
- * first, and lets the group {@linkplain Group#handOver try them in turn}. Thread-safe; never waits.
- *
- * @param warmer fills the cache of a peer for a group, within a time limit of its own; never fails
+ * How a node gives a lead away: it orders the candidates by {@link Rank}, and lets the group
+ * {@linkplain Group#handOver try them in turn}. Thread-safe; never waits.
  */
-public record Successors(
-    ShardMapHolder maps,
-    StatusSource peers,
-    BiFunction<Long, String, CompletableFuture<Void>> warmer,
-    ControlLoop loop) {
+public record Successors(ShardMapHolder maps, StatusSource peers, ControlLoop loop) {
+
   /**
    * How often to look for a candidate that answers: a new leader may not have heard from it yet.
    */
@@ -40,7 +34,7 @@ public record Successors(
 
   private static final Duration LOOK_PAUSE = Duration.ofMillis(100);
 
-  /** For a stop: asks each node only once, and waits at most so long for it, and for its cache. */
+  /** For a stop: asks each node only once, and waits at most so long for it. */
   public Successors hurried(Duration limit) {
     Map<NodeInfo, CompletableFuture<Optional<NodeStatus>>> asked = new ConcurrentHashMap<>();
     return new Successors(
@@ -48,15 +42,12 @@ public record Successors(
         node ->
             loop.within(limit, asked.computeIfAbsent(node, peers::status).copy())
                 .exceptionally(late -> Optional.empty()),
-        (group, peer) -> loop.within(limit, warmer.apply(group, peer)).exceptionally(late -> null),
         loop);
   }
 
   /** To one peer, whatever its rank. False if that does not answer, or has no vote. */
   public CompletableFuture<Boolean> handOver(Group group, String peerId) {
-    return handOver(
-        group,
-        answering(group, peerId::equals, LOOKS).thenCompose(found -> warm(group.number(), found)));
+    return handOver(group, answering(group, peerId::equals, LOOKS));
   }
 
   /** To the best eligible voter that takes the lead. False if none is eligible. */
@@ -64,12 +55,12 @@ public record Successors(
     return handOver(
         group,
         answering(group, any -> true, LOOKS)
-            .thenCompose(found -> prepare(group.number(), found, eligible)));
+            .thenCompose(found -> ranked(group.number(), found, eligible)));
   }
 
   private static CompletableFuture<Boolean> handOver(
-      Group group, CompletableFuture<List<String>> prepared) {
-    return prepared.thenCompose(
+      Group group, CompletableFuture<List<String>> candidates) {
+    return candidates.thenCompose(
         peerIds ->
             peerIds.isEmpty()
                 ? CompletableFuture.completedFuture(false)
@@ -86,8 +77,8 @@ public record Successors(
                 left -> answering(group, wanted, left), task -> loop.after(LOOK_PAUSE, task));
   }
 
-  /** The eligible peers by rank, the least cold first, and otherwise as given. Warms the first. */
-  public CompletableFuture<List<String>> prepare(
+  /** The eligible peers by rank, the least cold first, and otherwise as given. */
+  public CompletableFuture<List<String>> ranked(
       long group, List<String> peerIds, BiPredicate<NodeStatus, Rank> eligible) {
     ShardMap map = maps.map();
     Function<NodeStatus, Rank> rank =
@@ -103,8 +94,7 @@ public record Successors(
                     .filter(node -> eligible.test(node, rank.apply(node)))
                     .sorted(Comparator.comparing(rank).thenComparingLong(coldMillis))
                     .map(NodeStatus::getPeerId)
-                    .toList())
-        .thenCompose(ranked -> warm(group, ranked));
+                    .toList());
   }
 
   private static boolean stays(ShardMap map, long group, String peerId) {
@@ -124,11 +114,5 @@ public record Successors(
         .map(peers::status)
         .orElse(CompletableFuture.completedFuture(Optional.empty()))
         .thenApply(said -> said.filter(node -> node.getPeerId().equals(peerId)).orElse(silent));
-  }
-
-  private CompletableFuture<List<String>> warm(long group, List<String> peerIds) {
-    return peerIds.isEmpty()
-        ? CompletableFuture.completedFuture(peerIds)
-        : warmer.apply(group, peerIds.get(0)).thenApply(warm -> peerIds);
   }
 }

@@ -23,14 +23,13 @@ import io.silkkv.node.rpc.commit.TransactionCalls;
 import io.silkkv.node.rpc.commit.TransactionPath;
 import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.node.rpc.count.CallWaits;
-import io.silkkv.node.rpc.read.CacheWarmer;
+import io.silkkv.node.rpc.read.CacheMirror;
 import io.silkkv.node.rpc.read.FollowerReadTotals;
 import io.silkkv.node.rpc.read.GetPath;
 import io.silkkv.node.rpc.read.PinPath;
 import io.silkkv.node.rpc.read.PinnedGets;
 import io.silkkv.node.rpc.read.ReadLocks;
 import io.silkkv.node.rpc.read.ReadSites;
-import io.silkkv.node.rpc.read.RecentReads;
 import io.silkkv.node.rpc.read.ScanPages;
 import io.silkkv.node.rpc.read.ScanPath;
 import io.silkkv.node.rpc.route.Forwarder;
@@ -110,7 +109,7 @@ public final class DataPlane implements AutoCloseable {
   private final ReplicaDirectory replicas;
   private final Retries retries;
   private final Forwarder forwarder;
-  private final CacheWarmer warmer;
+  private final CacheMirror mirror;
   private final RequestPath path;
   private final BackgroundCalls background;
   private final MapBootstrap bootstrap;
@@ -180,7 +179,7 @@ public final class DataPlane implements AutoCloseable {
     maps.onUpdate(loads::retain);
     maps.onUpdate(map -> retries.wake());
     this.forwarder = new Forwarder(nodeId, locator, leaders, inFlight, channels, nanoTime);
-    this.warmer = new CacheWarmer(new RecentReads(), maps, replicas, forwarder, nanoTime);
+    this.mirror = new CacheMirror(nodeId, maps, replicas, peers::warm);
     TransactionCalls inner = new TransactionCalls(this::dispatch, channels.threads(), nanoTime);
     this.transactions =
         new Transactions(nodeId, inner, locator::map, replicas, loop, window(options));
@@ -203,6 +202,7 @@ public final class DataPlane implements AutoCloseable {
     this.services =
         List.of(
             new KvService(path, clock, views, options, channels.threads(), counters),
+            mirror,
             ProtoReflectionServiceV1.newInstance());
   }
 
@@ -222,7 +222,7 @@ public final class DataPlane implements AutoCloseable {
     PinCalls pinCalls = new PinCalls(this::dispatch, locator::map, threads, loop, window(options));
     ViewPath wide = new ViewPath(views, pinCalls, forwarder, work);
     return new RequestPath.Branches(
-        new GetPath(limits, locator, reads, work, warmer.recent(), threads.loops()),
+        new GetPath(limits, locator, reads, work, mirror.recent(), threads.loops()),
         new ScanPath(limits, reads, work, new ScanPages(options, nanoTime), views, wide, forwarder),
         new TransactionPath(limits, locator, writes, steps, work, transactions, inner),
         new PinnedGets(limits, views, wide, forwarder, work),
@@ -267,7 +267,7 @@ public final class DataPlane implements AutoCloseable {
     path.start(call);
   }
 
-  /** Kv and reflection. */
+  /** Kv, PeerCache and reflection. */
   public List<BindableService> services() {
     return services;
   }
@@ -290,16 +290,6 @@ public final class DataPlane implements AutoCloseable {
   /** Reads the shard map again soon. */
   public void refreshMap() {
     bootstrap.refreshSoon();
-  }
-
-  /** Fills the cache of a peer that is about to lead a group. Ends by the limit; never fails. */
-  public CompletableFuture<Void> warm(long group, String peerId, Duration limit) {
-    return warmer.warm(group, peerId, limit);
-  }
-
-  /** Fills a future leader's cache within the usual limit. */
-  public CompletableFuture<Void> warm(long group, String peerId) {
-    return warm(group, peerId, CacheWarmer.LIMIT);
   }
 
   /** Whether a replica applies what its leader has applied, as far as is known. Returns at once. */
@@ -327,6 +317,7 @@ public final class DataPlane implements AutoCloseable {
     bootstrap.start();
     transactions.start(reads::proveCurrent);
     counters.waits().slowLog().start(loop);
+    loop.every("cache mirror", CacheMirror.PERIOD, mirror::send);
     Runnable sweep =
         () -> {
           inFlight.expire(nanoTime.getAsLong());

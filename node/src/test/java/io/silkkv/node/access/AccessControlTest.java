@@ -88,6 +88,7 @@ class AccessControlTest {
       watcher silkkv.v1.Diagnostics/ GetRecording
       node silkkv.v1.Console/ GetVitals
       node silkkv.v1.PeerHealth/ GetDelays
+      node silkkv.v1.PeerCache/ Warm
       node silkkv.v1.Founders/ Meet
       nobody grpc.health.v1.Health/ Check Watch
       nobody grpc.reflection.v1.ServerReflection/ ServerReflectionInfo

@@ -15,7 +15,6 @@ import io.silkkv.router.placement.Rank;
 import io.silkkv.v1.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,7 @@ class SuccessorsTest {
           "health {slow: 'cpu'}");
 
   private final Map<String, NodeStatus> statuses = new HashMap<>();
-  private final List<String> warmed = new ArrayList<>();
+
   private final World world = new World(1, line -> {});
   private final ShardMapHolder maps =
       new ShardMapHolder(
@@ -51,7 +50,6 @@ class SuccessorsTest {
           maps,
           node ->
               CompletableFuture.completedFuture(Optional.ofNullable(statuses.get(node.nodeId()))),
-          (group, peer) -> CompletableFuture.runAsync(() -> warmed.add(peer), Runnable::run),
           new ControlLoop(new Host(world, "a", 1)));
 
   private static NodeInfo node(String id) {
@@ -64,17 +62,16 @@ class SuccessorsTest {
   }
 
   private List<String> order() {
-    return successors.prepare(GROUP, List.of("b", "c"), (node, rank) -> true).join();
+    return successors.ranked(GROUP, List.of("b", "c"), (node, rank) -> true).join();
   }
 
   @Test
-  void theBetterNodeComesFirstAndIsWarmed() throws IOException {
+  void theBetterNodeComesFirst() throws IOException {
     for (int i = 1; i < STATES.size(); i++) {
       says("b", STATES.get(i));
       says("c", STATES.get(i - 1));
       assertThat(order()).as(STATES.get(i)).containsExactly("c", "b");
     }
-    assertThat(warmed).containsOnly("c");
   }
 
   @Test

@@ -125,12 +125,7 @@ public final class FakePeers implements Peers {
     }
   }
 
-  /** Successors whose caches need no time. */
   public static Successors successors(ShardMapHolder maps, StatusSource peers) {
-    return new Successors(
-        maps,
-        peers,
-        (group, peer) -> CompletableFuture.completedFuture(null),
-        new ControlLoop(Platform.system(System::nanoTime)));
+    return new Successors(maps, peers, new ControlLoop(Platform.system(System::nanoTime)));
   }
 }

@@ -14,7 +14,6 @@ import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.PlannedChanges;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.ChangeEngineOptionsRequest;
 import io.silkkv.v1.ChangeEngineOptionsResponse;
 import io.silkkv.v1.ErrorDetail;
@@ -28,7 +27,6 @@ import io.silkkv.v1.Reason;
 import io.silkkv.v1.ReplicaStatus;
 import io.silkkv.v1.ShardLeader;
 import io.silkkv.v1.TransferLeadershipRequest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -247,25 +245,6 @@ class AdminServiceTest {
     cluster.node(1).admin().transferLeadership(transfer(2, "n2"));
 
     assertThat(cluster.shard(2).transfers).containsExactly("n2");
-  }
-
-  @Test
-  void theTargetFirstReadsWhatWasReadAtTheLeader() {
-    BatchGetRequest.Builder many = BatchGetRequest.newBuilder();
-    for (int i = 0; i < 1_000; i++) {
-      many.addKeys(Requests.bytes("a" + i));
-    }
-    assertThat(cluster.node(1).kv().batchGet(many.build()).getValuesCount()).isEqualTo(1_000);
-    cluster.shard(2).successors = List.of("n2");
-
-    cluster.node(1).services.warm(3, "n2", Duration.ofMinutes(1)).join();
-    assertThat(cluster.node(2).services.anyReplicaReads()).as("another group").isZero();
-    cluster.node(1).services.warm(2, "n2", Duration.ofMinutes(1)).join();
-    assertThat(cluster.node(2).services.anyReplicaReads()).isEqualTo(2);
-
-    long forwarded = cluster.node(1).services.forwarded();
-    cluster.node(1).admin().transferLeadership(transfer(2, "n2"));
-    assertThat(cluster.node(1).services.forwarded()).isGreaterThan(forwarded);
   }
 
   @Test

@@ -13,8 +13,10 @@ import io.silkkv.engine.api.WriteBatch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +41,8 @@ public final class MemoryEngine implements StorageEngine {
 
   public final AtomicInteger fileReads = new AtomicInteger();
   public final AtomicInteger openViews = new AtomicInteger();
+
+  public final Set<Slice> warmed = ConcurrentHashMap.newKeySet();
 
   public synchronized long apply(WriteBatch batch) {
     for (WriteBatch.Mutation mutation : batch.mutations()) {
@@ -97,6 +101,11 @@ public final class MemoryEngine implements StorageEngine {
     }
     VersionedValue value = live.get(key);
     return value == null ? new Probe.Absent() : new Probe.Found(value);
+  }
+
+  @Override
+  public void warm(List<Slice> keys) {
+    warmed.addAll(keys);
   }
 
   @Override

@@ -30,6 +30,7 @@ final class BatchRead {
   private final PendingCall call;
   private final ReadSite site;
   private final AtomicLong replyBytes;
+  private final RecentReads recent;
   private final List<ByteString> keys;
   private final @Nullable GetResponse[] values;
 
@@ -44,7 +45,8 @@ final class BatchRead {
   /**
    * @param replyBytes of the values so far, shared by the parts of one batch get
    */
-  BatchRead(PendingCall call, ReadSite site, AtomicLong replyBytes) {
+  BatchRead(PendingCall call, ReadSite site, AtomicLong replyBytes, RecentReads recent) {
+    this.recent = recent;
     this.call = call;
     this.site = site;
     this.replyBytes = replyBytes;
@@ -62,7 +64,10 @@ final class BatchRead {
       GetResponse found = GetPath.probe(call, site, keys.get(probed));
       if (found == null) {
         missing.add(probed);
-      } else if (found.getFound()) {
+        continue;
+      }
+      recent.add(site.replica().shardId(), keys.get(probed), found.getValue().size());
+      if (found.getFound()) {
         count(found.getValue().size());
         values[probed] = found;
       }

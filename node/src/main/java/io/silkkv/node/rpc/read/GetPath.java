@@ -113,6 +113,7 @@ public final class GetPath {
       return;
     }
     int bytes = inMemory.getValue().size();
+    recent.add(replica.shardId(), key, bytes);
     if (bytes < options.longBytes()) {
       work.queues().servedShortRead();
       answer(call, site, key, inMemory);
@@ -153,16 +154,6 @@ public final class GetPath {
       tookLong(call, site.replica().shardId());
     } else {
       call.answer(StreamReply.newBuilder().setGet(response));
-      if (site.replica().shardId() != ShardMap.META_SHARD_ID) {
-        remember(key, response, call.arrivalNanos());
-      }
-    }
-  }
-
-  /** Not large values: {@link CacheWarmer} would fetch them over the network. */
-  private void remember(ByteString key, @Nullable GetResponse response, long chance) {
-    if (response == null || response.getValue().size() < options.longBytes()) {
-      recent.add(key, chance);
     }
   }
 
@@ -209,7 +200,7 @@ public final class GetPath {
   /** All keys of the call lie in one shard. */
   private void batchGetInShard(PendingCall call, Shard shard, AtomicLong replyBytes) {
     reads.whenReadable(
-        call, shard, site -> batchGet(call, site, new BatchRead(call, site, replyBytes)));
+        call, shard, site -> batchGet(call, site, new BatchRead(call, site, replyBytes, recent)));
   }
 
   private void batchGet(PendingCall call, ReadSite site, BatchRead batch) {
@@ -260,9 +251,7 @@ public final class GetPath {
     } else if (site.tooOld()) {
       tookLong(call, site.replica().shardId());
     } else {
-      for (int i = 0; i < values.length; i++) {
-        remember(call.call().getBatchGet().getKeys(i), values[i], call.arrivalNanos() + i);
-      }
+
       answer(call, values);
     }
   }

@@ -1,49 +1,55 @@
 package io.silkkv.node.rpc.read;
 
 import com.google.protobuf.ByteString;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A sample of the keys that this node has read lately, 2 MiB at most. Thread-safe. */
+/**
+ * The first keys that this node has read from memory since the last {@link #take}. So a light load
+ * is kept whole, and a get of a heavy one mostly only finds the sample full. Thread-safe; a race
+ * loses a key, or keeps it for the next time.
+ */
 public final class RecentReads {
-  private static final int KEYS = 8_192;
-  private static final int LONGEST_KEY = 256;
+  static final int PLACES = 1_024;
 
-  /** One read in this many is kept. A prime does not fall in step with a coarse clock. */
-  private static final int STRIDE = 17;
+  /** A key takes one more place for so many bytes of its own, which travel to the followers. */
+  private static final int KEY_BYTES = 64;
 
-  private final AtomicReferenceArray<@Nullable ByteString> ring = new AtomicReferenceArray<>(KEYS);
+  /** And for so many of its value, which they read. */
+  private static final int VALUE_BYTES = 16 << 10;
 
-  /** The slot that was written last. A race loses a sample. */
-  private volatile int last;
+  private record Read(long shardId, ByteString key) {}
 
-  /**
-   * @param chance any number that differs between reads, such as their time. A shared counter would
-   *     make all gets contend
-   */
-  void add(ByteString key, long chance) {
-    if (chance % STRIDE == 0 && key.size() <= LONGEST_KEY) {
-      int slot = (last + 1) % KEYS;
-      last = slot;
+  private final AtomicReferenceArray<@Nullable Read> reads = new AtomicReferenceArray<>(PLACES);
+  private final AtomicInteger used = new AtomicInteger();
+
+  void add(long shardId, ByteString key, int valueBytes) {
+    if (used.get() >= PLACES) {
+      return;
+    }
+    int place = used.getAndAdd(1 + key.size() / KEY_BYTES + valueBytes / VALUE_BYTES);
+    if (place < PLACES) {
       // A copy, because the key may share its array with a whole request.
-      ring.set(slot, ByteString.copyFrom(key.asReadOnlyByteBuffer()));
+      reads.set(place, new Read(shardId, ByteString.copyFrom(key.asReadOnlyByteBuffer())));
     }
   }
 
-  /** Distinct keys, the newest first. */
-  List<ByteString> of(Predicate<ByteString> wanted, int limit) {
-    Set<ByteString> keys = new LinkedHashSet<>();
-    int newest = last;
-    for (int age = 0; age < KEYS && keys.size() < limit; age++) {
-      ByteString key = ring.get(Math.floorMod(newest - age, KEYS));
-      if (key != null && wanted.test(key)) {
-        keys.add(key);
+  /** Empties the sample. Returns its keys by shard id, both in the order of their first reads. */
+  Map<Long, Set<ByteString>> take() {
+    Map<Long, Set<ByteString>> keys = new LinkedHashMap<>();
+    int places = Math.min(used.get(), PLACES);
+    for (int place = 0; place < places; place++) {
+      Read read = reads.getAndSet(place, null);
+      if (read != null) {
+        keys.computeIfAbsent(read.shardId(), id -> new LinkedHashSet<>()).add(read.key());
       }
     }
-    return List.copyOf(keys);
+    used.set(0);
+    return keys;
   }
 }

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 final class WireApi {
   /** For nodes and their own page. Every other service is promised, also a new one. */
   private static final Set<String> INTERNAL =
-      Set.of("silkkv.v1.Console", "silkkv.v1.Founders", "silkkv.v1.PeerHealth");
+      Set.of(
+          "silkkv.v1.Console", "silkkv.v1.Founders", "silkkv.v1.PeerCache", "silkkv.v1.PeerHealth");
 
   private WireApi() {}
 

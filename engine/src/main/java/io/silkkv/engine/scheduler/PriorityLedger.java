@@ -196,6 +196,9 @@ final class PriorityLedger implements TokenLedger {
         continue;
       }
       IoRequest first = first(queue, now);
+      if (nanosUntilSpare(first) > 0) {
+        continue;
+      }
       int bytes = first.ungranted();
       TokenBucket oneWay = oneWay(first);
       boolean isRead = oneWay == reads;
@@ -226,7 +229,8 @@ final class PriorityLedger implements TokenLedger {
   private boolean grant(Queue queue, IoRequest request) {
     int bytes = request.ungranted();
     common.takeOnCredit(bytes);
-    requests.takeOnCredit(1);
+    // Client reads would queue behind warming that used up the volume's requests.
+    requests.takeOnCredit(request.why() == IoClass.WARM ? 2 : 1);
     oneWay(request).takeOnCredit(bytes);
     queue.waiting.remove(request);
     request.grant(bytes);
@@ -267,7 +271,25 @@ final class PriorityLedger implements TokenLedger {
     if (own.cpu != null) {
       fromCommon = Math.max(fromCommon, own.cpu.nanosUntil(0));
     }
+    fromCommon = Math.max(fromCommon, nanosUntilSpare(request));
     return Math.min(fromReserve, Math.max(fromCommon, nanosUntilRequest()));
+  }
+
+  /**
+   * Class WARM gets only what full buckets would lose, and pauses with deep compactions. A lower
+   * priority is not enough: a compaction needs the tokens that gather while it computes.
+   */
+  private long nanosUntilSpare(IoRequest request) {
+    if (request.why() != IoClass.WARM || !prioritized) {
+      return 0;
+    }
+    if (queue(IoClass.DEEP).paused) {
+      return Long.MAX_VALUE;
+    }
+    double full = Double.MAX_VALUE;
+    return Math.max(
+        Math.max(common.nanosUntil(full), oneWay(request).nanosUntil(full)),
+        requests.ratePerSecond() == 0 ? 0 : requests.nanosUntil(full));
   }
 
   /**

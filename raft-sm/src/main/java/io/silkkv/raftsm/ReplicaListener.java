@@ -77,4 +77,7 @@ public interface ReplicaListener {
   default void logWritten(long bytes, boolean extended) {
     logWritten(bytes);
   }
+
+  /** Called after that, with those of the bytes that are zeros ahead of the entries. */
+  default void logPreallocated(long bytes) {}
 }

@@ -42,7 +42,7 @@ public record IoFigures(
   }
 
   /**
-   * Requests of one class for tokens, of at most 128 KiB each. All but the last are totals since
+   * Requests of one class for tokens, of at most 256 KiB each. All but the last are totals since
    * the start.
    *
    * @param why the class

@@ -15,11 +15,15 @@ final class AlignedBuffers {
   /** Addresses, offsets and lengths of direct I/O are multiples of it. */
   static final int ALIGNMENT = 4 << 10;
 
-  /** Size of every buffer, and with it of the largest request. */
+  /** The size of a buffer for reads of clients, and with it of their largest request. */
   static final int BUFFER_BYTES = 128 << 10;
+
+  /** The same for background work. Cloud volumes count a larger request as several. */
+  static final int LARGE_BYTES = 256 << 10;
 
   private final Semaphore reads;
   private final ArrayBlockingQueue<ByteBuffer> idle;
+  private final ArrayBlockingQueue<ByteBuffer> idleLarge;
 
   /**
    * @param readBytes most bytes in the buffers of reads, and in idle buffers; at least one buffer
@@ -28,6 +32,7 @@ final class AlignedBuffers {
     int count = (int) Math.min(1 << 20, readBytes / BUFFER_BYTES);
     reads = new Semaphore(count);
     idle = new ArrayBlockingQueue<>(count);
+    idleLarge = new ArrayBlockingQueue<>(Math.max(1, count / 2));
   }
 
   /** An empty buffer for one read; waits for one if need be. */
@@ -35,7 +40,7 @@ final class AlignedBuffers {
     reads.acquireUninterruptibly();
     boolean done = false;
     try {
-      ByteBuffer taken = take();
+      ByteBuffer taken = take(idle, BUFFER_BYTES);
       done = true;
       return taken;
     } finally {
@@ -47,19 +52,18 @@ final class AlignedBuffers {
 
   /** Gives back what {@link #takeForRead} gave. */
   void giveAfterRead(ByteBuffer buffer) {
-    give(buffer);
+    var unused = idle.offer(buffer);
     reads.release();
   }
 
-  /** An empty buffer for a file that is written. */
-  ByteBuffer take() {
-    ByteBuffer taken = idle.poll();
-    return taken != null ? taken.clear() : allocate();
+  /** An empty buffer of {@link #LARGE_BYTES}. Only as many are in use as there are jobs. */
+  ByteBuffer takeLarge() {
+    return take(idleLarge, LARGE_BYTES);
   }
 
-  /** Gives back what {@link #take} gave; what nobody will need soon is left to the collector. */
-  void give(ByteBuffer buffer) {
-    var unused = idle.offer(buffer);
+  /** Takes it back; what nobody will need soon is left to the collector. */
+  void giveLarge(ByteBuffer buffer) {
+    var unused = idleLarge.offer(buffer);
   }
 
   /**
@@ -71,9 +75,10 @@ final class AlignedBuffers {
     return (bytes + unit - 1) & -unit;
   }
 
-  private static ByteBuffer allocate() {
-    return ByteBuffer.allocateDirect(BUFFER_BYTES + ALIGNMENT - 1)
-        .alignedSlice(ALIGNMENT)
-        .slice(0, BUFFER_BYTES);
+  private static ByteBuffer take(ArrayBlockingQueue<ByteBuffer> pool, int bytes) {
+    ByteBuffer taken = pool.poll();
+    return taken != null
+        ? taken.clear()
+        : ByteBuffer.allocateDirect(bytes + ALIGNMENT - 1).alignedSlice(ALIGNMENT).slice(0, bytes);
   }
 }

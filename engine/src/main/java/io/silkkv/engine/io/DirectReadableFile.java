@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Reads past the page cache: whole units around what is wanted, at most 128 KiB per request, into a
+ * Reads past the page cache: whole units around what is wanted, at most 128 KiB per request, or 256 KiB for background work, into a
  * pooled buffer, and from there what is wanted. Counts the whole units, for those the device moved.
  * Thread-safe.
  */
@@ -39,13 +39,18 @@ final class DirectReadableFile implements ReadableFile {
               + " bytes from offset "
               + offset);
     }
-    ByteBuffer buffer = buffers.takeForRead();
+    boolean large = why.isThrottled() && target.remaining() > AlignedBuffers.BUFFER_BYTES;
+    ByteBuffer buffer = large ? buffers.takeLarge() : buffers.takeForRead();
     try {
       for (long at = offset; target.hasRemaining(); ) {
         at += readSome(at, target, buffer, why);
       }
     } finally {
-      buffers.giveAfterRead(buffer);
+      if (large) {
+        buffers.giveLarge(buffer);
+      } else {
+        buffers.giveAfterRead(buffer);
+      }
     }
   }
 
@@ -53,7 +58,7 @@ final class DirectReadableFile implements ReadableFile {
   private int readSome(long offset, ByteBuffer target, ByteBuffer buffer, IoClass why)
       throws IOException {
     int lead = (int) (offset & (reads.unit() - 1));
-    int wanted = Math.min(target.remaining(), AlignedBuffers.BUFFER_BYTES - lead);
+    int wanted = Math.min(target.remaining(), buffer.capacity() - lead);
     buffer.clear().limit(AlignedBuffers.roundUp(lead + wanted, reads.unit()));
     reads.readAtLeast(lead + wanted, buffer, offset - lead);
     counters.add(why, Direction.READ, buffer.position());

@@ -6,8 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Gathers what is written and makes requests of 128 KiB of it, past the page cache where that is
- * possible. A device takes whole blocks only, so the last one is padded with zeros and the file is
+ * Gathers what is written and makes requests of it, past the page cache where that is possible. A request has 256 KiB, or 128 KiB if a write ends there, so whoever writes such pieces chooses the size. A device takes whole blocks only, so the last one is padded with zeros and the file is
  * cut to its length before it is synced. A crash in between leaves padding behind the end of a file
  * that was not yet synced, where anything may be anyway. What follows a sync writes the padded
  * block again, with the same bytes at its beginning.
@@ -17,8 +16,7 @@ import java.nio.file.Path;
  * whole table. Not thread-safe.
  */
 final class GatheringWritableFile implements WritableFile {
-  /** A millisecond's work for a disk that writes 1 GB/s. A multiple of the buffer's size. */
-  static final int SYNC_STEP_BYTES = 1 << 20;
+  /** A millisecond's work for a disk that writes 1 GB/s. */ static final int SYNC_STEP_BYTES = 1 << 20;
 
   private final Path file;
   private final UncachedChannel channel;
@@ -29,7 +27,7 @@ final class GatheringWritableFile implements WritableFile {
   /** Holds the bytes from {@link #flushed} to {@link #size}. */
   private final ByteBuffer buffer;
 
-  /** Bytes that never have to be written again; a multiple of the buffer's size. */
+  /** Bytes that never have to be written again; whole blocks. */
   private long flushed;
 
   private long size;
@@ -51,7 +49,7 @@ final class GatheringWritableFile implements WritableFile {
     this.buffers = buffers;
     this.why = why;
     this.counters = counters;
-    this.buffer = buffers.take();
+    this.buffer = buffers.takeLarge();
   }
 
   @Override
@@ -62,11 +60,12 @@ final class GatheringWritableFile implements WritableFile {
       int count = Math.min(end - bytes.position(), buffer.remaining());
       buffer.put(bytes.limit(bytes.position() + count));
       size += count;
-      if (!buffer.hasRemaining()) {
-        writeBuffer(AlignedBuffers.BUFFER_BYTES);
+      if (buffer.position() % AlignedBuffers.BUFFER_BYTES == 0) {
+        long steps = flushed / SYNC_STEP_BYTES;
+        writeBuffer(buffer.position());
         flushed = size;
         buffer.clear();
-        if (flushed % SYNC_STEP_BYTES == 0) {
+        if (flushed / SYNC_STEP_BYTES > steps) {
           syncWritten();
         }
       }
@@ -144,7 +143,7 @@ final class GatheringWritableFile implements WritableFile {
       }
     } finally {
       closed = true;
-      buffers.give(buffer);
+      buffers.giveLarge(buffer);
       channel.close();
     }
   }

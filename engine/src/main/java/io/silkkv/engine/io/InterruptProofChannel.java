@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InterruptProofChannel implements AutoCloseable {
   /**
-   * Most bytes per system call. The JDK copies heap buffers through a direct buffer of the same
+   * Most bytes of the heap per system call. The JDK copies heap buffers through a direct buffer of the same
    * size that it keeps per thread; this bounds it.
    */
   private static final int MAX_TRANSFER_BYTES = 128 * 1024;
@@ -141,7 +141,8 @@ final class InterruptProofChannel implements AutoCloseable {
     int end = source.limit();
     try {
       while (source.position() < end) {
-        source.limit(Math.min(end, source.position() + MAX_TRANSFER_BYTES));
+        source.limit(
+            source.isDirect() ? end : Math.min(end, source.position() + MAX_TRANSFER_BYTES));
         proceed(current -> current.write(source, offset + source.position() - start));
       }
     } finally {

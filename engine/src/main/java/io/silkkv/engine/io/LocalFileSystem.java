@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Files of the operating system. Counts what reaches it. An interrupt of the calling thread neither
- * ends an operation nor closes a file. No request is larger than 128 KiB.
+ * ends an operation nor closes a file. No request is larger than 256 KiB.
  */
 public final class LocalFileSystem implements FileSystem {
   private static final Logger LOG = LoggerFactory.getLogger(LocalFileSystem.class);

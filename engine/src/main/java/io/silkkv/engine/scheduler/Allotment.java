@@ -13,6 +13,7 @@ package io.silkkv.engine.scheduler;
  * @param deepPaused whether deeper compactions wait
  * @param cores processors that compactions, transfers and scrubs may keep busy
  * @param requests how the IOPS are shared
+ * @param requestBytes the size of the requests of internal work
  */
 record Allotment(
     long trustedRate,
@@ -24,7 +25,8 @@ record Allotment(
     long l0Floor,
     boolean deepPaused,
     double cores,
-    Requests requests) {
+    Requests requests,
+    int requestBytes) {
   /**
    * Requests per second.
    *

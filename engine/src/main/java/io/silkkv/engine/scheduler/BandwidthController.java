@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * max(floor, T - C - epsilon)}, and deeper compactions pause while that leaves nothing for them.
  * The rule holds for all that moves, for reads alone and for writes alone, each with its own bound
  * ({@link VolumeShare}), and for the number of requests ({@link RequestShare}). The tightest
- * counts. In a {@link Burst} they pause throughout, and the logs make fewer fsyncs.
+ * counts. In a {@link Burst} they pause throughout. Then, and while compactions are due, the logs'
+ * fsyncs get only a {@link SyncShare} of the bandwidth.
  *
  * <p>The floor is what flushes and L0 compactions need, measured ({@link EngineDemand}), and at
  * least what is configured; both share that evenly unless one needs more. A flush writes; an L0
@@ -32,6 +33,15 @@ final class BandwidthController {
 
   /** Part of the volume, or of the CPUs if that is less, that is reserved during a trim. */
   private static final double TRIM_PART = 0.25;
+
+  /** The part of the bandwidth that the logs' fsyncs keep, beside their entries. */
+  private static final double LEAST_FOR_SYNCS = 0.05;
+
+  /**
+   * The most that flushes and compactions move for a byte that is logged, if they keep up. What
+   * they move beyond that is left over from an earlier load, and no reason to delay this one.
+   */
+  private static final double MOST_AMPLIFICATION = 12;
 
   /**
    * Totals since any start, at one moment.
@@ -98,6 +108,8 @@ final class BandwidthController {
   private final VolumeShare replication;
 
   private final Burst burst = new Burst();
+  private final SyncShare syncsOfAll = new SyncShare(LEAST_FOR_SYNCS);
+  private final SyncShare syncsOfWrites = new SyncShare(LEAST_FOR_SYNCS);
 
   /** Null while the IOPS are unknown. */
   private final @Nullable RequestShare requests;
@@ -186,8 +198,13 @@ final class BandwidthController {
     writes.follow(written, ownWritten, elapsed);
     replication.follow(sent, 0, elapsed);
     // Absurd totals must not linger in the averages.
-    double logged = Math.min(written, writes.most() * elapsed / 1e9 * VolumeShare.WINDOW);
-    burst.follow(before.requests(), now.requests(), logged, elapsed);
+    double most = all.most() * elapsed / 1e9 * VolumeShare.WINDOW;
+    double syncs = progress(before.requests().logSyncs(), now.requests().logSyncs());
+    double cost = sane(progress(before.requests().syncBytes(), now.requests().syncBytes()), most);
+    burst.follow(sane(written, most) - cost, elapsed);
+    syncsOfWrites.follow(syncs, cost, sane(written, most), sane(ownWritten, most), elapsed);
+    syncsOfAll.follow(
+        syncs, cost, sane(read + written + sent, most), sane(ownRead + ownWritten, most), elapsed);
     all.judge(now.verdicts().both(), elapsed);
     reads.judge(now.verdicts().reads(), elapsed);
     writes.judge(now.verdicts().writes(), elapsed);
@@ -207,49 +224,96 @@ final class BandwidthController {
     return need > 0 ? Math.min(need, most) : 0;
   }
 
+    /** What flushes and L0 compactions keep, in bytes per second. */
+  private record Floors(double flush, double l0) {
+    double total() {
+      return flush + l0;
+    }
+
+    double reads() {
+      return l0 / 2;
+    }
+
+    double writes() {
+      return flush + l0 / 2;
+    }
+
+    /**
+     * Lowered to a limit, which both share evenly unless one needs less.
+     *
+     * @param ofLevelZero the part of its floor that counts against the limit
+     */
+    Floors within(double limit, double ofLevelZero) {
+      double counted = l0 * ofLevelZero;
+      double kept = Math.min(flush, Math.max(limit / 2, limit - counted));
+      return new Floors(kept, Math.min(counted, limit - kept) / ofLevelZero);
+    }
+  }
+
+  /** Floors that overfill the volume only lengthen its queue, in which all fsyncs wait. */
+  private Floors floors(double flushNeed, double l0Need) {
+    double least = options.floorBytesPerSecond() / 2.0;
+    // A log that waits in that queue writes nothing meanwhile, which must not raise them.
+    double logs = Math.max(writes.clientRate(), syncsOfWrites.clients());
+    double l0 = Math.min(Math.max(l0Need, least), 2 * MAX_FLOORS * reads.most());
+    return new Floors(Math.max(flushNeed, least), l0)
+        .within(Math.max(forFloors(all, logs), 2 * least), 1)
+        .within(forFloors(writes, logs), 0.5);
+  }
+
+  private static double forFloors(VolumeShare bound, double logs) {
+    double most = MAX_FLOORS * bound.most();
+    return Math.max(most / 2, most - logs);
+  }
+
   private Allotment allotment(Needs needs, double cores, boolean pauses) {
     double device = all.most();
-    double least = options.floorBytesPerSecond() / 2.0;
-    // Floors that overfill the volume only lengthen its queue, in which the flushes' fsyncs wait
-    // too.
-    double logs = Math.min(writes.clientRate(), device * MAX_FLOORS / 2);
-    double most = Math.max(device * MAX_FLOORS - logs, 2 * least);
-    double flush = Math.max(sane(needs.flush(), device), least);
     double trim = needs.trimming() ? TRIM_PART * Math.min(device, processors * BYTES_PER_CORE) : 0;
     double l0Need = Math.max(sane(needs.l0(), device), trim);
-    double l0 = Math.max(l0Need, least);
-    if (flush + l0 > most) {
-      flush = Math.min(flush, Math.max(most / 2, most - l0));
-      l0 = most - flush;
-    }
-    double floor = flush + l0;
-    double readFloor = Math.min(l0 / 2, MAX_FLOORS * reads.most());
-    double writable = MAX_FLOORS * writes.most();
-    double writeFloor = Math.min(flush + l0 / 2, Math.max(writable / 2, writable - logs));
-    double left = all.left();
-    boolean leavesNothing = left < floor || reads.left() < readFloor || writes.left() < writeFloor;
+    Floors floors = floors(sane(needs.flush(), device), l0Need);
+    double floor = floors.total();
+    boolean leavesNothing =
+        all.left() < floor || reads.left() < floors.reads() || writes.left() < floors.writes();
     // A volume that is trusted with little leaves nothing, even when nobody else wants it.
-    boolean idle = floor <= 2 * least && all.clientRate() < options.epsilonBytesPerSecond();
+    boolean idle =
+        floor <= options.floorBytesPerSecond() && all.clientRate() < options.epsilonBytesPerSecond();
+    boolean known = pauses && !options.budget().isUnknown();
     // Not the trust, which follows what the volume carries for a tenth of a second.
-    double bandwidth = (double) options.budget().writeBytesPerSecond();
-    boolean bursts = pauses && !options.budget().isUnknown() && burst.lasts(bandwidth);
+    boolean bursts = known && burst.lasts((double) options.budget().writeBytesPerSecond());
+    double logged = burst.logged();
+    double claimable = bursts ? 0 : MOST_AMPLIFICATION * logged;
+    int size = requests == null ? IoRequest.USUAL_BYTES : requests.sizeFor(syncsOfAll.background());
     Allotment.Requests counted =
-        requests == null ? Allotment.Requests.UNLIMITED : requests.allot(floor);
+        requests == null ? Allotment.Requests.UNLIMITED : requests.allot(floor, claimable, size);
+    if (bursts || (known && needs.due() > 0 )) {
+      var claim = new SyncShare.Claim(logged, 0, claimable);
+      counted =
+          counted
+              .within(syncsOfAll.syncs(device, claim))
+              .within(syncsOfWrites.syncs(writes.most(), claim));
+    }
     Allotment.Rates rates =
         new Allotment.Rates(
-            rate(left, floor), rate(reads.left(), readFloor), rate(writes.left(), writeFloor));
+            rate(all.left(), floor),
+            rate(reads.left(), floors.reads()),
+            rate(writes.left(), floors.writes()));
     return new Allotment(
         (long) Math.min(all.trusted(), reads.trusted() + writes.trusted()),
         collisions(),
         (long) all.clientRate(),
         (long) replication.clientRate(),
-        settled(rates, new Allotment.Rates((long) floor, (long) readFloor, (long) writeFloor)),
-        (long) flush,
-        (long) Math.min(l0, Math.max(l0Need, cores * BYTES_PER_CORE)),
+        settled(
+            rates,
+            new Allotment.Rates((long) floor, (long) floors.reads(), (long) floors.writes())),
+        (long) floors.flush(),
+        (long) Math.min(floors.l0(), Math.max(l0Need, cores * BYTES_PER_CORE)),
         bursts || (pauses && leavesNothing && !idle),
         cores,
-        bursts ? counted.within(burst.logSyncs(bandwidth)) : counted);
+        counted,
+        size);
   }
+
+
 
   private static long rate(double left, double floor) {
     return (long) Math.max(1, Math.max(floor, left));
@@ -290,6 +354,7 @@ final class BandwidthController {
         floor,
         false,
         processors,
-        Allotment.Requests.UNLIMITED);
+        Allotment.Requests.UNLIMITED,
+        IoRequest.USUAL_BYTES);
   }
 }

@@ -12,48 +12,26 @@ final class Burst {
   /** How far above their usual rate writes are in a burst. */
   private static final double ABOVE_USUAL = 1.5;
 
-  /** The part of the write bandwidth that the logs' fsyncs may take beside their entries. */
-  private static final double FOR_SYNCS = 1.0 / 7;
+  // One look sees only a few entries.
+  private final MovingRate recent = new MovingRate(0.5e9);
+  private final MovingRate usual = new MovingRate(120e9);
 
-  // The times over which the averages follow the load. One look sees only a few fsyncs.
-  private static final double RECENT_NANOS = 0.5e9;
-  private static final double USUAL_NANOS = 120e9;
-
-  // Moving averages, per second.
-  private double recent;
-  private double usual;
-  private double syncs;
-  private double syncBytes;
-
-  /**
-   * Takes what has happened in so many nanoseconds.
-   *
-   * @param written bytes that never wait, with those of the fsyncs
-   */
-  void follow(RequestShare.Totals before, RequestShare.Totals now, double written, double elapsed) {
-    double ofSyncs = BandwidthController.progress(before.syncBytes(), now.syncBytes());
-    double count = BandwidthController.progress(before.logSyncs(), now.logSyncs());
-    // Each byte of an entry is written once more, by its flush.
-    double bytes = 2 * Math.max(0, written - ofSyncs);
-    recent = smoothed(recent, bytes, elapsed, RECENT_NANOS);
-    usual = smoothed(usual, bytes, elapsed, USUAL_NANOS);
-    syncs = smoothed(syncs, count, elapsed, RECENT_NANOS);
-    syncBytes = smoothed(syncBytes, ofSyncs, elapsed, RECENT_NANOS);
+  /** Takes the bytes of the entries of so many nanoseconds. */
+  void follow(double entries, double elapsed) {
+    recent.add(entries, elapsed);
+    usual.add(entries, elapsed);
   }
 
-  private static double smoothed(double rate, double count, double elapsed, double over) {
-    return (rate * over + count * 1e9) / (over + elapsed);
+  /** The bytes of entries that are logged in a second now. */
+  double logged() {
+    return Math.max(0, recent.perSecond());
   }
 
   /**
    * @param bandwidth of the volume's writes
    */
   boolean lasts(double bandwidth) {
-    return recent > NEAR * bandwidth && recent > ABOVE_USUAL * usual;
-  }
-
-  /** The fsyncs per second that all logs may make in a burst. */
-  long logSyncs(double bandwidth) {
-    return (long) Math.max(1, FOR_SYNCS * bandwidth * (syncs + 1) / (syncBytes + 1));
+    // Each byte of an entry is written once more, by its flush.
+    return 2 * logged() > NEAR * bandwidth && logged() > ABOVE_USUAL * usual.perSecond();
   }
 }

@@ -7,8 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** One wish of a thread to move bytes. Belongs to the lock of its limiter. */
 final class IoRequest {
-  /** The largest request: every one is a point at which a job can be held up. */
-  static final int MAX_BYTES = 128 << 10;
+  /**
+   * The size of a request, unless IOPS are short. Each is a point at which a job can be held up.
+   */
+  static final int USUAL_BYTES = 128 << 10;
+
+  /** The most that cloud volumes count as one request. */
+  static final int MAX_BYTES = 256 << 10;
 
   private final IoClass why;
   private final Direction direction;

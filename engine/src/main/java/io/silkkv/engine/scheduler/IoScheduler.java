@@ -180,6 +180,13 @@ public final class IoScheduler implements AutoCloseable {
     }
   }
 
+  /** Tells where those of the logs' bytes are counted that only preallocate their files. */
+  public void countZeros(LongSupplier total) {
+    if (control != null) {
+      control.traffic().countZeros(total);
+    }
+  }
+
   /** How the volume's requests are shared now. */
   public IopsFigures iops() {
     return control == null ? IopsFigures.NONE : control.iops();
@@ -261,6 +268,11 @@ public final class IoScheduler implements AutoCloseable {
 
   long nanoTime() {
     return nanoTime.getAsLong();
+  }
+
+  /** The most that internal work should move in one request now. */
+  int requestBytes() {
+    return control == null ? IoRequest.USUAL_BYTES : control.requestBytes();
   }
 
   /** Waits until so many bytes may move; any number, but files ask for one request at a time. */

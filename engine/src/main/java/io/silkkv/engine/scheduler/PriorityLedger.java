@@ -35,7 +35,7 @@ final class PriorityLedger implements TokenLedger {
    */
   private static final int BURST_REQUESTS = 4;
 
-  private static final int BURST_BYTES = BURST_REQUESTS * IoRequest.MAX_BYTES;
+  private static final int BURST_BYTES = BURST_REQUESTS * IoRequest.USUAL_BYTES;
 
   /** Everything that waits for the same bucket. */
   private static final class Queue {
@@ -48,7 +48,7 @@ final class PriorityLedger implements TokenLedger {
     boolean paused;
 
     Queue(long now) {
-      reserved = new TokenBucket(BURST_NANOS, IoRequest.MAX_BYTES, now);
+      reserved = new TokenBucket(BURST_NANOS, IoRequest.USUAL_BYTES, now);
     }
 
     boolean hasCpu() {
@@ -113,6 +113,8 @@ final class PriorityLedger implements TokenLedger {
   void limitRequests(long perSecond, long now) {
     requests.setRate((double) perSecond, now);
   }
+
+
 
   private long nanosUntilRequest() {
     return requests.ratePerSecond() == 0 ? 0 : requests.nanosUntil(1);
@@ -203,13 +205,13 @@ final class PriorityLedger implements TokenLedger {
       TokenBucket oneWay = oneWay(first);
       boolean isRead = oneWay == reads;
       boolean mayUse = commonIsFree && (isRead ? readsAreFree : writesAreFree) && queue.runs();
-      boolean enough = common.level() >= bytes && nanosUntilRequest() == 0;
-      boolean enoughOneWay = oneWay.level() >= bytes;
+      boolean enough = common.covers(bytes) && nanosUntilRequest() == 0;
+      boolean enoughOneWay = oneWay.covers(bytes);
       if (mayUse && enough && enoughOneWay) {
         queue.reserved.takeUpTo(bytes);
         return grant(queue, first);
       }
-      if (queue.reserved.level() >= bytes) {
+      if (queue.reserved.covers(bytes)) {
         queue.reserved.take(bytes);
         if (queue.cpu != null) {
           queue.cpu.take((double) -first.cpuNanos());

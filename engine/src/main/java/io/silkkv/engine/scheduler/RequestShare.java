@@ -1,22 +1,19 @@
 package io.silkkv.engine.scheduler;
 
 /**
- * A volume's IOPS, as one more bound of {@link BandwidthController}'s rule. Unlike their bytes, the
- * requests of the logs can give way, because one fsync can carry many writes. So the logs get a
- * budget too: what client reads leave, and background work within its floor. Not thread-safe.
+ * A volume's IOPS, as one more bound of {@link BandwidthController}'s rule. Where they are short,
+ * the logs make fewer fsyncs ({@link SyncShare}), and background work makes larger requests. Not
+ * thread-safe.
  */
 final class RequestShare {
-  /**
-   * The part of the IOPS up to which the logs fill the volume. The rest absorbs bursts of reads,
-   * and lets deep compactions go on under a steady load.
-   */
-  private static final double FILLED = 0.85;
-
   /** The part of the IOPS that the logs keep, however much clients read. */
   private static final double LEAST_FOR_LOGS = 0.2;
 
-  /** The time over which the logs' budget follows the load. One look sees only a few requests. */
-  private static final double SMOOTHING_NANOS = 0.5e9;
+  /**
+   * The part of the IOPS that clients leave, beyond which background work makes large requests.
+   * Reads queue on a volume whose IOPS are all in use.
+   */
+  private static final double FOR_BACKGROUND = 0.5;
 
   /**
    * Requests since any start.
@@ -36,11 +33,7 @@ final class RequestShare {
 
   private VolumeShare volume;
 
-  // Moving averages, per second.
-  private double logSyncs;
-  private double logs;
-  private double others;
-  private double background;
+  private final SyncShare logs = new SyncShare(LEAST_FOR_LOGS);
 
   /**
    * @param volume counts requests in place of bytes
@@ -61,30 +54,28 @@ final class RequestShare {
     double ofBackground = BandwidthController.progress(before.background(), now.background());
     volume.follow(ofLogs + ofOthers, ofBackground, elapsed);
     volume.judge(verdict, elapsed);
-    logSyncs =
-        smoothed(
-            logSyncs, BandwidthController.progress(before.logSyncs(), now.logSyncs()), elapsed);
-    logs = smoothed(logs, ofLogs, elapsed);
-    others = smoothed(others, ofOthers, elapsed);
-    background = smoothed(background, ofBackground, elapsed);
+    double syncs = BandwidthController.progress(before.logSyncs(), now.logSyncs());
+    logs.follow(syncs, ofLogs, ofLogs + ofOthers, ofBackground, elapsed);
   }
 
-  private static double smoothed(double rate, double count, double elapsed) {
-    return (rate * SMOOTHING_NANOS + count * 1e9) / (SMOOTHING_NANOS + elapsed);
+  /** The size of the requests in which background work should move so many bytes a second. */
+  int sizeFor(double bytes) {
+    double spare = FOR_BACKGROUND * Math.max(0, volume.trusted() - logs.clients());
+    return bytes / IoRequest.USUAL_BYTES > spare ? IoRequest.MAX_BYTES : IoRequest.USUAL_BYTES;
   }
 
   /**
    * @param floorBytes per second, of flushes and L0 compactions
+   * @param claimable the most bytes per second for which the logs give way to background work
+   * @param size of its requests
    */
-  Allotment.Requests allot(double floorBytes) {
-    double floor = floorBytes / IoRequest.MAX_BYTES;
-    // Lost trust slows only background work. It may be a false alarm, which must not delay writes.
-    double left = FILLED * volume.most() - others - Math.min(floor, background);
-    double forLogs = Math.max(LEAST_FOR_LOGS * volume.most(), left);
-    double perSync = Math.max(1, (logs + 1) / (logSyncs + 1));
+  Allotment.Requests allot(double floorBytes, double claimable, int size) {
+    double floor = floorBytes / size;
     return new Allotment.Requests(
-        Math.round(logs + others),
+        Math.round(logs.clients()),
         (long) Math.max(1, Math.max(floor, volume.left())),
-        (long) Math.max(1, forLogs / perSync));
+        // Lost trust slows only background work. It may be a false alarm, which must not delay
+        // writes.
+        logs.syncs(volume.most(), new SyncShare.Claim(0, floor, claimable / size)));
   }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
  * How long requests take in a volume, beside what they take at rest. Reads of clients, fsyncs of
  * logs, and background reads and writes are each compared with their own kind.
  *
- * <p>{@link #add} is called by any thread, {@link #take} by one.
+ * <p>{@link #add} is called by any thread, {@link #queued} by one.
  */
 final class RequestTimes {
   /** From this mean number of requests in the volume on, it may be what holds them up. */
@@ -23,24 +23,11 @@ final class RequestTimes {
   /** The most by which that time rises with one mean. */
   private static final double DRIFT = 1.05;
 
-  /**
-   * The requests of some time.
-   *
-   * @param depth how many were in the volume on average
-   * @param slowdown their time as a multiple of that at rest
-   */
-  record Load(double depth, double slowdown) {
-    /** Whether they have queued in the volume for much of the time. */
-    boolean isSaturated() {
-      return depth >= BUSY && slowdown >= QUEUEING;
-    }
-  }
-
   private static final class Kind {
     private final LongAdder requests = new LongAdder();
     private final LongAdder nanos = new LongAdder();
 
-    // Confined to the thread that takes.
+    // Confined to the thread that asks.
     private long unlearntRequests;
     private long unlearntNanos;
     private double restNanos = Double.POSITIVE_INFINITY;
@@ -69,8 +56,8 @@ final class RequestTimes {
     kind.nanos.add(nanos);
   }
 
-  /** The requests since the last call, which was so many nanoseconds ago. */
-  Load take(double elapsed) {
+  /** Whether requests have queued for much of the time since the last call, which took so long. */
+  boolean queued(double elapsed) {
     long[] nanos = new long[kinds.length];
     double took = 0;
     for (int i = 0; i < kinds.length; i++) {
@@ -82,6 +69,6 @@ final class RequestTimes {
     for (int i = 0; i < kinds.length; i++) {
       atRest += kinds[i].learn(kinds[i].requests.sumThenReset(), nanos[i], depth >= BUSY);
     }
-    return new Load(depth, atRest > 0 ? took / atRest : 1);
+    return depth >= BUSY && atRest > 0 && took >= QUEUEING * atRest;
   }
 }

@@ -62,7 +62,7 @@ final class ScheduledFileSystem extends ForwardingFileSystem {
   @Override
   public void delete(Path path) throws IOException {
     if (scheduler.isDeleting()) {
-      long cost = Math.min(size(path) / FREED_PER_TOKEN + 1, IoRequest.MAX_BYTES);
+      long cost = Math.min(size(path) / FREED_PER_TOKEN + 1, IoRequest.USUAL_BYTES);
       scheduler.acquire(IoClass.DELETE, Direction.WRITE, (int) cost);
     }
     super.delete(path);
@@ -84,7 +84,7 @@ final class ScheduledFileSystem extends ForwardingFileSystem {
     int end = buffer.limit();
     try {
       for (int at = start; at < end; at = buffer.position()) {
-        int length = Math.min(IoRequest.MAX_BYTES, end - at);
+        int length = Math.min(scheduler.requestBytes(), end - at);
         scheduler.acquire(why, direction, length);
         buffer.limit(at + length);
         timed(why, direction, piece, at - start);

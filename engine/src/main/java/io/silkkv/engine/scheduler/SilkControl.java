@@ -110,10 +110,10 @@ final class SilkControl implements AutoCloseable {
   private @Nullable IopsEstimate estimate;
 
   /** Where the estimate's present window began. */
-  private Carried windowStart = new Carried(0, 0, 0);
+  private Carried windowStart = new Carried(0, 0);
 
-  /** The totals of the volume at a time. */
-  private record Carried(long nanos, long requests, long bytes) {}
+  /** The requests of the volume up to a time. */
+  private record Carried(long nanos, long requests) {}
 
   SilkControl(
       SilkSettings settings,
@@ -185,6 +185,10 @@ final class SilkControl implements AutoCloseable {
   void logSynced(long nanos) {
     times.add(IoClass.LOG, Direction.WRITE, nanos);
     clientRequests.increment();
+  }
+
+  int requestBytes() {
+    return latest.requestBytes();
   }
 
   long dueBytes() {
@@ -305,18 +309,16 @@ final class SilkControl implements AutoCloseable {
     if (estimate != null && elapsed < IopsEstimate.WINDOW_NANOS) {
       return;
     }
-    windowStart = new Carried(now, traffic.requests().all(), traffic.allBytes());
+    windowStart = new Carried(now, traffic.requests().all());
     if (estimate == null) {
       estimate = new IopsEstimate(controlled.budget().iops());
-      var unused = times.take(IopsEstimate.WINDOW_NANOS);
+      var unused = times.queued(IopsEstimate.WINDOW_NANOS);
       return;
     }
     long limit = estimate.limit();
     estimate.follow(
-        new IopsEstimate.Window(
-            1e9 * (windowStart.requests() - start.requests()) / elapsed,
-            1e9 * (windowStart.bytes() - start.bytes()) / elapsed,
-            times.take((double) elapsed)));
+        1e9 * (windowStart.requests() - start.requests()) / elapsed,
+        times.queued((double) elapsed));
     estimatedIops = estimate.iops();
     if (estimate.limit() != limit) {
       controller.limitRequests(estimate.limit());
@@ -353,6 +355,7 @@ final class SilkControl implements AutoCloseable {
   private boolean isWorthwhile(Allotment next) {
     return !next.internal().equals(applied.internal())
         || next.deepPaused() != applied.deepPaused()
+        
         || differs((double) next.flushFloor(), (double) applied.flushFloor())
         || differs((double) next.l0Floor(), (double) applied.l0Floor())
         || differs((double) next.requests().internal(), (double) applied.requests().internal())
@@ -369,6 +372,7 @@ final class SilkControl implements AutoCloseable {
         (ledger, now) -> {
           ledger.setRates(next.internal(), now);
           ledger.limitRequests(next.requests().internal(), now);
+          
           if (controlled.parts() != SilkOptions.Parts.BANDWIDTH_ONLY) {
             ledger.reserve(IoClass.FLUSH, next.flushFloor(), now);
             ledger.reserve(IoClass.L0, next.l0Floor(), now);
@@ -402,7 +406,6 @@ final class SilkControl implements AutoCloseable {
   IopsFigures iops() {
     Allotment.Requests now = latest.requests();
     return new IopsFigures(
-        // A volume that has become slower must not pass for one that its clients use up.
         Math.max(options.budget().iops(), estimatedIops),
         now.clients(),
         now.internal(),

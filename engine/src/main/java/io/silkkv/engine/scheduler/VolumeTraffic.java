@@ -19,9 +19,6 @@ final class VolumeTraffic {
   private static final List<IoClass> ON_THE_VOLUME =
       Stream.of(IoClass.values()).filter(why -> why != IoClass.REPLICATION).toList();
 
-  /** Cloud volumes count a larger write as several requests. */
-  private static final int LARGEST_REQUEST_BYTES = 256 << 10;
-
   /** An fsync writes whole pages, and the next one writes the last of them again. */
   private static final int PAGE_BYTES = 4096;
 
@@ -30,6 +27,7 @@ final class VolumeTraffic {
   // Set at the start. The logs' totals are counted by their owner.
   private volatile SyncCost cost = SyncCost.UNKNOWN;
   private volatile LongSupplier logBytes = () -> 0;
+  private volatile LongSupplier logZeros = () -> 0;
   private volatile LongSupplier logSyncs = () -> 0;
   private volatile LongSupplier logExtensions = () -> 0;
 
@@ -39,6 +37,10 @@ final class VolumeTraffic {
 
   void countLogBytes(LongSupplier bytes) {
     logBytes = bytes;
+  }
+
+  void countZeros(LongSupplier bytes) {
+    logZeros = bytes;
   }
 
   void countSyncs(SyncCost each, LongSupplier ofLogs, LongSupplier extensions) {
@@ -71,12 +73,12 @@ final class VolumeTraffic {
     long syncs = logSyncs.getAsLong();
     long ofLogs =
         syncs
-            + logBytes.getAsLong() / LARGEST_REQUEST_BYTES
+            + logBytes.getAsLong() / IoRequest.MAX_BYTES
             + extensions * cost.commitRequests()
             + (syncs - extensions) * cost.flushRequests();
     return new RequestShare.Totals(
         syncs,
-        extensions * cost.commitBytes() + syncs * PAGE_BYTES,
+        extensions * cost.commitBytes() + syncs * PAGE_BYTES + logZeros.getAsLong(),
         ofLogs,
         operations(false) + commits() * cost.commitRequests(),
         operations(true));
@@ -98,7 +100,7 @@ final class VolumeTraffic {
   /** Manifests and watch history get small appends, which the page cache joins until an fsync. */
   private long writes(IoClass why) {
     return why == IoClass.METADATA
-        ? counters.syncs(why) + counters.bytes(why, Direction.WRITE) / LARGEST_REQUEST_BYTES
+        ? counters.syncs(why) + counters.bytes(why, Direction.WRITE) / IoRequest.MAX_BYTES
         : counters.operations(why, Direction.WRITE);
   }
 

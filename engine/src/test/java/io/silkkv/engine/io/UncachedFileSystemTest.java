@@ -1,4 +1,6 @@
 package io.silkkv.engine.io;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UncachedFileSystemTest extends FileSystemContract {
   private static final int BLOCK = AlignedBuffers.ALIGNMENT;
   private static final int REQUEST = AlignedBuffers.BUFFER_BYTES;
+ private static final int LARGE = AlignedBuffers.LARGE_BYTES;
 
   @TempDir Path directory;
 
@@ -90,7 +93,7 @@ class UncachedFileSystemTest extends FileSystemContract {
     boolean works;
     try (FileChannel channel =
         FileChannel.open(path, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT)) {
-      works = channel.write(new AlignedBuffers(REQUEST).take(), 0) == REQUEST;
+      works = channel.write(new AlignedBuffers(REQUEST).takeForRead(), 0) == REQUEST;
     } catch (IOException | UnsupportedOperationException e) {
       works = false;
     }
@@ -163,14 +166,37 @@ class UncachedFileSystemTest extends FileSystemContract {
   @Test
   void whatTheDeviceMovesIsCounted() throws IOException {
     assumeDirect();
-    Path path = file(randomBytes(REQUEST + 10));
-    try (ReadableFile file = local.openUncached(path)) {
-      file.read(BLOCK - 1, ByteBuffer.allocate(2), IoClass.DEEP);
+    Path path = file(randomBytes(LARGE + 10));
+ try (ReadableFile file = local.openUncached(path)) { file.read(BLOCK - 1, ByteBuffer.allocate(2), IoClass.DEEP);
     }
-    assertThat(counters.bytes(IoClass.FLUSH, Direction.WRITE)).isEqualTo(REQUEST + BLOCK);
+    assertThat(counters.bytes(IoClass.FLUSH, Direction.WRITE)).isEqualTo(LARGE + BLOCK);
     assertThat(counters.operations(IoClass.FLUSH, Direction.WRITE)).isEqualTo(2);
     assertThat(counters.bytes(IoClass.DEEP, Direction.READ)).isEqualTo(2L * readUnit(path));
     assertThat(counters.operations(IoClass.DEEP, Direction.READ)).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {REQUEST, LARGE})
+  void eachPieceOfBackgroundWorkIsOneRequest(int piece) throws IOException {
+    assumeDirect();
+    byte[] bytes = randomBytes(5 * LARGE);
+    Path path = directory.resolve("a");
+    try (WritableFile file = local.createUncached(path, IoClass.DEEP)) {
+      for (int at = 0; at < bytes.length; at += piece) {
+        file.write(ByteBuffer.wrap(bytes, at, piece));
+      }
+    }
+    byte[] read = new byte[bytes.length];
+    try (ReadableFile file = local.openUncached(path)) {
+      for (int at = 0; at < bytes.length; at += piece) {
+        file.read(at, ByteBuffer.wrap(read, at, piece), IoClass.DEEP);
+      }
+    }
+
+    assertThat(read).isEqualTo(bytes);
+    assertThat(counters.operations(IoClass.DEEP, Direction.WRITE)).isEqualTo(bytes.length / piece);
+    assertThat(counters.operations(IoClass.DEEP, Direction.READ)).isEqualTo(bytes.length / piece);
+    assertThat(counters.syncs(IoClass.DEEP)).isEqualTo(1);
   }
 
   private static int readUnit(Path path) {
@@ -315,7 +341,7 @@ class UncachedFileSystemTest extends FileSystemContract {
     Path path = Files.writeString(directory.resolve("a"), "0123456789");
     List<Path> told = new ArrayList<>();
     try (UncachedChannel channel = refusing(path, StandardOpenOption.READ, told)) {
-      ByteBuffer target = new AlignedBuffers(REQUEST).take();
+      ByteBuffer target = new AlignedBuffers(REQUEST).takeForRead();
       for (int i = 0; i < 2; i++) {
         target.clear().limit(BLOCK);
         channel.readAtLeast(10, target, 0);
@@ -338,7 +364,8 @@ class UncachedFileSystemTest extends FileSystemContract {
     List<Path> told = new ArrayList<>();
     try (UncachedChannel channel = refusing(path, StandardOpenOption.READ, told)) {
       Files.delete(path);
-      assertThatThrownBy(() -> channel.readAtLeast(10, new AlignedBuffers(REQUEST).take(), 0))
+      assertThatThrownBy(
+              () -> channel.readAtLeast(10, new AlignedBuffers(REQUEST).takeForRead(), 0))
           .isInstanceOf(IOException.class)
           .hasMessage(BrokenChannel.MESSAGE)
           .satisfies(

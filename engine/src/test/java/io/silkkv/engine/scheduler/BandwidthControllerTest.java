@@ -280,6 +280,19 @@ class BandwidthControllerTest {
     }
 
     assertThat(controller.current().internal().writes()).isBetween(120 * MB, 130 * MB);
+    assertThat(controller.current().flushFloor()).isBetween(110 * MB, 120 * MB);
+  }
+
+  @Test
+  void aLogThatIsHeldUpForAMomentLeavesTheFloorsLittleMore() {
+    separate();
+    flushNeed = 300 * MB;
+    for (int i = 0; i < 300; i++) {
+      writtenBytes += 80 * MB / 100;
+      var unused = run(1, 0);
+    }
+
+    assertThat(run(VolumeShare.WINDOW, 0).flushFloor()).isLessThan(115 * MB);
   }
 
   @Test
@@ -372,10 +385,10 @@ class BandwidthControllerTest {
 
   @Test
   void whatClientsAndFloorsNeedIsBelievedAtOnce() {
-    flushNeed = 150 * MB;
-    l0Need = 100 * MB;
-    Allotment now = runOn(10 * T, 100, 300 * MB);
-    assertThat(now.flushFloor()).isEqualTo(150 * MB);
+    flushNeed = 120 * MB;
+ l0Need = 100 * MB;
+ Allotment now = runOn(10 * T, 100, 300 * MB);
+ assertThat(now.flushFloor()).isEqualTo(120 * MB);
     assertThat(now.l0Floor()).isEqualTo(100 * MB);
   }
 

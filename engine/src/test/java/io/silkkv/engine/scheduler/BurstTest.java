@@ -47,12 +47,23 @@ class BurstTest {
   }
 
   @Test
-  void aBurstPausesDeepWorkAndGivesTheFsyncsASeventhOfTheBandwidth() {
+  void aBurstPausesDeepWorkAndGivesTheFsyncsWhatEntriesAndFlushesLeave() {
     assertThat(run(5, 30 * MB).deepPaused()).isTrue();
-    assertThat(control.iops().logSyncs()).isBetween(990L, 1_010L);
+    assertThat(control.iops().logSyncs()).isBetween(2_940L, 2_960L);
+    assertThat(run(5, 50 * MB).deepPaused()).isTrue();
+    assertThat(control.iops().logSyncs()).isBetween(940L, 960L);
+    assertThat(run(5, 70 * MB).deepPaused()).isTrue();
+    assertThat(control.iops().logSyncs()).as("a twentieth").isBetween(345L, 355L);
 
     assertThat(run(2, MB).deepPaused()).isFalse();
     assertThat(control.iops().logSyncs()).isZero();
+  }
+
+  @Test
+  void zerosAheadOfTheEntriesMakeNoBurst() {
+    control.traffic().countZeros(() -> (logBytes - logSyncs * PAGE) / 2);
+
+    assertThat(run(5, 40 * MB).deepPaused()).isFalse();
   }
 
   @Test

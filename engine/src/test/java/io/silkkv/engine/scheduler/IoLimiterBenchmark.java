@@ -39,19 +39,19 @@ public class IoLimiterBenchmark {
   /** SILK's buckets. */
   @Benchmark
   public void prioritizedAlone() {
-    prioritized.acquire(IoClass.DEEP, Direction.WRITE, IoRequest.MAX_BYTES, 0, null);
+    prioritized.acquire(IoClass.DEEP, Direction.WRITE, IoRequest.USUAL_BYTES, 0, null);
   }
 
   /** As many jobs as a node has threads for. */
   @Benchmark
   @Threads(4)
   public void prioritizedTogether() {
-    prioritized.acquire(IoClass.DEEP, Direction.WRITE, IoRequest.MAX_BYTES, 0, null);
+    prioritized.acquire(IoClass.DEEP, Direction.WRITE, IoRequest.USUAL_BYTES, 0, null);
   }
 
   /** RocksDB's refills. */
   @Benchmark
   public void refilledAlone() {
-    refilled.acquire(IoClass.DEEP, Direction.WRITE, IoRequest.MAX_BYTES, 0, null);
+    refilled.acquire(IoClass.DEEP, Direction.WRITE, IoRequest.USUAL_BYTES, 0, null);
   }
 }

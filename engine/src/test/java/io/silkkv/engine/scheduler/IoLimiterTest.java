@@ -20,7 +20,7 @@ class IoLimiterTest {
     Thread thread =
         new Thread(
             () -> {
-              limiter.acquire(why, Direction.WRITE, IoRequest.MAX_BYTES, 0, job);
+              limiter.acquire(why, Direction.WRITE, IoRequest.USUAL_BYTES, 0, job);
               done.complete(null);
             });
     thread.setDaemon(true);
@@ -57,7 +57,7 @@ class IoLimiterTest {
         .satisfies(
             figures -> {
               assertThat(figures.requests()).isEqualTo(1);
-              assertThat(figures.bytes()).isEqualTo(IoRequest.MAX_BYTES);
+              assertThat(figures.bytes()).isEqualTo(IoRequest.USUAL_BYTES);
               assertThat(figures.waits()).isEqualTo(1);
               assertThat(figures.waitedNanos()).isEqualTo(1_000_000);
             });

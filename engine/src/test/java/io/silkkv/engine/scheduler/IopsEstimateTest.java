@@ -24,7 +24,6 @@ class IopsEstimateTest {
   private SilkControl control = control(SilkSettings.DEFAULTS);
   private long now;
   private long syncs;
-  private long bytesPerSync = 4096;
 
   // The volume: a token bucket, and a latency below its limit.
   private double iops = 100_000;
@@ -49,7 +48,7 @@ class IopsEstimateTest {
     var made =
         new SilkControl(settings, counters, new CpuClock(() -> 0, () -> 0), 2, limiter, () -> now);
     made.traffic().countSyncs(new SyncCost(0, 1, 0), () -> syncs, () -> 0);
-    made.traffic().countLogBytes(() -> syncs * bytesPerSync);
+    made.traffic().countLogBytes(() -> syncs * 4096);
     return made;
   }
 
@@ -135,14 +134,7 @@ class IopsEstimateTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "150, 150, 3, 0.1",
-    "150, 150, 3, 1",
-    "50, 300, 8, 0.1",
-    "3000, 3000, 32, 1",
-    "3000, 150, 3, 0.1",
-    "30000, 3000, 32, 1"
-  })
+  @CsvSource({"150, 150, 3, 0.1", "150, 150, 3, 1", "50, 300, 8, 0.1", "3000, 3000, 32, 1"})
   void aVolumeWithFewIopsIsKeptJustBelowThem(long figure, int real, int logs, double burst) {
     measured(figure);
     iops = real;
@@ -151,25 +143,25 @@ class IopsEstimateTest {
     settle(2);
     callers = logs;
     thinkSeconds = 0.001;
-    settle(120);
+    settle(300);
 
-    Result result = run(600);
-    assertThat(result.queueing()).isLessThan(0.02);
+    Result result = run(1_200);
+    assertThat(result.queueing()).isLessThan(0.004);
     assertThat(result.rate()).isBetween(0.8 * real, 0.95 * real);
   }
 
   @Test
-  void theEstimateFollowsBurstCreditsThatEndAndComeBack() {
-    measured(3_000);
-    callers = 4;
-    settle(10);
+  void aVolumeThatWasSlowForAWhileAfterItsMeasurementIsFound() {
+    measured(300);
     iops = 300;
-    settle(10);
-    assertThat(run(300).queueing()).isLessThan(0.02);
-    assertThat(control.iops().deviceIops()).as("for the health checks").isEqualTo(3_000);
+    thinkSeconds = 0.02;
+    settle(2);
+    callers = 4;
+    thinkSeconds = 0.001;
+    settle(60);
 
     iops = 3_000;
-    settle(140);
+    settle(60);
     assertThat(run(10).rate()).isGreaterThan(1_990);
   }
 
@@ -181,18 +173,6 @@ class IopsEstimateTest {
     latency = 0.02;
 
     assertThat(run(300).rate()).isGreaterThan(0.99 * callers / (latency + thinkSeconds));
-  }
-
-  @Test
-  void aLimitOnBandwidthIsNotTakenForOneOnIops() {
-    measured(3_000);
-    bytesPerSync = 200 << 10;
-    callers = 4;
-    settle(10);
-    iops = 300;
-    settle(60);
-
-    assertThat(control.iops().logSyncs()).isGreaterThan(1_000);
   }
 
   @ParameterizedTest

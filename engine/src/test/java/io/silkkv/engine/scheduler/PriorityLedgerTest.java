@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** In virtual time: the test plays the threads that wait. */
 class PriorityLedgerTest {
-  private static final int REQUEST = IoRequest.MAX_BYTES;
+  private static final int REQUEST = IoRequest.USUAL_BYTES;
   private static final long MILLI = 1_000_000;
   private static final long MB = 1_000_000;
 
@@ -85,6 +85,20 @@ class PriorityLedgerTest {
       }
     }
     assertThat(moved).isCloseTo(120 * MB, within(2 * MB));
+  }
+
+  @Test
+  void aReserveGrantsRequestsThatAreLargerThanItsBucketAtItsRate() {
+    ledger.reserve(IoClass.L0, MB, now);
+    long moved = 0;
+    for (long end = now + 20_000 * MILLI; now < end; moved += IoRequest.MAX_BYTES) {
+      var request = new IoRequest(IoClass.L0, Direction.WRITE, IoRequest.MAX_BYTES, 0, null, null);
+      ledger.add(request, now);
+      while (!request.granted() && now < end) {
+        passes(MILLI);
+      }
+    }
+    assertThat(moved).isCloseTo(20 * MB, within(MB));
   }
 
   @Test

@@ -50,7 +50,7 @@ class ProcessorWaitsTest {
       now += took;
       waited += held ? forProcessor : 0;
       Direction direction = i % 2 == 0 ? Direction.READ : Direction.WRITE;
-      counters.add(IoClass.L0, direction, IoRequest.MAX_BYTES);
+      counters.add(IoClass.L0, direction, IoRequest.USUAL_BYTES);
       control.requestEnded(IoClass.L0, direction, took);
       control.look();
     }

@@ -56,7 +56,7 @@ class PrototypeFaultsTest {
   }
 
   private IoRequest ask(IoClass why) {
-    IoRequest request = new IoRequest(why, Direction.WRITE, IoRequest.MAX_BYTES, 0, null, null);
+    IoRequest request = new IoRequest(why, Direction.WRITE, IoRequest.USUAL_BYTES, 0, null, null);
     limiter.update((ledger, time) -> ledger.add(request, time));
     return request;
   }

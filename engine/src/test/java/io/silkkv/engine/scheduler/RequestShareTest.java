@@ -74,7 +74,7 @@ class RequestShareTest {
     assertThat(run(0, 0, false)).isBetween(2_750L, 2_900L);
     assertThat(run(1_000, 1_000, false)).isBetween(780L, 900L);
     assertThat(control.iops().clientIops()).isEqualTo(2_000);
-    assertThat(run(3_000, 1_000, false)).as("the floor").isBetween(90L, 120L);
+    assertThat(run(3_000, 1_000, false)).as("the floor, in large requests").isBetween(45L, 60L);
   }
 
   @Test

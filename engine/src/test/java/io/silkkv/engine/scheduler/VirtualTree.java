@@ -251,7 +251,7 @@ final class VirtualTree {
   }
 
   private void ask(Work work) {
-    int bytes = (int) Math.min(IoRequest.MAX_BYTES, work.job.remainingBytes());
+    int bytes = (int) Math.min(IoRequest.USUAL_BYTES, work.job.remainingBytes());
     work.request =
         new IoRequest(work.job.description().why(), Direction.WRITE, bytes, 0, work.job, null);
     work.asked = bytes;

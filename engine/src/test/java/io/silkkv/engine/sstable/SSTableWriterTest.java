@@ -181,8 +181,8 @@ final class SSTableWriterTest {
     }
     long size = writer.finish().fileBytes();
 
-    assertThat(writes).allMatch(bytes -> bytes <= 128 << 10);
-    assertThat(writes).hasSize((int) (size / (128 << 10)) + 1);
+    assertThat(writes).allMatch(bytes -> bytes <= 256 << 10);
+    assertThat(writes).hasSize((int) (size / (256 << 10)) + 1);
   }
 
   @Test

@@ -189,7 +189,7 @@ public final class KvStateMachine extends BaseStateMachine {
     Position position = start.roster().position();
     new StartingLog(number, files, own, listener, environment.wallClock())
         .prepare(storage, new LogEnd(position.term(), position.index()), voters);
-    watch = new LogWatch(files, log, own.endMarker(), syncs, listener::logWritten, listener::fatal);
+    watch = new LogWatch(files, log, own.endMarker(), syncs, this::logWritten, listener::fatal);
     if (own.ban().inForce()) {
       member.mayVote(false);
     }
@@ -203,6 +203,11 @@ public final class KvStateMachine extends BaseStateMachine {
     hosted =
         new HostedGroup(
             start, passed, tail, member, own.ban(), own.members()::durable, environment);
+  }
+
+  private void logWritten(long bytes, long zeros, boolean extended) {
+    listener.logWritten(bytes, extended);
+    listener.logPreallocated(zeros);
   }
 
   /** Ratis syncs none of the directories that it creates. */

@@ -13,9 +13,9 @@ import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs between an fsync of the log and its acknowledgement. It syncs the directory for a new
- * segment, which Ratis leaves out, moves the {@link LogEndMarker}, and preallocates ({@link
- * ZerosAhead}).
+ * Runs around an fsync of the log. Before it, it preallocates ({@link ZerosAhead}). Between the
+ * fsync and its acknowledgement, it syncs the directory for a new segment, which Ratis leaves out,
+ * and moves the {@link LogEndMarker}.
  *
  * <p>Ratis has no callback for that moment. But its log thread asks for a future before an fsync or
  * a truncation, and calls {@code get()} on it right after. That call does the work. When it fails,
@@ -31,9 +31,10 @@ public final class LogWatch implements StateMachine.DataApi {
   public interface Writes {
     /**
      * @param bytes an estimate of the segment's pages that it wrote
+     * @param zeros those of them that only preallocate it
      * @param extended whether the file system had to commit metadata too
      */
-    void accept(long bytes, boolean extended);
+    void accept(long bytes, long zeros, boolean extended);
   }
 
   private final FileSystem files;
@@ -81,6 +82,7 @@ public final class LogWatch implements StateMachine.DataApi {
   @Override
   public CompletableFuture<Void> flush(long index) {
     syncs.began();
+    syncing();
     return new Afterwards(
         () -> {
           synced(index);
@@ -88,13 +90,19 @@ public final class LogWatch implements StateMachine.DataApi {
         });
   }
 
+  private synchronized void syncing() {
+    if (segment != null && !segment.syncing()) {
+      segment = null;
+    }
+  }
+
   private synchronized void synced(long index) throws IOException {
-    long before = segment == null ? 0 : segment.writtenBytes();
-    if (segment != null && segment.synced()) {
-      written.accept(segment.writtenBytes() - before + SYNC_BYTES, segment.extended());
+    if (segment != null) {
+      ZerosAhead.Written sync = segment.synced();
+      written.accept(sync.bytes() + SYNC_BYTES, sync.zeros(), sync.extended());
     } else {
       // The growth is unknown: the segment may hold entries from before the start.
-      written.accept(SYNC_BYTES, true);
+      written.accept(SYNC_BYTES, 0, true);
       Path open = Segment.open(files, log);
       if (open == null) {
         throw new IOException("the open segment in " + log + " was deleted");

@@ -40,7 +40,7 @@ class LogWatchTest {
             LogFiles.LOG,
             witness,
             new LogSyncs(() -> 0, nanos -> {}),
-            (bytes, extended) -> written.add(bytes + (extended ? " and metadata" : "")),
+            (bytes, zeros, extended) -> written.add(bytes + (extended ? " and metadata" : "")),
             (what, cause) -> {
               throw new AssertionError(what, cause);
             });

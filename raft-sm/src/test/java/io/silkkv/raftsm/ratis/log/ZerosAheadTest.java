@@ -1,6 +1,8 @@
 package io.silkkv.raftsm.ratis.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The test plays Ratis' log thread, with Ratis' own writer. */
 class ZerosAheadTest {
@@ -35,6 +39,8 @@ class ZerosAheadTest {
   private SegmentedRaftLogOutputStream writer;
   private ZerosAhead zeros;
   private long entries;
+  private long writtenBytes;
+  private long zeroBytes;
 
   @BeforeEach
   void start() throws IOException {
@@ -62,14 +68,23 @@ class ZerosAheadTest {
               .setStateMachineLogEntry(data)
               .build());
     }
+  }
+
+  /** Whether it had to make a new length durable. */
+  private boolean sync() throws IOException {
+    assertThat(zeros.syncing()).isTrue();
     writer.flush();
+    ZerosAhead.Written written = zeros.synced();
+    writtenBytes += written.bytes();
+    zeroBytes += written.zeros();
+    return written.extended();
   }
 
   /** Whether the sync of some entries changes the file's length. */
   private boolean append(int... sizes) throws IOException {
     long before = Files.size(segment);
     write(sizes);
-    assertThat(zeros.synced()).isTrue();
+    sync();
     return Files.size(segment) != before;
   }
 
@@ -96,7 +111,7 @@ class ZerosAheadTest {
   @Test
   void largeEntriesAreWrittenOnce() throws IOException {
     for (int i = 0; i < 20; i++) {
-      append(16 << 10);
+      append(32 << 10);
       assertThat(trailingZeros()).isZero();
     }
   }
@@ -108,24 +123,39 @@ class ZerosAheadTest {
       long end = Files.size(segment) - trailingZeros();
       write(i == 0 ? new int[] {LARGE - SMALL, LARGE} : new int[] {LARGE});
       reachedDisk += Files.size(segment) - end;
-      assertThat(zeros.synced()).isTrue();
+      sync();
     }
 
     assertThat(trailingZeros()).isZero();
-    assertThat(zeros.writtenBytes()).isEqualTo(reachedDisk);
+    assertThat(writtenBytes).isEqualTo(reachedDisk);
     assertThat(reachedDisk - Files.size(segment)).isLessThan(ZerosAhead.TRUNCATION_BYTES + LARGE);
   }
 
   @Test
   void zerosEndWhenEntriesBecomeLargeAndReturnWhenTheyAreSmall() throws IOException {
     append(SMALL);
-    for (int i = 0; i < 20; i++) {
+ for (int i = 0; i < 40; i++) {
       append(LARGE);
     }
     assertThat(trailingZeros()).isZero();
 
+    for (int i = 0; i < 8; i++) {
+      append(SMALL);
+    }
+    assertThat(trailingZeros()).isGreaterThan(ZerosAhead.LEAST_BYTES - 8 * 2 * SMALL);
+  }
+
+  @Test
+  void oneEntryOfAnotherSizeChangesNothing() throws IOException {
     append(SMALL);
-    assertThat(trailingZeros()).isEqualTo(ZerosAhead.BYTES);
+    append(500_000);
+    assertThat(append(SMALL)).as("extends the file").isFalse();
+
+    for (int i = 0; i < 40; i++) {
+      append(LARGE);
+    }
+    append(SMALL);
+    assertThat(trailingZeros()).isZero();
   }
 
   @Test
@@ -134,7 +164,9 @@ class ZerosAheadTest {
     for (int i = 0; i < 200; i++) {
       append(random.ints(1 + random.nextInt(3), 0, 2 << random.nextInt(17)).toArray());
     }
-    append(500_000, 500_000);
+    for (int i = 0; i < 4; i++) {
+      append(500_000, 500_000);
+    }
 
     assertThat(trailingZeros()).isZero();
   }
@@ -144,13 +176,15 @@ class ZerosAheadTest {
     append(LARGE);
     long second = Files.size(segment);
     write(500_000, 500_000);
+    assertThat(zeros.syncing()).isTrue();
+    writer.flush();
     try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
       file.seek(second);
       file.write(new byte[512]);
     }
     byte[] damaged = Files.readAllBytes(segment);
 
-    assertThat(zeros.synced()).isTrue();
+    assertThat(zeros.synced().extended()).isTrue();
 
     assertThat(segment).hasBinaryContent(damaged);
   }
@@ -161,24 +195,24 @@ class ZerosAheadTest {
     long bytes = Files.size(segment);
     Path closed = Files.move(segment, directory.resolve("log_0-0"));
 
-    assertThat(zeros.synced()).isFalse();
+    assertThat(zeros.syncing()).isFalse();
 
     assertThat(closed).hasSize(bytes);
     assertThat(segment).doesNotExist();
   }
 
-  @Test
-  void entriesOverZerosAreCountedAndNeedNoMetadata() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"4000, 13", "16000, 25"})
+  void entriesOverZerosAreCountedAndNeedNoMetadata(int bytes, int extensions) throws IOException {
     int extended = 0;
     for (int i = 0; i < 400; i++) {
-      append(4 * SMALL);
-      extended += zeros.extended() ? 1 : 0;
+      write(bytes);
+      extended += sync() ? 1 : 0;
     }
 
     long size = Files.size(segment);
-    assertThat(zeros.writtenBytes()).isBetween(size * 17 / 10, size * 2);
-    assertThat((long) extended)
-        .as("Ratis extends the file, and then the zeros do")
-        .isEqualTo(2 * (size / ZerosAhead.BYTES));
+    assertThat(writtenBytes).isBetween(size * 18 / 10, size * 2);
+    assertThat(writtenBytes - zeroBytes).isCloseTo(400L * bytes, withinPercentage(2));
+    assertThat(extended).isCloseTo(extensions, within(1));
   }
 }

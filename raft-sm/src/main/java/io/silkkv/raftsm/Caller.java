@@ -10,9 +10,17 @@ public interface Caller {
   /** Such as a client's connection. When calls queue up, senders share the node evenly. */
   @Nullable Object sender();
 
-  /** Whether its command renews locks or ephemeral keys, which are lost if it comes late. */
-  default boolean renews() {
-    return false;
+  /** The order in which commands get their turns while a {@link WriteRate} holds them back. */
+  enum Rank {
+    /** Renews locks or ephemeral keys, which are lost if it comes late, or frees a full disk. */
+    URGENT,
+    ORDINARY,
+    /** Gets what the others leave. */
+    BACKGROUND
+  }
+
+  default Rank rank() {
+    return Rank.ORDINARY;
   }
 
   /** When it stops waiting, on the node's nanosecond clock. */

@@ -104,6 +104,11 @@ public final class FairQueue<T> {
     return size == 0;
   }
 
+  /** What all items cost together. */
+  public long cost() {
+    return totalCost;
+  }
+
   /** How many items a sender has waiting. */
   public int sizeOf(@Nullable Object sender) {
     Line line = lines.get(sender);

@@ -3,22 +3,26 @@ package io.silkkv.raftsm;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.raftsm.WriteRate.Limit;
+import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.propose.ProposalBatcher;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.router.ShardMap;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides why a group refuses a write, a read or a roster change now, and words the error. Null
- * means no refusal. Thread-safe; nothing here blocks.
+ * Decides why a group refuses a write, a read or a roster change now, and words the error. Also
+ * gathers its write rates. Null means no refusal. Thread-safe; nothing here blocks.
  */
-record GroupRefusals(
-    RaftGroup raft, GroupState state, ProposalOptions options, InstantSource clock) {
+record GroupRefusals(RaftGroup raft, GroupState state, ProposalOptions options, InstantSource clock)
+    implements ProposalBatcher.Limits {
   private static final long RETRY_MILLIS = 10;
 
   @Nullable ProposalException notLeading(String name) {
@@ -36,7 +40,12 @@ record GroupRefusals(
         "shard " + shardId + " is being split, merged, handed over or repaired");
   }
 
-  /** A shard that is behind refuses its own writes, before they could stall the group. */
+  /** The hard stop: a shard whose engine has stalled refuses its own writes. */
+  @Override
+  public @Nullable ProposalException refusal(long shardId) {
+    return overloaded(shardId, StorageEngine::acceptsWrites);
+  }
+
   @Nullable ProposalException overloaded(long shardId, Predicate<StorageEngine> admits) {
     ReplicaStore store = state.stores().find(shardId);
     if (store == null || !state.serves(shardId)) {
@@ -51,6 +60,28 @@ record GroupRefusals(
     } catch (EngineClosedException replaced) {
       return notServed(shardId);
     }
+  }
+
+  /** The meta shard has no limit: it takes little, and the cure of an overload may need it. */
+  @Override
+  public WriteRate ofShard(long shardId, Command command, int bytes) {
+    ReplicaStore store = state.stores().find(shardId);
+    if (store == null || shardId == ShardMap.META_SHARD_ID) {
+      return WriteRate.UNLIMITED;
+    }
+    return WriteRate.of(store.engine().writeRate(), Limit.COMPACTION)
+        .min(WriteRate.of(raft.hosted().lag().allowedRate(shardId), Limit.FOLLOWER_COMPACTION))
+        .min(WriteRate.of(store.expiry().allowedRate(command, bytes), Limit.EXPIRY));
+  }
+
+  @Override
+  public WriteRate ofGroup() {
+    return WriteRate.of(raft.hosted().lag().allowedRate(), Limit.APPLY);
+  }
+
+  @Override
+  public boolean carries(long shardId) {
+    return state.roster().served(shardId) != null;
   }
 
   @Nullable ProposalException ofRead(String name, ReadGate.Outcome outcome) {

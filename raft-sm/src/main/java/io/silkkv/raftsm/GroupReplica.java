@@ -1,7 +1,6 @@
 package io.silkkv.raftsm;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
@@ -15,7 +14,6 @@ import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.propose.ApplyWatchdog;
 import io.silkkv.raftsm.propose.HoldingSink;
-import io.silkkv.raftsm.propose.PacedSink;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.propose.ProposalBatcher;
 import io.silkkv.raftsm.propose.ProposalSink;
@@ -48,7 +46,6 @@ public final class GroupReplica implements Group {
   private final ProposalThreads threads;
   private final InstantSource clock;
   private final HoldingSink holds;
-  private final PacedSink log;
   private final ProposalBatcher batcher;
 
   /**
@@ -76,16 +73,7 @@ public final class GroupReplica implements Group {
         new ApplyWatchdog(raft, raft::committedIndex, state::passed, clock, threads);
 
     this.holds = new HoldingSink(watched, threads);
-    this.log =
-        new PacedSink(holds, raft.hosted().lag()::allowedRate, gate::triggerHeartbeats, threads);
-    this.batcher =
-        new ProposalBatcher(
-            number(),
-            options,
-            shardId -> refusals.overloaded(shardId, StorageEngine::admitWrite),
-            log,
-            clock,
-            threads);
+    this.batcher = new ProposalBatcher(number(), options, refusals, holds, clock, threads);
   }
 
   @Override
@@ -206,7 +194,7 @@ public final class GroupReplica implements Group {
       return CompletableFuture.failedFuture(refusal);
     }
     TimedOutcome result = new TimedOutcome();
-    log.append(new Proposal(bytes, entry, List.of(result), () -> {}));
+    holds.append(new Proposal(bytes, entry, List.of(result), () -> {}));
     return result;
   }
 
@@ -344,6 +332,11 @@ public final class GroupReplica implements Group {
   }
 
   @Override
+  public WriteRate writeRate(long shardId) {
+    return batcher.rateInForce(shardId);
+  }
+
+  @Override
   public Duration applyLag() {
     return Duration.ofMillis(hosted().lag().own().lagMillis());
   }
@@ -470,7 +463,6 @@ public final class GroupReplica implements Group {
   /** Refuses new commands and those that have not left; the Raft server ends the rest. */
   void close() {
     batcher.close();
-    log.close();
     holds.close();
   }
 

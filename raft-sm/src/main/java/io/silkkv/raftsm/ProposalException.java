@@ -81,9 +81,18 @@ public final class ProposalException extends RuntimeException {
     return new ProposalException(Reason.OVERLOADED, message, retryMillis, null, null, Strain.SHED);
   }
 
-  /** The engine is in or near a write stall. */
+  /** The engine is in a write stall. */
   public static ProposalException stalled(long retryMillis, String message) {
     return new ProposalException(Reason.OVERLOADED, message, retryMillis, null, null, Strain.STALL);
+  }
+
+  /** The command would wait too long for its turn at the write rate of a shard or a group. */
+  public static ProposalException throttled(String name, WriteRate rate, long retryMillis) {
+    String message = "the write rate of " + name + " is " + rate.describe() + "; retry later";
+    return switch (rate.limit()) {
+      case COMPACTION, FOLLOWER_COMPACTION -> stalled(retryMillis, message);
+      case APPLY, EXPIRY, NONE -> shed(retryMillis, message);
+    };
   }
 
   /** Another replica leads, or none is known to. */

@@ -2,6 +2,8 @@ package io.silkkv.node.admin;
 
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.ReplicaState;
+import io.silkkv.raftsm.WriteRate;
+import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -10,7 +12,7 @@ import java.util.Map;
 /** Meters of the replicas of a node. */
 final class ReplicaMeters {
   /** A replica at one scrape. */
-  record Figures(long group, ReplicaState state) {}
+  record Figures(long group, ReplicaState state, WriteRate writeRate) {}
 
   private ReplicaMeters() {}
 
@@ -62,6 +64,10 @@ final class ReplicaMeters {
         "silkkv.replica.sessions",
         "Clients whose writes are remembered",
         now -> now.state().sessions());
+    all.gauge(
+        "silkkv.replica.write.rate.bytes",
+        "Bytes per second to which this leader has just held the shard's writes; 0 if it has not",
+        now -> now.writeRate().isLimited() ? now.writeRate().bytesPerSecond() : 0);
     all.counter(
         "silkkv.replica.proposed.commands",
         "Commands put into the log here",
@@ -72,7 +78,10 @@ final class ReplicaMeters {
   private static Map<Long, Figures> read(ReplicaDirectory replicas) {
     Map<Long, Figures> now = new LinkedHashMap<>();
     for (Replica replica : replicas.replicas()) {
-      now.put(replica.shardId(), new Figures(replica.group().number(), replica.state()));
+      Group group = replica.group();
+      now.put(
+          replica.shardId(),
+          new Figures(group.number(), replica.state(), group.writeRate(replica.shardId())));
     }
     return now;
   }

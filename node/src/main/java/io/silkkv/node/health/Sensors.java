@@ -5,6 +5,7 @@ import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.node.health.Refusals.Refused;
 import io.silkkv.node.runtime.ReadTimes;
 import io.silkkv.node.storage.DiskFigures;
+import io.silkkv.raftsm.WriteRate;
 import io.silkkv.raftsm.replica.Replica;
 import java.util.Collection;
 import java.util.List;
@@ -158,7 +159,12 @@ public final class Sensors {
       if (full) {
         return Refused.THOSE_THAT_NEED_ROOM;
       }
-      return replica.engine().nearsStall() ? Refused.SOME : Refused.NONE;
+      // A follower cannot tell whether its rate would hold anybody back.
+      boolean limits =
+          replica.leads()
+              ? replica.group().writeRate(replica.shardId()).limit() == WriteRate.Limit.COMPACTION
+              : replica.engine().writeRate() < Long.MAX_VALUE;
+      return limits ? Refused.SOME : Refused.NONE;
     } catch (EngineClosedException replaced) {
       // A repair gives up the lead by itself.
       return Refused.NONE;

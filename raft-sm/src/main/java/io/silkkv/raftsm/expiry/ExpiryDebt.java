@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 /**
  * Keeps the writers of a node from outrunning its sweeps. While a shard's sweep is {@linkplain
  * Sweep#isLate late}, each new key with a TTL adds to the debt, and every four keys that the sweep
- * gets through pay for three. Beyond a limit, late shards refuse such keys. So a backlog shrinks
- * however slow the disk or the log is, and writers that are slower than the sweeps notice nothing.
+ * gets through pay for three. Beyond a limit, late shards take such keys only as fast as they are
+ * paid for. So a backlog shrinks however slow the disk or the log is, and writers that are slower
+ * than the sweeps notice nothing.
  *
  * <p>Thread-safe.
  */
@@ -20,15 +21,7 @@ public final class ExpiryDebt {
   /** Room for a burst, and for the writes that arrive during a few steps. */
   static final long LIMIT_KEYS = 16L * Sweep.LATE_STEP_KEYS;
 
-  private static final int KEYS_PER_PASS = 32;
-
   private final AtomicLong keys = new AtomicLong();
-
-  /**
-   * Conditional writes of one key that may pass the limit until the next step, so that a bulk
-   * writer keeps nobody from taking a lock. They add to the debt like any other.
-   */
-  private final AtomicLong passes = new AtomicLong();
 
   void written(int newKeys) {
     keys.addAndGet(newKeys);
@@ -36,7 +29,6 @@ public final class ExpiryDebt {
 
   void swept(int sweptKeys) {
     keys.updateAndGet(debt -> Math.max(0, debt - (sweptKeys - sweptKeys / 4)));
-    passes.set(sweptKeys / KEYS_PER_PASS);
   }
 
   /** For each tick at which no sweep is late. One good step must not cancel the whole debt. */
@@ -44,14 +36,16 @@ public final class ExpiryDebt {
     keys.updateAndGet(debt -> debt * 7 / 8);
   }
 
-  /** Whether a late shard may take a command. */
-  boolean admits(Command command) {
-    if (keys.get() < LIMIT_KEYS) {
-      return true;
-    }
-    long newKeys = newExpiringKeys(command);
+  /**
+   * The bytes a second that a late shard may take of commands like this one; {@link Long#MAX_VALUE}
+   * for any. It falls as the debt grows, since a sweep that is stuck measures no new speed.
+   */
+  long allowedRate(Command command, int bytes, double sweptPerSecond) {
+    long debt = keys.get();
+    long newKeys = debt < LIMIT_KEYS ? 0 : newExpiringKeys(command);
     return newKeys == 0
-        || (newKeys == 1 && !command.conditions().isEmpty() && passes.getAndDecrement() > 0);
+        ? Long.MAX_VALUE
+        : (long) (sweptPerSecond * 3 / 4 * LIMIT_KEYS / debt * bytes / newKeys);
   }
 
   /** Renewals do not count: they touch a key, or require that it exists. */

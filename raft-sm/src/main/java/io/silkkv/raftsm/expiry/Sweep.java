@@ -69,6 +69,12 @@ public final class Sweep {
   /** The stored keys that the last step met. */
   private volatile int sweptKeys;
 
+  /** The moving average of the keys that it gets through while it is late. */
+  private volatile double sweptPerSecond = STEP_KEYS;
+
+  /** Up to when {@link #sweptPerSecond} has counted the time, by the nano clock. */
+  private volatile long turnNanos;
+
   /** The time of the last step. Keys that expired before it may be missing from {@link #keys}. */
   private volatile long steppedAt;
 
@@ -96,9 +102,9 @@ public final class Sweep {
     }
   }
 
-  /** Whether the leader may propose a command now; see {@link ExpiryDebt}. */
-  public boolean admits(Command command) {
-    return !late || node.debt().admits(command);
+  /** See {@link ExpiryDebt#allowedRate}. */
+  public long allowedRate(Command command, int bytes) {
+    return late ? node.debt().allowedRate(command, bytes, sweptPerSecond) : Long.MAX_VALUE;
   }
 
   /** The heap that it takes now. */
@@ -128,6 +134,9 @@ public final class Sweep {
    */
   public List<Update> step(long now) {
     steppedAt = now;
+    if (!late) {
+      turnNanos = node.nanoTime().getAsLong();
+    }
     Search search = new Search(now);
     search.lookUpDueKeys();
     planScan(now);
@@ -169,6 +178,11 @@ public final class Sweep {
   public void applied() {
     if (late) {
       node.debt().swept(sweptKeys);
+      long now = node.nanoTime().getAsLong();
+      double before = sweptPerSecond;
+      // A step weighs by its time, so that the average is one of about the last second.
+      sweptPerSecond = (before + sweptKeys) / (1 + (now - turnNanos) / 1e9);
+      turnNanos = now;
     }
   }
 

@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * applies, times the target over the lag. Followers never delay an acknowledgement for their lag,
  * because a slow one would then lack the log when the group needs it for a majority.
  *
+ * <p>The reports also carry the write rates of a replica's engines, see {@link FollowerRates}.
+ *
  * <p>Time is counted in ticks, so a pause of the process is no lag. One thread ticks and one
  * applies; any thread may call the rest.
  */
@@ -41,10 +43,12 @@ public final class ApplyLag {
    * A replica as of its last tick.
    *
    * @param bytesPerSecond the log that it has applied in the last second
+   * @param writeRates by shard, those of its engines that are limited; 0.5.0 reports none
    */
-  public record Report(long appliedIndex, long lagMillis, long bytesPerSecond) {
+  public record Report(
+      long appliedIndex, long lagMillis, long bytesPerSecond, Map<Long, Long> writeRates) {
     /** Stands for a replica that has not reported. */
-    private static final Report NONE = new Report(-1, 0, 0);
+    private static final Report NONE = new Report(-1, 0, 0, Map.of());
 
     public boolean isFarBehind() {
       return isFar(lagMillis);
@@ -96,6 +100,9 @@ public final class ApplyLag {
    */
   private volatile int cautionLeft;
 
+  /** By shard, what the followers' engines allow, if that is limited. */
+  private volatile Map<Long, Long> shardRates = Map.of();
+
   public ApplyLag(GroupMember member) {
     this.member = member;
   }
@@ -111,7 +118,7 @@ public final class ApplyLag {
   }
 
   /** Never waits. */
-  public void tick(long committedIndex, long appliedIndex) {
+  public void tick(long committedIndex, long appliedIndex, Map<Long, Long> writeRates) {
     ticks++;
     if (unapplied.isEmpty() || committedIndex > unapplied.getLast().index) {
       unapplied.add(new Commit(committedIndex, ticks));
@@ -122,10 +129,17 @@ public final class ApplyLag {
     long waited = unapplied.isEmpty() ? 0 : ticks - unapplied.getFirst().tick;
     int slot = (int) (ticks % bytesAtTick.length);
     long bytes = appliedBytes.get();
-    own = new Report(appliedIndex, waited * TICK.toMillis(), bytes - bytesAtTick[slot]);
+    own = new Report(appliedIndex, waited * TICK.toMillis(), bytes - bytesAtTick[slot], writeRates);
     bytesAtTick[slot] = bytes;
 
     watchFollowers();
+    shardRates =
+        followers.values().stream().allMatch(report -> report.writeRates.isEmpty())
+            ? Map.of()
+            : FollowerRates.allowed(
+                writeRates,
+                member.successors().stream().map(peer -> of(peer).writeRates).toList(),
+                member.members().voters().size());
   }
 
   private void watchFollowers() {
@@ -174,6 +188,12 @@ public final class ApplyLag {
       best = Math.max(best, of(now.get(i)).allowedRate(cautionLeft > 0));
     }
     return best;
+  }
+
+  /** The bytes per second that the followers' engines allow a shard, or {@link #UNLIMITED}. */
+  public long allowedRate(long shardId) {
+    Map<Long, Long> now = shardRates;
+    return now.isEmpty() ? UNLIMITED : now.getOrDefault(shardId, UNLIMITED);
   }
 
   /** Whether this leader is far behind, while a follower is not, and has applied more. */

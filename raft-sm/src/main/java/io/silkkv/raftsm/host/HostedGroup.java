@@ -19,11 +19,14 @@ import io.silkkv.raftsm.repair.GroupFetch;
 import io.silkkv.raftsm.repair.GroupRepair;
 import io.silkkv.raftsm.repair.Newcomers;
 import io.silkkv.raftsm.repair.WholePeers;
+import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.transfer.Progress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
@@ -226,11 +229,24 @@ public final class HostedGroup {
 
   /** Begins the background work that is due. Call it every 100 ms; never waits. */
   public void tick(long committedIndex, long appliedIndex) {
-    lag.tick(committedIndex, appliedIndex);
+    lag.tick(committedIndex, appliedIndex, writeRates());
     state.tick(() -> !holdsLog() && mayPurge.getAsBoolean());
     repair.tick();
     newcomers.tick();
     preparations.tick();
+  }
+
+  /** By shard, those that are limited. */
+  private Map<Long, Long> writeRates() {
+    Map<Long, Long> limited = new TreeMap<>();
+    for (RosterEntry listed : state.roster().entries()) {
+      ReplicaStore store = state.stores().find(listed.shardId());
+      long rate = store == null ? ApplyLag.UNLIMITED : store.engine().writeRate();
+      if (rate != ApplyLag.UNLIMITED) {
+        limited.put(listed.shardId(), rate);
+      }
+    }
+    return limited;
   }
 
   /**

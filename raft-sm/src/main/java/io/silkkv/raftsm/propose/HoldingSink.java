@@ -70,21 +70,15 @@ public final class HoldingSink implements ProposalSink, AutoCloseable {
   /** Holds the entries that come after this call. The lease ends by itself at the limit. */
   public Lease hold(Duration limit) {
     int micros = Math.toIntExact(TimeUnit.MICROSECONDS.convert(limit));
-    Lease lease = hold();
-    try {
-      threads.after(micros, lease::end);
-    } catch (RejectedExecutionException shutDown) {
-      lease.end();
-    }
-    return lease;
-  }
-
-  /** The same without a limit. */
-  Lease hold() {
     Lease lease = new Lease();
     synchronized (lock) {
       leases.add(lease);
       queueing = true;
+    }
+    try {
+      threads.after(micros, lease::end);
+    } catch (RejectedExecutionException shutDown) {
+      lease.end();
     }
     return lease;
   }
@@ -100,19 +94,6 @@ public final class HoldingSink implements ProposalSink, AutoCloseable {
       }
     }
     log.append(proposal);
-  }
-
-  /** Whether an entry would wait now. */
-  boolean isHolding() {
-    return queueing;
-  }
-
-  /** The time in the first entry that waits; {@link Long#MAX_VALUE} if none does. */
-  long firstHeldMillis() {
-    synchronized (lock) {
-      Proposal first = held.peek();
-      return first == null ? Long.MAX_VALUE : first.entry().leaderMillis();
-    }
   }
 
   @Override

@@ -76,7 +76,7 @@ final class LaneState {
   long waitEndNanos;
 
   /** The moving average of an entry's time in flight. */
-  private long latencyNanos;
+  long latencyNanos;
 
   /** What an entry takes with next to nothing ahead of it. */
   private long baseNanos;

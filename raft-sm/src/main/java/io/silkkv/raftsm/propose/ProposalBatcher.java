@@ -5,19 +5,20 @@ import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.ProposalOptions;
 import io.silkkv.raftsm.WriteLanes;
+import io.silkkv.raftsm.WriteRate;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.ShardCommand;
 import io.silkkv.raftsm.command.TransactionStep;
-import java.time.Instant;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * never kept back by small ones. Commands of different lanes may overtake each other, as concurrent
  * calls may.
  *
- * <p>While the log is paced, renewals take a third lane to its {@link ProposalSink.Bypass}: the
- * other two are stuck behind their own entries then. Otherwise they share entries as usual.
+ * <p>While a {@link WriteRate} is limited, commands first wait for their turn in a {@link
+ * Throttle}: their shard's, and then the group's. So a shard that is held back takes no place in a
+ * lane.
  *
  * <p>A retry of a command that is still on its way shares its outcome instead of becoming a command
  * itself. Else, once commands wait longer than callers do, the log would carry little but repeated
@@ -41,17 +43,47 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class ProposalBatcher implements AutoCloseable {
+  /**
+   * Followers measure their rate over a second, so one that is lower than a command in this time is
+   * no measurement. A longer pause would also be worse than the failover that it keeps short.
+   */
+  private static final Duration LONGEST_APPLY_DEBT = Duration.ofSeconds(3);
+
   private final int commandBytes;
   private final int largeBytes;
-  private final LongFunction<@Nullable ProposalException> admission;
+  private final Limits limits;
   private final ProposalThreads threads;
   private final ProposalLane small;
   private final ProposalLane large;
 
-  /** Null if the log is never paced. */
-  private final @Nullable Renewals renewals;
+  private final Throttle groupThrottle;
 
-  private record Renewals(ProposalSink.Bypass bypass, ProposalLane lane) {}
+  /** By shard, from when its rate is first limited until the group no longer serves it. */
+  private final ConcurrentMap<Long, Throttle> throttles = new ConcurrentHashMap<>();
+
+  /** What holds the commands of a group back. No method waits. */
+  @FunctionalInterface
+  public interface Limits {
+    /**
+     * Why no command of a shard may come now; null when one may. Asked after the size of the
+     * command: who is refused for good must not be told to try again.
+     */
+    @Nullable ProposalException refusal(long shardId);
+
+    /** What a shard may take of commands like this one, which has so many bytes. */
+    default WriteRate ofShard(long shardId, Command command, int bytes) {
+      return WriteRate.UNLIMITED;
+    }
+
+    /** What all shards may take together. */
+    default WriteRate ofGroup() {
+      return WriteRate.UNLIMITED;
+    }
+
+    default boolean carries(long shardId) {
+      return true;
+    }
+  }
 
   /** Commands that may be retried; as many as the lanes and the log hold. */
   private final ConcurrentMap<Record, QueuedCommand> underWay = new ConcurrentHashMap<>();
@@ -69,32 +101,26 @@ public final class ProposalBatcher implements AutoCloseable {
     }
   }
 
-  /**
-   * @param admission why no command of a shard may come now; null when one may. Asked after the
-   *     size of the command: who is refused for good must not be told to try again
-   */
   public ProposalBatcher(
       long group,
       ProposalOptions options,
-      LongFunction<@Nullable ProposalException> admission,
+      Limits limits,
       ProposalSink sink,
       InstantSource clock,
       ProposalThreads threads) {
     this.commandBytes = options.commandBytes();
     this.largeBytes = options.largeBytes();
-    this.admission = admission;
+    this.limits = limits;
     this.threads = threads;
     this.small = new ProposalLane(group, LaneOptions.small(options), sink, clock, threads);
     this.large = new ProposalLane(group, LaneOptions.large(options), sink, clock, threads);
-    ProposalSink.Bypass bypass = sink.bypass();
-    if (bypass == null) {
-      this.renewals = null;
-    } else {
-      InstantSource capped =
-          () -> Instant.ofEpochMilli(Math.min(clock.millis(), bypass.latestMillis()));
-      var lane = new ProposalLane(group, LaneOptions.small(options), bypass, capped, threads);
-      this.renewals = new Renewals(bypass, lane);
-    }
+    this.groupThrottle =
+        new Throttle(
+            "group " + group,
+            LONGEST_APPLY_DEBT,
+            small::serviceNanos,
+            command -> laneOf(command).propose(command, threads.now()),
+            threads);
   }
 
   /** Like {@link #propose(long, Command, Object)}, for a command of the node itself. */
@@ -141,7 +167,12 @@ public final class ProposalBatcher implements AutoCloseable {
             sender,
             command.finishes() ? null : caller,
             threads.now());
-    laneOf(encoded.length, caller).propose(queued);
+    WriteRate rate = limits.ofShard(shardId, command, encoded.length);
+    if (rate.isLimited()) {
+      throttleOf(shardId).offer(queued, rate);
+    } else {
+      toGroup(queued, queued.sinceNanos);
+    }
     if (identity != null && !queued.future.isDone()) {
       underWay.put(identity, queued);
       var unused =
@@ -150,13 +181,40 @@ public final class ProposalBatcher implements AutoCloseable {
     return queued.future;
   }
 
-  private ProposalLane laneOf(int bytes, @Nullable Caller caller) {
-    if (bytes >= largeBytes) {
-      return large;
+  private Throttle throttleOf(long shardId) {
+    Throttle known = throttles.get(shardId);
+    if (known != null) {
+      return known;
     }
-    return renewals != null && caller != null && caller.renews() && renewals.bypass().isNeeded()
-        ? renewals.lane()
-        : small;
+    throttles.keySet().removeIf(other -> !limits.carries(other));
+    return throttles.computeIfAbsent(
+        shardId,
+        id ->
+            new Throttle(
+                "shard " + id,
+                ChronoUnit.FOREVER.getDuration(),
+                small::serviceNanos,
+                command -> toGroup(command, threads.now()),
+                threads));
+  }
+
+  private void toGroup(QueuedCommand command, long now) {
+    WriteRate rate = limits.ofGroup();
+    if (rate.isLimited()) {
+      groupThrottle.offer(command, rate);
+    } else {
+      laneOf(command).propose(command, now);
+    }
+  }
+
+  private ProposalLane laneOf(QueuedCommand command) {
+    return command.encoded.length >= largeBytes ? large : small;
+  }
+
+  /** The rate that has held writes to a shard back within the last second. */
+  public WriteRate rateInForce(long shardId) {
+    Throttle own = throttles.get(shardId);
+    return groupThrottle.inForce().min(own == null ? WriteRate.UNLIMITED : own.inForce());
   }
 
   /** For a caller whose giving up does not keep the command out of the log. */
@@ -186,14 +244,13 @@ public final class ProposalBatcher implements AutoCloseable {
               + commandBytes
               + "; split it");
     }
-    ProposalException refusal = admission.apply(shardId);
+    ProposalException refusal = limits.refusal(shardId);
     boolean urgent = command.finishes() || command.isStamp();
     return refusal != null && urgent && refusal.reason() == Reason.OVERLOADED ? null : refusal;
   }
 
   public Counts counts() {
-    Counts both = small.counts().plus(large.counts());
-    return renewals == null ? both : both.plus(renewals.lane().counts());
+    return small.counts().plus(large.counts());
   }
 
   public WriteLanes lanes() {
@@ -205,8 +262,7 @@ public final class ProposalBatcher implements AutoCloseable {
   public void close() {
     small.close();
     large.close();
-    if (renewals != null) {
-      renewals.lane().close();
-    }
+    groupThrottle.close();
+    throttles.values().forEach(Throttle::close);
   }
 }

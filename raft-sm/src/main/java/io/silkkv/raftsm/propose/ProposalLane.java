@@ -126,14 +126,14 @@ final class ProposalLane implements AutoCloseable {
   }
 
   /** Takes a command, or fails its future with a {@link ProposalException}. */
-  void propose(QueuedCommand command) {
+  void propose(QueuedCommand command, long now) {
     ProposalException refusal;
     Runnable next = NOTHING;
     synchronized (lock) {
-      refusal = refusal(command);
+      refusal = refusal(command, now);
       if (refusal == null) {
-        enqueue(command);
-        next = plan(command.sinceNanos, state.isLight() && state.queuedBytes <= MOST_LOOP_BYTES);
+        enqueue(command, now);
+        next = plan(now, state.isLight() && state.queuedBytes <= MOST_LOOP_BYTES);
       }
     }
     if (refusal != null) {
@@ -143,20 +143,16 @@ final class ProposalLane implements AutoCloseable {
   }
 
   @GuardedBy("lock")
-  private @Nullable ProposalException refusal(QueuedCommand command) {
+  private @Nullable ProposalException refusal(QueuedCommand command, long now) {
     if (closed) {
       return ProposalException.of(Reason.CLOSED, "group " + group + " is closed on this node");
     }
     int bytes = command.encoded.length;
     Object sender = command.sender;
-    Caller caller = command.caller();
     boolean full =
         !hasRoom(bytes, 1) && !((command.finishes() || isModest(sender)) && hasRoom(bytes, 2));
-    if (full
-        || (caller != null
-            && !caller.hasTime(
-                command.sinceNanos, backlog.forecast(queue.costAhead(sender, bytes))))) {
-      return shed(command, command.sinceNanos);
+    if (full || !command.hasTime(now, backlog.forecast(queue.costAhead(sender, bytes)))) {
+      return shed(command, now);
     }
     return null;
   }
@@ -176,13 +172,13 @@ final class ProposalLane implements AutoCloseable {
   }
 
   @GuardedBy("lock")
-  private void enqueue(QueuedCommand command) {
+  private void enqueue(QueuedCommand command, long now) {
     if (command.finishes()) {
       finishing.add(command);
     } else {
       queue.add(command.sender, command);
     }
-    state.queued(command.encoded.length, command.lingers(), command.sinceNanos);
+    state.queued(command.encoded.length, command.lingers(), now);
   }
 
   @GuardedBy("lock")
@@ -203,6 +199,13 @@ final class ProposalLane implements AutoCloseable {
   private boolean isModest(@Nullable Object sender) {
     return queue.sizeOf(sender) * MODEST_PART < options.queuedCommands()
         && queue.costOf(sender) * MODEST_PART < options.queuedBytes();
+  }
+
+  /** What a command takes to its outcome: the rest of the entry before it, and its own. */
+  long serviceNanos() {
+    synchronized (lock) {
+      return 2 * state.latencyNanos;
+    }
   }
 
   ProposalBatcher.Counts counts() {

@@ -43,6 +43,19 @@ final class QueuedCommand {
     return command.command().lingers();
   }
 
+  Caller.Rank rank() {
+    if (finishes() || command.command().isStamp()) {
+      return Caller.Rank.URGENT;
+    }
+    return first == null ? Caller.Rank.ORDINARY : first.rank();
+  }
+
+  /** Whether any of its callers is still worth serving. */
+  boolean hasTime(long nowNanos, Backlog.@Nullable Forecast queue) {
+    Caller known = last.get();
+    return known == null || known.hasTime(nowNanos, queue);
+  }
+
   @Nullable Caller caller() {
     return first;
   }

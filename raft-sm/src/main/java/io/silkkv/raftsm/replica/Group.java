@@ -5,6 +5,7 @@ import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReleasedShard;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.WriteLanes;
+import io.silkkv.raftsm.WriteRate;
 import io.silkkv.raftsm.command.RosterChange;
 import java.time.Duration;
 import java.util.List;
@@ -54,6 +55,11 @@ public interface Group {
 
   /** How commands wait for the log here. */
   WriteLanes lanes();
+
+  /** The rate that has held writes to a shard back within the last second, at its leader. */
+  default WriteRate writeRate(long shardId) {
+    return WriteRate.UNLIMITED;
+  }
 
   /**
    * At the leader: completes when all that was committed before is applied; fails with {@link

@@ -86,13 +86,10 @@ final class EngineReference implements StorageEngine {
   }
 
   @Override
-  public boolean nearsStall() {
-    return ask(StorageEngine::nearsStall);
-  }
-
-  @Override
-  public boolean admitWrite() {
-    return ask(StorageEngine::admitWrite);
+  public long writeRate() {
+    // Without an engine, a proposal is refused for that reason.
+    StorageEngine engine = current;
+    return engine == null ? Long.MAX_VALUE : engine.writeRate();
   }
 
   @Override

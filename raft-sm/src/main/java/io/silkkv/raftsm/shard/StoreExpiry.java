@@ -37,12 +37,17 @@ public final class StoreExpiry {
     return sweep == one;
   }
 
-  /**
-   * False while the command would add to a backlog of expired keys. A damaged shard is not swept.
-   */
-  public boolean admits(Command command) {
+  /** See {@link Sweep#allowedRate}. A damaged shard is not swept. */
+  public long allowedRate(Command command, int bytes) {
     Sweep now = sweep;
-    return now == null || now.admits(command) || store.health().damage() != null;
+    return now == null || store.health().damage() != null
+        ? Long.MAX_VALUE
+        : now.allowedRate(command, bytes);
+  }
+
+  /** Always true: expiry lowers the write rate. */
+  public boolean admits(Command command) {
+    return true;
   }
 
   /** False only if no key has expired since the last stamp. For the leader; reads no file. */

@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
@@ -147,9 +146,13 @@ class SweepTest {
     int batch = 2 * Sweep.LATE_STEP_KEYS;
     int written = 0;
     int deleted = 0;
+    double allowedKeys = 0;
     for (int now = 0; now < 300; now += 10) {
       Command flood = command(now, puts(written, batch, 0));
-      if (sweep.admits(flood)) {
+      // With one byte for a key, the rate is one of keys.
+      long rate = sweep.allowedRate(flood, batch);
+      if (rate == Long.MAX_VALUE || allowedKeys >= batch) {
+        allowedKeys = rate == Long.MAX_VALUE ? 0 : allowedKeys - batch;
         apply(store, flood);
         written += batch;
       }
@@ -158,26 +161,28 @@ class SweepTest {
                   command(now, List.of(new Update.Touch(key(0), 1))),
                   Command.updating(null, List.of(new Condition.Present(key(0))), puts(0, 1, 0)),
                   Command.of(new WriteBatch().put(key(0), Slice.EMPTY))))
-          .allMatch(sweep::admits);
+          .allMatch(command -> sweep.allowedRate(command, 1) == Long.MAX_VALUE);
+      long began = nanoTime();
       deleted += step(sweep, now);
+      allowedKeys += rate == Long.MAX_VALUE ? 0 : rate * ((nanoTime() - began) / 1e9);
       assertThat((long) written - deleted).isLessThan(ExpiryDebt.LIMIT_KEYS + 3L * batch);
     }
     assertThat((long) written).isGreaterThan(ExpiryDebt.LIMIT_KEYS + deleted / 2);
 
     assertThat(drain(sweep, 300)).isEqualTo(written - deleted);
-    assertThat(sweep.admits(command(300, puts(0, 1, 0)))).isTrue();
+    assertThat(sweep.allowedRate(command(300, puts(0, 1, 0)), 1)).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
-  void aFewLocksCanBeTakenAfterEachStepHoweverLargeTheDebtIs() {
+  void theRateFallsWhileTheDebtGrows() {
     ExpiryDebt debt = new ExpiryDebt();
-    Command take = Command.updating(null, List.of(new Condition.Absent(key(0))), puts(0, 1, 0));
-    debt.written(Integer.MAX_VALUE);
+    Command tenKeys = command(0, puts(0, 10, 0));
 
-    debt.swept(Sweep.STEP_KEYS);
+    debt.written((int) ExpiryDebt.LIMIT_KEYS);
+    assertThat(debt.allowedRate(tenKeys, 1_000, 400)).isEqualTo(30_000);
 
-    assertThat(debt.admits(command(0, puts(0, 1, 0)))).isFalse();
-    assertThat(Collections.nCopies(100, take).stream().filter(debt::admits).toList()).hasSize(16);
+    debt.written((int) ExpiryDebt.LIMIT_KEYS);
+    assertThat(debt.allowedRate(tenKeys, 1_000, 400)).isEqualTo(15_000);
   }
 
   private ReplicaStore open(String directory) {

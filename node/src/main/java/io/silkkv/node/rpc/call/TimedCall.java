@@ -22,7 +22,7 @@ public abstract class TimedCall extends WithdrawableCall {
 
   // Below: written by the one thread that works on the call.
   private volatile long arrivalNanos;
-  private volatile boolean givesWay;
+  private volatile boolean freesRoom;
   private volatile int retries;
   private long routedNanos;
 
@@ -59,12 +59,11 @@ public abstract class TimedCall extends WithdrawableCall {
   /** Its turn has come. The wait for that was asked for, so it is no part of its latency. */
   public final void arrivesAgain(long nowNanos) {
     arrivalNanos = nowNanos;
-    givesWay = true;
   }
 
-  /** True for a background call that was delayed in favour of foreground calls. */
-  public final boolean givesWay() {
-    return givesWay;
+  /** It is a write that a full disk takes, such as a delete. No write rate may refuse it. */
+  public final void freesRoom() {
+    freesRoom = true;
   }
 
   public final Timeline timeline() {
@@ -98,8 +97,11 @@ public abstract class TimedCall extends WithdrawableCall {
   }
 
   @Override
-  public final boolean renews() {
-    return priority == Priority.RENEWAL;
+  public final Rank rank() {
+    if (priority == Priority.RENEWAL || freesRoom) {
+      return Rank.URGENT;
+    }
+    return priority == Priority.BACKGROUND ? Rank.BACKGROUND : Rank.ORDINARY;
   }
 
   @Override

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.silkkv.node.figures.ShardLoads;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.rpc.call.CallKind;
-import io.silkkv.node.rpc.call.CallRefusedException;
 import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.node.rpc.route.Forwarder;
@@ -48,9 +47,12 @@ public record WritePath(
     WriteRequest request = call.write();
 
     String noRoom = work.noRoom(shard);
-    if (!noRoom.isEmpty() && Commands.needsRoom(request)) {
-      call.fail(Failures.diskFull(noRoom));
-      return;
+    if (!noRoom.isEmpty()) {
+      if (Commands.needsRoom(request)) {
+        call.fail(Failures.diskFull(noRoom));
+        return;
+      }
+      call.freesRoom();
     }
     if (Commands.deletesRange(request) && !replica.engine().acceptsRangeDeletes()) {
       call.fail(KvErrors.tooManyRangeDeletes(shard.shardId()));
@@ -60,27 +62,10 @@ public record WritePath(
       loads.written(shard, request);
     }
     List<ByteString> keys = Commands.keysRead(request);
-    if (keys.isEmpty() && !call.givesWay()) {
+    if (keys.isEmpty()) {
       submit(call, shard, replica);
     } else {
-      work.run(
-          call,
-          shard.shardId(),
-          () -> {
-            refuseNearStall(call, replica);
-            prefetch(call, shard, replica, keys, noRoom);
-          });
-    }
-  }
-
-  /** What an engine can still take is for foreground writes. */
-  private static void refuseNearStall(PendingCall call, Replica replica) {
-    if (call.givesWay() && replica.engine().nearsStall()) {
-      throw new CallRefusedException(
-          Failures.overloaded(
-              "shard "
-                  + replica.shardId()
-                  + ": flushes or compactions are behind, so background writes wait; retry later"));
+      work.run(call, shard.shardId(), () -> prefetch(call, shard, replica, keys, noRoom));
     }
   }
 

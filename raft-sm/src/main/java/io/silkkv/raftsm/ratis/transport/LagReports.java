@@ -1,7 +1,9 @@
 package io.silkkv.raftsm.ratis.transport;
 
 import io.silkkv.raftsm.group.ApplyLag;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -16,10 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds a follower's {@link ApplyLag.Report} to its replies: to that of each heartbeat, and to any
- * other if the report has changed. Ratis skips the field. Thread-safe.
+ * other if the report has changed. Ratis skips the field, and 0.5.0 its pairs. Thread-safe.
  *
  * <pre>
  * field 1000 of AppendEntriesReplyProto, repeated = appliedIndex:varint lagMillis:varint bytesPerSecond:varint
+ *     (shardId:varint writeRate:varint)*
  * </pre>
  */
 record LagReports(Function<RaftGroupId, @Nullable ApplyLag> lags) implements ServerInterceptor {
@@ -31,6 +34,7 @@ record LagReports(Function<RaftGroupId, @Nullable ApplyLag> lags) implements Ser
             .addVarint(report.appliedIndex())
             .addVarint(report.lagMillis())
             .addVarint(report.bytesPerSecond());
+    report.writeRates().forEach((shardId, rate) -> field.addVarint(shardId).addVarint(rate));
     return reply.toBuilder()
         .setUnknownFields(UnknownFieldSet.newBuilder().addField(FIELD, field.build()).build())
         .build();
@@ -39,9 +43,14 @@ record LagReports(Function<RaftGroupId, @Nullable ApplyLag> lags) implements Ser
   /** Null if the reply has none. */
   static ApplyLag.@Nullable Report read(AppendEntriesReplyProto reply) {
     List<Long> numbers = reply.getUnknownFields().getField(FIELD).getVarintList();
-    return numbers.size() < 3
-        ? null
-        : new ApplyLag.Report(numbers.get(0), numbers.get(1), numbers.get(2));
+    if (numbers.size() < 3) {
+      return null;
+    }
+    Map<Long, Long> writeRates = new HashMap<>();
+    for (int i = 3; i + 1 < numbers.size(); i += 2) {
+      writeRates.put(numbers.get(i), numbers.get(i + 1));
+    }
+    return new ApplyLag.Report(numbers.get(0), numbers.get(1), numbers.get(2), writeRates);
   }
 
   /** The leader's side: a follower has replied. */

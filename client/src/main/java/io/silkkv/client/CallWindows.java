@@ -1,5 +1,6 @@
 package io.silkkv.client;
 
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.ErrorDetail;
@@ -16,7 +17,11 @@ import org.jspecify.annotations.Nullable;
  * A {@link CallWindow} for each queue that a call can meet at a node: per group, for reads and
  * writes, small and large. So a stalled group holds up no other, and writes no reads. A window
  * belongs to the group and not to its leader, because a new leader is no faster than the old one.
- * Confined to the I/O thread.
+ *
+ * <p>A shard that has refused a write for its write rate is a queue of its own. It gets its own
+ * windows, so that the other shards of its group do not wait behind it.
+ *
+ * <p>Confined to the I/O thread.
  */
 final class CallWindows {
   private final long attemptNanos;
@@ -26,6 +31,9 @@ final class CallWindows {
 
   /** Only those in recent use. */
   private final Map<Long, CallWindow> windows = new LinkedHashMap<>();
+
+  /** Whether any shard has ever had windows of its own. */
+  private boolean anyOfShard;
 
   /** The call that is being resumed, which does not wait behind the others again. */
   private @Nullable Operation<?> released;
@@ -45,10 +53,9 @@ final class CallWindows {
 
   CallWindow of(Operation<?> operation, Shard shard) {
     boolean logged = operation.isWrite() || operation instanceof FenceOperation;
-    boolean large =
-        operation.weight() >= Limits.ALONE_BYTES || operation instanceof ScanPageOperation;
-    long queue = shard.groupNumber() * 4 + (logged ? 2 : 0) + (large ? 1 : 0);
-    CallWindow window = windows.get(queue);
+    long queue = shard.groupNumber() * 4 + (logged ? 2 : 0) + (isLarge(operation) ? 1 : 0);
+    CallWindow window = logged && anyOfShard ? windows.get(ownQueue(operation, shard)) : null;
+    window = window == null ? windows.get(queue) : window;
     if (window == null) {
       window = new CallWindow(attemptNanos, nanoTime.getAsLong());
       windows.put(queue, window);
@@ -56,6 +63,15 @@ final class CallWindows {
       window.age(nanoTime.getAsLong());
     }
     return window;
+  }
+
+  private static boolean isLarge(Operation<?> operation) {
+    return operation.weight() >= Limits.ALONE_BYTES || operation instanceof ScanPageOperation;
+  }
+
+  /** Negative, unlike the queues of groups. */
+  private static long ownQueue(Operation<?> operation, Shard shard) {
+    return -1 - shard.shardId() * 2 - (isLarge(operation) ? 1 : 0);
   }
 
   /** Whether the call may be sent. If not, it waits in the window. */
@@ -80,7 +96,15 @@ final class CallWindows {
     if (attempt.isInWindow() && attempt.isSent()) {
       long now = nanoTime.getAsLong();
       if (failure.getReason() == Reason.OVERLOADED) {
-        attempt.window().refused(attempt.sample(now), now);
+        CallWindow window = attempt.window();
+        if (failure.getField().equals(KvErrors.SHARD_FIELD)) {
+          anyOfShard = true;
+          window =
+              windows.computeIfAbsent(
+                  ownQueue(attempt.operation(), attempt.shard()),
+                  queue -> new CallWindow(attemptNanos, now));
+        }
+        window.refused(attempt.sample(now), now);
       } else if (failure.getReason() == Reason.DEADLINE_EXCEEDED) {
         attempt.window().unanswered(attempt.sample(now), now);
         attempt.window().missed(attempt.sinceNanos());

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Backlog {
   /** The longest wait before a retry. A client with the default deadline then gives up at once. */
-  private static final long LONGEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+  public static final long LONGEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** The time over which the speed is measured. It spans several entries of a slow log. */
   private static final long MEASURING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

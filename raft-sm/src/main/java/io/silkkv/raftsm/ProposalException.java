@@ -91,7 +91,8 @@ public final class ProposalException extends RuntimeException {
     String message = "the write rate of " + name + " is " + rate.describe() + "; retry later";
     return switch (rate.limit()) {
       case COMPACTION, FOLLOWER_COMPACTION -> stalled(retryMillis, message);
-      case APPLY, EXPIRY, NONE -> shed(retryMillis, message);
+      case APPLY -> shed(retryMillis, message);
+      case EXPIRY, NONE -> retryAfter(Reason.OVERLOADED, retryMillis, message);
     };
   }
 

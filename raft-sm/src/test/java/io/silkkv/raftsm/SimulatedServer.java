@@ -40,6 +40,7 @@ public final class SimulatedServer {
   private final Runnable makeRoom;
   private final BackgroundJobs jobs = BackgroundJobs.manual();
   private final Map<Lane, Long> stalledUntil = new EnumMap<>(Lane.class);
+  private long writeRate = Long.MAX_VALUE;
 
   /**
    * @param makeRoom frees a full disk. A thread that waits for a flush cannot wait for that here
@@ -71,6 +72,11 @@ public final class SimulatedServer {
     return resources;
   }
 
+  /** No engine allows more bytes a second than these from now on. */
+  public void limitWrites(long bytesPerSecond) {
+    writeRate = bytesPerSecond;
+  }
+
   /** No job of a lane runs for this long, except a flush that a thread waits for. */
   public void stall(Lane lane, Duration time) {
     stalledUntil.merge(lane, host.world().now() + time.toNanos(), Math::max);
@@ -97,7 +103,7 @@ public final class SimulatedServer {
             (settings, environment, meter, keptLog) ->
                 new ModelConsensus(host, disk, settings, environment),
             resources.files(),
-            new Stepped(engines, () -> flushOne(resources)),
+            new Stepped(engines, () -> flushOne(resources), () -> writeRate),
             engines,
             channels,
             room,
@@ -116,7 +122,8 @@ public final class SimulatedServer {
   }
 
   /** Opens engines for which whoever waits for a flush does it: there is no other thread. */
-  private record Stepped(LsmOpener engines, Runnable flushOne) implements EngineOpener {
+  private record Stepped(LsmOpener engines, Runnable flushOne, LongSupplier mostRate)
+      implements EngineOpener {
     @Override
     public StorageEngine open(Path directory, EngineListener listener) {
       StorageEngine engine = engines.open(directory, listener);
@@ -127,6 +134,9 @@ public final class SimulatedServer {
               (proxy, method, arguments) -> {
                 try {
                   Object result = method.invoke(engine, arguments);
+                  if (method.getName().equals("writeRate")) {
+                    return Math.min((Long) result, mostRate.getAsLong());
+                  }
                   return result instanceof CompletableFuture<?> flush
                       ? Flush.of(flush, flushOne)
                       : result;

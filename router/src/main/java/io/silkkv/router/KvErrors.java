@@ -26,6 +26,9 @@ public final class KvErrors {
   /** A busy node wants a pause of a few log entries. */
   public static final int OVERLOADED_RETRY_MILLIS = 20;
 
+  /** The field of an {@code OVERLOADED} that concerns the writes of one shard, and no others. */
+  public static final String SHARD_FIELD = "shard_id";
+
   private KvErrors() {}
 
   /** A detail of a reason, an outcome and a message for people. */

@@ -225,7 +225,7 @@ final class Diagnosis {
   private static Optional<Suspect> stall(Symptoms symptoms) {
     Interval slow = symptoms.interval();
     String evidence =
-        "a write stall refused "
+        "the write rate that compaction allows, or a write stall, refused "
             + Math.round(slow.getStalled())
             + " writes/s; "
             + ResourceRules.background(slow);

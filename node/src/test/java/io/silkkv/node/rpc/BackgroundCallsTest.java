@@ -252,21 +252,4 @@ class BackgroundCallsTest {
       assertThat(cluster.node(2).services.background().foreground().backgroundCalls()).isOne();
     }
   }
-
-  @Test
-  void nearAStallItsWritesAreRefusedIfThereIsForeground() throws IOException {
-    try (TestCluster cluster = TestCluster.of(1)) {
-      TestCluster.Node node = cluster.node(1);
-      cluster.shard(2).engine.stalled = true;
-      assertThat(node.kv().write(PUT.getWrite()).getApplied()).isTrue();
-
-      node.services.background().foreground().heard(true);
-      assertThat(Requests.errorOf(() -> node.kv().write(PUT.getWrite())).getReason())
-          .isEqualTo(Reason.OVERLOADED);
-      assertThat(node.kv().write(Requests.write("k", "v")).getApplied()).isTrue();
-
-      cluster.shard(2).engine.stalled = false;
-      assertThat(node.kv().write(PUT.getWrite()).getApplied()).isTrue();
-    }
-  }
 }

@@ -9,8 +9,11 @@ import io.silkkv.node.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.group.ApplyLag;
+import io.silkkv.v1.Applied;
 import io.silkkv.v1.Condition;
+import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Mutation;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.WriteRequest;
 import java.time.Duration;
@@ -30,7 +33,7 @@ class ApplyLagTest extends TransactionFixture {
   private static final int KEYS_PER_WRITE = 32;
 
   /** A follower then applies about a quarter of what the writers offer. */
-  private static final Duration SLOW_READ = Duration.ofMillis(12);
+  private static final Duration SLOW_READ = Duration.ofMillis(24);
 
   private static final Duration WRITE_EVERY = Duration.ofMillis(50);
   private static final int WRITERS = 3;
@@ -199,16 +202,31 @@ class ApplyLagTest extends TransactionFixture {
         () -> {
           if (repeating && inFlight < WRITERS) {
             inFlight++;
-            var unused =
-                send(next(kind))
-                    .thenAccept(
-                        reply -> {
-                          inFlight--;
-                          written++;
-                          failed += reply.hasError() ? 1 : 0;
-                        });
+            sendUntilAdmitted(next(kind));
           }
         });
+  }
+
+  private void sendUntilAdmitted(StreamCall.Builder call) {
+    var unused =
+        send(call)
+            .thenAccept(
+                reply -> {
+                  if (repeating && isThrottled(reply.getError())) {
+                    var pause = Duration.ofMillis(reply.getError().getRetryAfterMillis());
+                    world.after(pause, () -> sendUntilAdmitted(call));
+                    return;
+                  }
+                  inFlight--;
+                  written++;
+                  failed += reply.hasError() ? 1 : 0;
+                });
+  }
+
+  private static boolean isThrottled(ErrorDetail error) {
+    return error.getReason() == Reason.OVERLOADED
+        && error.getApplied() == Applied.NEVER
+        && error.getMessage().contains("applying of the log");
   }
 
   /** Each of its keys is in a block that nobody has read. */

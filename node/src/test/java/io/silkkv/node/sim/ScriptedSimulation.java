@@ -2,6 +2,7 @@ package io.silkkv.node.sim;
 
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.node.config.Setting;
+import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.raftsm.sim.Processor;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.v1.Reason;
@@ -76,6 +77,20 @@ public final class ScriptedSimulation implements AutoCloseable {
     cluster.running().stream()
         .filter(up -> world.random().nextInt(3) > 0)
         .forEach(up -> up.host().pause(time));
+  }
+
+  /** Limits the write rate of each engine at the leader of the data, or at so many followers. */
+  public void limitWrites(boolean leader, int followers, long bytesPerSecond) {
+    SimulatedNode leads = cluster.node(cluster.leaders().values().iterator().next());
+    Stream.concat(
+            Stream.of(leads).filter(node -> leader),
+            cluster.nodes.stream().filter(node -> !node.equals(leads)).limit(followers))
+        .forEach(node -> node.limitWrites(bytesPerSecond));
+  }
+
+  /** What the running nodes have counted of their calls. */
+  public List<CallCounters> counters() {
+    return cluster.running().stream().map(up -> up.core().data().counters()).toList();
   }
 
   /** The calls that the running nodes have refused with {@code OVERLOADED}. */

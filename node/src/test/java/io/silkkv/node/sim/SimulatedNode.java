@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -327,6 +328,11 @@ final class SimulatedNode {
   /** Sets the latency of the disk for the present process. */
   void diskTakes(Duration perRead, Duration perSync) {
     running().ifPresent(up -> up.host().disk().set(perRead, perSync));
+  }
+
+  /** Limits the write rate of each engine, for the present process. */
+  void limitWrites(long bytesPerSecond) {
+    Objects.requireNonNull(server).limitWrites(bytesPerSecond);
   }
 
   /** Another program fills a volume, and leaves this many bytes. */

@@ -53,8 +53,8 @@ final class Throttle implements AutoCloseable {
    */
   private static final long LEAST_URGENT_RATE = 256 << 10;
 
-  /** The longest wait before a retry. The rate may be quite another by then. */
-  private static final long LONGEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** The rate is renewed several times in this, so a first refusal asks for no longer a wait. */
+  private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** For how long {@link #inForce} remembers a command that was held back. */
   private static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -68,8 +68,12 @@ final class Throttle implements AutoCloseable {
     /** When there will have been time for the commands that were refused. */
     long promisedNanos;
 
+    /** Since when that has been in the future. */
+    long refusingNanos;
+
     Line(long now) {
       promisedNanos = now;
+      refusingNanos = now;
     }
   }
 
@@ -178,13 +182,17 @@ final class Throttle implements AutoCloseable {
 
   /**
    * Tells a caller to come back once there is room, and after those that were refused before it.
-   * Retries of a flood then cost little, and those of a burst arrive as there is time for them.
+   * Retries of a flood then cost little, and those of a burst arrive as there is time for them. The
+   * longer the refusals have lasted, the further ahead the rate is trusted.
    */
   @GuardedBy("lock")
   private Runnable refuse(Line line, Turn turn, double roomNanos, double neededNanos, long now) {
+    line.refusingNanos = line.promisedNanos - now < 0 ? now : line.refusingNanos;
+    long longest =
+        Math.min(FIRST_RETRY_NANOS + now - line.refusingNanos, Backlog.LONGEST_RETRY_NANOS);
     double due = Math.max(Math.max(0, roomNanos), line.promisedNanos - now);
-    line.promisedNanos = now + (long) Math.min(due + neededNanos, LONGEST_RETRY_NANOS);
-    long millis = TimeUnit.NANOSECONDS.toMillis((long) Math.min(due, LONGEST_RETRY_NANOS));
+    line.promisedNanos = now + (long) Math.min(due + neededNanos, longest);
+    long millis = TimeUnit.NANOSECONDS.toMillis((long) Math.min(due, longest));
     return () ->
         turn.command.future.completeExceptionally(
             ProposalException.throttled(name, turn.rate, millis + 1));

@@ -93,6 +93,14 @@ final class EngineReference implements StorageEngine {
   }
 
   @Override
+  public void warm(List<Slice> keys) {
+    StorageEngine engine = current;
+    if (engine != null) {
+      engine.warm(keys);
+    }
+  }
+
+  @Override
   public boolean acceptsIngest() {
     return ask(StorageEngine::acceptsIngest);
   }

@@ -209,7 +209,9 @@ public final class Failures {
       case NO_LEADER, NOT_READY ->
           retry(Reason.NO_LEADER, refusal, NO_LEADER_RETRY_MILLIS, message);
       case OVERLOADED ->
-          retry(Reason.OVERLOADED, refusal, KvErrors.OVERLOADED_RETRY_MILLIS, message);
+          retry(Reason.OVERLOADED, refusal, KvErrors.OVERLOADED_RETRY_MILLIS, message).toBuilder()
+              .setField(refusal.isStall() ? KvErrors.SHARD_FIELD : "")
+              .build();
       case TOO_LARGE ->
           KvErrors.detail(Reason.BATCH_TOO_LARGE, applied, message).toBuilder()
               .setField("mutations")

@@ -50,12 +50,21 @@ final class OpenPuts {
 
   private final World world;
   private final List<Application> applications;
+  private final List<String> prefixes;
   private final List<Put> puts = new ArrayList<>();
   private double perSecond;
   private double due;
   private int checked;
 
   OpenPuts(List<Application> applications) {
+    this(applications, List.of("b", "n", "y"));
+  }
+
+  /**
+   * @param prefixes of the keys
+   */
+  OpenPuts(List<Application> applications, List<String> prefixes) {
+    this.prefixes = prefixes;
     this.applications = applications;
     this.world = applications.get(0).world;
     world.every(() -> Duration.ofSeconds(1).dividedBy(BEATS_PER_SECOND), this::beat);
@@ -74,7 +83,7 @@ final class OpenPuts {
   }
 
   private void put(Application application) {
-    String shard = world.any(List.of("b", "n", "y"));
+    String shard = world.any(prefixes);
     Put put = new Put(shard + "+" + application.host.name() + "/" + puts.size(), world.now());
     puts.add(put);
     application.expect(
@@ -98,6 +107,15 @@ final class OpenPuts {
   double shareOfSuccesses(Span span) {
     return (double) count(put -> put.succeeded() && span.contains(put.began))
         / count(put -> span.contains(put.began));
+  }
+
+  /** The mean time of the puts that began in a span, and succeeded. */
+  double meanMillis(Span span) {
+    return puts.stream()
+        .filter(put -> put.succeeded() && span.contains(put.began))
+        .mapToDouble(put -> (put.ended - put.began) / 1e6)
+        .average()
+        .orElseThrow();
   }
 
   /** The puts that failed with the promise that they were not applied. */

@@ -8,6 +8,7 @@ import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.compaction.EngineClocks;
 import io.silkkv.engine.compaction.SpaceBudget;
+import io.silkkv.engine.compaction.WriteRates;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.memtable.SlabPool;
@@ -56,6 +57,7 @@ public final class EngineResources implements AutoCloseable {
       new RangeBudget(Runtime.getRuntime().maxMemory() / RANGES_ONE_IN);
   private final TableRoom room;
   private final SpaceBudget spaceBudget = new SpaceBudget();
+  private final WriteRates writeRates;
   private final EngineClocks clocks;
   private final LongSupplier nanoTime;
   private final Heartbeat heartbeat = new Heartbeat();
@@ -145,9 +147,11 @@ public final class EngineResources implements AutoCloseable {
     this.nanoTime = nanoTime;
     this.budget = new MemoryBudget(slabs, nanoTime);
     this.room = new TableRoom(slabs::usedBytes);
+    this.writeRates = new WriteRates(slabs.budgetBytes(), slabs::usedBytes, spaceBudget, nanoTime);
     slabs.onShortage(budget::check);
     heartbeat.add(ranges::choose);
     heartbeat.add(() -> spaceBudget.allot(room.offer(), heartbeat.writes().isInValley()));
+    heartbeat.add(writeRates::look);
     heartbeat.add(() -> budget.follow(heartbeat.writes().isInValley()));
     io.watchMemory(() -> slabs.budgetBytes() - slabs.usedBytes());
     this.seeds = new SplittableRandom(seed);
@@ -407,6 +411,10 @@ public final class EngineResources implements AutoCloseable {
 
   SpaceBudget spaceBudget() {
     return spaceBudget;
+  }
+
+  WriteRates writeRates() {
+    return writeRates;
   }
 
   TableRoom room() {

@@ -43,6 +43,8 @@ final class EngineWriter {
   /** Written by the single writer only. */
   private final AtomicLong writtenBytes = new AtomicLong();
 
+  private final AtomicLong putBytes = new AtomicLong();
+
   /**
    * @param first the memtable that the state begins with
    * @param memtables makes the others
@@ -78,9 +80,13 @@ final class EngineWriter {
     if (searched) {
       memtable.keepMarks(sequence);
     }
+    long bytes = 0;
     List<RangeDeletion> ranges = new ArrayList<>();
     for (WriteBatch.Mutation mutation : batch.mutations()) {
       long at = ++sequence;
+      bytes +=
+          mutation.key().length()
+              + (mutation instanceof WriteBatch.Put put ? put.value().length() : 0);
       mutation.accept(
           put -> memtable.add(put, at),
           delete -> memtable.add(ValueKind.DELETE, delete.key(), at, Slice.EMPTY),
@@ -93,6 +99,7 @@ final class EngineWriter {
       rangeMemory.awaitRoom();
       memtable.addRanges(ranges);
     }
+    putBytes.setRelease(putBytes.getPlain() + bytes);
     writtenBytes.setRelease(writtenBytes.getPlain() + memtable.sizeBytes() - before);
     state.publish(position, batch.clock());
     if (!batch.isEmpty()) {
@@ -174,6 +181,11 @@ final class EngineWriter {
   /** Its share of the node's memtable memory. */
   MemoryBudget.Account memory() {
     return memory;
+  }
+
+  /** Bytes of keys and values taken since the start. */
+  long putBytes() {
+    return putBytes.get();
   }
 
   /** Memtable bytes taken since the start. */

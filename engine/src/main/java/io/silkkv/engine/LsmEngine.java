@@ -22,6 +22,7 @@ import io.silkkv.engine.checkpoint.PinnedVersion;
 import io.silkkv.engine.compaction.CompactionScheduler;
 import io.silkkv.engine.compaction.Debt;
 import io.silkkv.engine.compaction.LevelTargets;
+import io.silkkv.engine.compaction.WriteRates;
 import io.silkkv.engine.flush.FlushQueue;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.memtable.MemTable;
@@ -89,6 +90,7 @@ public final class LsmEngine implements StorageEngine {
   private final EngineWriter writer;
   private final RangeBudget.Account rangeMemory;
   private final WriteGate gate;
+  private final WriteRates.Account rate;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** The first failure; the engine takes no writes after it. */
@@ -155,7 +157,7 @@ public final class LsmEngine implements StorageEngine {
                 rangeMemory::isAsked,
                 io,
                 resources.room()));
-    this.gate = new WriteGate(options, resources, versions, flushQueue, writer, compactions);
+    this.gate = new WriteGate(options, resources, flushQueue, compactions);
     this.flushes =
         new FlushLane(
             flushQueue,
@@ -165,6 +167,7 @@ public final class LsmEngine implements StorageEngine {
             resources,
             io,
             new FlushLane.Engine(this::isStopped, this::fail, listener::flushing, this::flushed));
+    this.rate = compactions.account(resources.writeRates(), this::memtables);
     this.scrubber = newScrubber();
     this.upkeep = newUpkeep();
     this.preloader = new Preloader(resources, versions, state, damaged, io, this::isStopped);
@@ -207,6 +210,7 @@ public final class LsmEngine implements StorageEngine {
     writer.memory().open();
     io.open();
     rangeMemory.open();
+    rate.open();
     compactions.requestIfDue();
     purgeIfAsked();
     preloader.requestIfDue();
@@ -351,11 +355,12 @@ public final class LsmEngine implements StorageEngine {
   @Override
   public boolean acceptsIngest() {
     // Each ingest closes a memtable: they must not fill the flush queue and stall writes.
-    return !nearsStall()
+    return acceptsWrites()
+        && !rate.rate().isLimited()
         && state.waitingTables() == 0
         && flushQueue.waitingMemtables()
             < Math.max(1, options.get().get(EngineOption.MAX_WAITING_MEMTABLES) - 1)
-        && pressingTables() <= options.get().l0CompactionTrigger();
+        && compactions.pressingRuns() <= options.get().l0CompactionTrigger();
   }
 
   private void checkFollows(int edits, LogPosition position) {
@@ -404,17 +409,7 @@ public final class LsmEngine implements StorageEngine {
 
   @Override
   public long writeRate() {
-    return gate.writeRate();
-  }
-
-  @Override
-  public boolean admitWrite() {
-    return acceptsWrites() && gate.passesBrake();
-  }
-
-  @Override
-  public boolean nearsStall() {
-    return !acceptsWrites() || gate.isBraking();
+    return rate.rate().bytesPerSecond();
   }
 
   @Override
@@ -548,7 +543,8 @@ public final class LsmEngine implements StorageEngine {
         scrubber.scrubbedBytes(),
         gate.stalls(),
         sources.figures(),
-        LevelFigures.of(blobs));
+        LevelFigures.of(blobs),
+        rate.rate());
   }
 
   private void flushed(LogPosition position) {
@@ -579,24 +575,21 @@ public final class LsmEngine implements StorageEngine {
         writer.writtenBytes(),
         flushQueue.waitingBytes(),
         Math.max(0, now.get(EngineOption.MEMTABLE_BYTES) - writer.active().sizeBytes()),
-        Math.max(
-            (double) pressingTables() / now.get(EngineOption.L0_STOP_WRITES),
-            compactions.crowding()),
+        compactions.l0Fill(),
         compactions.debtBytes(levels),
         compactions.isTrimming() || isPurging(),
         levels.tables(0).isEmpty() ? 1 : levels.tables(0).get(0).storedPerRawByte());
   }
 
-  /**
-   * The tables of level 0 without those that wait on purpose, which need no floor and block no
-   * ingest.
-   */
-  private int pressingTables() {
-    EngineOptions now = options.get();
-    int trigger = now.l0CompactionTrigger();
-    int tables = versions.durable().version().tables(0).size();
-    int pressing = Math.max(0, tables - (now.maxL0Runs() - trigger));
-    return compactions.isCalm() ? Math.min(pressing, trigger - 1) : pressing;
+  /** For the write rate; takes no lock. */
+  private WriteRates.Memtables memtables() {
+    return new WriteRates.Memtables(
+        writer.putBytes(),
+        writer.writtenBytes(),
+        writer.active().sizeBytes(),
+        flushQueue.waitingBytes(),
+        flushQueue.waitingMemtables(),
+        flushes.count());
   }
 
   private void foundDamage(CorruptionException cause) {
@@ -658,6 +651,7 @@ public final class LsmEngine implements StorageEngine {
     resources.heartbeat().remove(heartbeat);
     writer.memory().close();
     rangeMemory.close();
+    rate.close();
     notices.close();
     flushQueue.fail(new EngineClosedException(name));
     io.wakeStopped();

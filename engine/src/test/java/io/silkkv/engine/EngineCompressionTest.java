@@ -117,7 +117,8 @@ final class EngineCompressionTest {
             0,
             List.of(),
             EngineStats.Reads.NONE,
-            EngineStats.Blobs.NONE);
+            EngineStats.Blobs.NONE,
+            EngineStats.WriteRate.UNLIMITED);
     assertThat(stats.spaceAmplification()).isEqualTo(1.0);
     EngineStats empty =
         new EngineStats(
@@ -135,7 +136,8 @@ final class EngineCompressionTest {
             0,
             List.of(),
             EngineStats.Reads.NONE,
-            EngineStats.Blobs.NONE);
+            EngineStats.Blobs.NONE,
+            EngineStats.WriteRate.UNLIMITED);
     assertThat(empty.spaceAmplification()).isNaN();
   }
 

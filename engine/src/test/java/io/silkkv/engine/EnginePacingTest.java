@@ -20,49 +20,6 @@ class EnginePacingTest {
     return new EngineFixture(new MemFileSystem(), options, jobs, 1);
   }
 
-  private static long refusedOfThousand(EngineFixture fixture) {
-    return IntStream.range(0, 1000).filter(i -> !fixture.engine.admitWrite()).count();
-  }
-
-  @Test
-  void refusalsRiseInSmallStepsBeforeLevelZeroStalls() {
-    try (var fixture =
-        open(
-            TINY.toBuilder().set(EngineOption.L0_STOP_WRITES, 36).build(),
-            BackgroundJobs.manual())) {
-      List<Long> refused = new ArrayList<>();
-      for (int tables = 0; tables <= 36; tables++) {
-        refused.add(refusedOfThousand(fixture));
-        assertThat(fixture.engine.nearsStall()).isEqualTo(tables > 24);
-        fixture.put("key", VALUE);
-        fixture.rotate("");
-        fixture.jobs.runOne(Lane.FLUSH);
-      }
-      assertThat(refused.subList(0, 25)).containsOnly(0L);
-      assertThat(refused.subList(24, 37)).isSorted().doesNotHaveDuplicates().endsWith(1000L);
-      assertThat(refused.get(30)).isBetween(200L, 250L);
-      fixture.jobs.runAll();
-      assertThat(refusedOfThousand(fixture)).isZero();
-    }
-  }
-
-  @Test
-  void refusalsRiseWhileTheLastMemtableFills() {
-    try (var fixture = open(TINY, BackgroundJobs.manual())) {
-      List<Long> refused = new ArrayList<>();
-      for (int i = 0; fixture.engine.acceptsWrites(); i++) {
-        refused.add(refusedOfThousand(fixture));
-        fixture.put("key" + i, VALUE);
-        if (fixture.engine.wantsRotation()) {
-          fixture.rotate("");
-        }
-      }
-      assertThat(refused.subList(0, refused.size() * 3 / 4)).containsOnly(0L);
-      assertThat(refused.get(refused.size() * 7 / 8)).isBetween(100L, 400L);
-      assertThat(refused.get(refused.size() - 1)).isBetween(700L, 901L);
-    }
-  }
-
   @Test
   void replicasFlushFarApartAlsoAfterAFlushOfAll() {
     List<Integer> all = new ArrayList<>();

@@ -120,7 +120,7 @@ class EngineRangeBudgetTest {
     Shard shard = new Shard().filled();
     shard.deleteUntil(BUDGET, 40);
     assertThat(shard.engine.acceptsRangeDeletes()).isFalse();
-    assertThat(shard.engine.admitWrite()).isTrue();
+    assertThat(shard.engine.acceptsWrites()).isTrue();
 
     shard.rotate();
     assertThat(node.jobs.runOne(Lane.FLUSH)).isTrue();

@@ -23,6 +23,7 @@ import java.util.List;
  * @param stalls how often and for how long new writes were refused since then, for each cause
  * @param reads where lookups found their answer since then
  * @param blobs the files that hold large values
+ * @param writeRate what it may take now
  */
 public record EngineStats(
     List<Level> levels,
@@ -39,7 +40,36 @@ public record EngineStats(
     long scrubbedBytes,
     List<Stall> stalls,
     Reads reads,
-    Blobs blobs) {
+    Blobs blobs,
+    WriteRate writeRate) {
+  /** What flushes and compactions have yet to work off, and may slow writes down. */
+  public enum Backlog {
+    /** Nothing: all are well within their budgets. */
+    NONE,
+    /** The engine's memtables that wait for their flush. */
+    MEMTABLES,
+    /** The memtables of the whole node. */
+    MEMORY,
+    /** The files or the bytes of the engine's level 0. */
+    LEVEL_ZERO,
+    /** What the whole node has not merged into its last levels yet. */
+    SPACE,
+    /** The same, on a disk that has little room for it. */
+    DISK
+  }
+
+  /**
+   * See {@link StorageEngine#writeRate}.
+   *
+   * @param limitedBy the backlog that allows the least
+   */
+  public record WriteRate(long bytesPerSecond, Backlog limitedBy) {
+    public static final WriteRate UNLIMITED = new WriteRate(Long.MAX_VALUE, Backlog.NONE);
+
+    public boolean isLimited() {
+      return limitedBy != Backlog.NONE;
+    }
+  }
 
   /** Why an engine asks its owner to admit no new writes. */
   public enum StallCause {

@@ -76,7 +76,7 @@ public interface StorageEngine extends AutoCloseable {
   }
 
   /**
-   * Whether a leader should admit new writes: false while memtable memory is used up or too many L0
+   * The hard stop, which writes that keep to their {@linkplain #writeRate rate} do not reach: false while memtable memory is used up or too many L0
    * files wait for compaction. Advisory; {@link #write} works regardless.
    */
   boolean acceptsWrites();
@@ -91,25 +91,12 @@ public interface StorageEngine extends AutoCloseable {
   }
 
   /**
-   * Asked by a leader once for each new write. Refuses a share of them that rises as the engine
-   * nears a stall, and all while it does not {@linkplain #acceptsWrites accept writes}.
-   */
-  default boolean admitWrite() {
-    return acceptsWrites();
-  }
-
-  /**
    * Whether a leader should admit new range deletes: false while range tombstones fill their part
    * of the node's heap. Advisory, but far beyond that limit a {@link #write} of one waits for
    * compactions, a few seconds at most.
    */
   default boolean acceptsRangeDeletes() {
     return true;
-  }
-
-  /** Whether {@link #admitWrite} refuses any writes now. */
-  default boolean nearsStall() {
-    return !acceptsWrites();
   }
 
   /**

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Starts what {@link CompactionPolicy} finds due in an engine, as far as the disk has room. It
  * knows the jobs under way, whose turn it is among the urgent ones, and which have found no room.
  * Those are passed over until the tree or the free space has changed. Knows no file and no thread;
- * not thread-safe, but any thread may ask {@link #isCalm} and {@link #isMakingRoom}.
+ * not thread-safe, but any thread may ask the questions that have no parameter.
  */
 final class Agenda {
   /** Less than a quarter more room is not worth another attempt, nor less than this. */
@@ -64,6 +64,11 @@ final class Agenda {
   /** Whether an urgent job is under way that frees space. */
   private volatile boolean makingRoom;
 
+  /** Whether any job but a merge of runs is under way. */
+  private volatile boolean shrinking;
+
+  private volatile boolean waitsForRoom;
+
   Agenda(TableRoom disk) {
     this.disk = disk;
   }
@@ -74,6 +79,10 @@ final class Agenda {
 
   boolean isMakingRoom() {
     return makingRoom;
+  }
+
+  boolean isShrinking() {
+    return shrinking;
   }
 
   /** Level 0 has one more table. Its lane may be long in looking at it. */
@@ -92,7 +101,7 @@ final class Agenda {
   }
 
   boolean waitsForRoom() {
-    return !unfit.isEmpty() || mergeFailed;
+    return waitsForRoom;
   }
 
   /**
@@ -137,13 +146,15 @@ final class Agenda {
     return new Step(null, List.of());
   }
 
-  /** The jobs that it meets, or else those of level 0 if they are too many for one more. */
+  /**
+   * The jobs that it meets, or else those that take runs down if they are too many for one more. A
+   * merge of runs may always run beside those.
+   */
   private List<Candidate> inTheWay(Candidate next, CompactionOptions options) {
     List<Candidate> met = running.stream().filter(job -> job.job().meets(next.job())).toList();
-    List<Candidate> ofRuns = running.stream().filter(job -> job.job().level() == 0).toList();
-    boolean full =
-        next.job().level() == 0 && ofRuns.size() >= options.get(EngineOption.MAX_L0_JOBS);
-    return met.isEmpty() && full ? ofRuns : met;
+    List<Candidate> down = running.stream().filter(Candidate::goesDown).toList();
+    boolean full = next.goesDown() && down.size() >= options.get(EngineOption.MAX_L0_JOBS);
+    return met.isEmpty() && full ? down : met;
   }
 
   private int turn(Candidate job) {
@@ -153,7 +164,7 @@ final class Agenda {
   private Start start(Candidate due, Portion portion) {
     Candidate job = new Candidate(portion.compaction(), due.lane(), due.worth());
     running.add(job);
-    makingRoom = running.stream().anyMatch(Candidate::makesRoom);
+    noteRunning();
     if (job.isUrgent()) {
       turns.remove(job.job().reason());
       turns.add(job.job().reason());
@@ -166,10 +177,15 @@ final class Agenda {
     return new Start(job, portion, disk.lease(portion.bytes()));
   }
 
+  private void noteRunning() {
+    makingRoom = running.stream().anyMatch(Candidate::makesRoom);
+    shrinking = running.stream().anyMatch(job -> job.job().outputLevel() > 0);
+  }
+
   /** The job has ended, in whatever way. */
   void finish(Start job) {
     running.remove(job.candidate());
-    makingRoom = running.stream().anyMatch(Candidate::makesRoom);
+    noteRunning();
     job.lease().close();
     if (job.candidate().goesDown() && job.portion().end() == null) {
       releasePromise();
@@ -183,6 +199,7 @@ final class Agenda {
       unfitIn = levels;
       unfitBytes = bytes;
     }
+    waitsForRoom = true;
     if (job.reason() == Reason.L0_COUNT) {
       mergeFailed = true;
     } else {
@@ -197,6 +214,7 @@ final class Agenda {
             || bytes >= unfitBytes + Math.max(LEAST_GAIN_BYTES, unfitBytes / 4))) {
       unfit.clear();
       mergeFailed = false;
+      waitsForRoom = false;
     }
   }
 

@@ -34,7 +34,7 @@ public interface CompactionOptions {
         : maxL0Runs();
   }
 
-  /** The number of tables above which a share of the writes is refused. */
+  /** The number of tables from which writes are slowed. */
   default int l0BrakeWrites() {
     return 2 * get(EngineOption.L0_STOP_WRITES) / 3;
   }

@@ -27,9 +27,6 @@ final class CompactionPolicy {
   /** So many times its target, it costs so much that level 0 had better wait. */
   private static final int RELIEF_FIRST_AT = 8;
 
-  /** The size of level 0 at which merges end and writes stall, in sizes of the data below it. */
-  private static final int STALL_RATIO = 3;
-
   /** The fewest runs that start a merge above a damaged table. */
   private static final int RUNS_BEHIND_DAMAGE = 4;
 
@@ -50,7 +47,14 @@ final class CompactionPolicy {
   /** The job that takes runs down; one that can start, if there is any. */
   private final @Nullable Candidate down;
 
-  private CompactionPolicy(Situation now, CompactionOptions options) {
+  /** Whether the runs that stay on level 0 are so many that writes are slowed. */
+  private final boolean braked;
+
+  /**
+   * @param stayingRuns see {@link Situation#stayingRuns}
+   */
+  private CompactionPolicy(Situation now, CompactionOptions options, int stayingRuns) {
+    this.braked = stayingRuns >= options.l0BrakeWrites();
     this.now = now;
     this.levels = now.levels();
     this.options = options;
@@ -69,12 +73,12 @@ final class CompactionPolicy {
    * ones that can start and are in the way of none of those, the highest worth first.
    */
   static List<Candidate> rank(Situation now, CompactionOptions options) {
-    CompactionPolicy all = new CompactionPolicy(now, options);
+    CompactionPolicy all = new CompactionPolicy(now, options, now.stayingRuns());
     List<Candidate> firm = now.running().stream().filter(Candidate::isUrgent).toList();
     CompactionPolicy unhindered =
         firm.size() == now.running().size()
             ? all
-            : new CompactionPolicy(now.with(firm, now.unfit()), options);
+            : new CompactionPolicy(now.with(firm, now.unfit()), options, now.stayingRuns());
     List<Candidate> urgent = unhindered.urgentJobs(all);
     Stream<Candidate> others =
         all.deepJobs().stream()
@@ -85,7 +89,7 @@ final class CompactionPolicy {
 
   /** The next job of level 0 in a tree at rest. */
   static Optional<Compaction> ofLevelZero(Situation now, CompactionOptions options) {
-    CompactionPolicy policy = new CompactionPolicy(now, options);
+    CompactionPolicy policy = new CompactionPolicy(now, options, now.stayingRuns());
     return Optional.ofNullable(policy.down).map(Candidate::job).or(() -> policy.urgentMerge(now));
   }
 
@@ -98,18 +102,18 @@ final class CompactionPolicy {
     Optional<Compaction> merge =
         urgentMerge(withDeep.now)
             .or(() -> now.is(Load.VALLEY) ? withDeep.optionalMerge() : Optional.empty());
-    if (down != null
-        && down.isUrgent()
-        && now.allows(down.job())
-        && (isLeaving() || merge.isEmpty())) {
+    boolean goesDown = down != null && down.isUrgent() && now.allows(down.job());
+    if (down != null && goesDown) {
       jobs.addAll(withRelief(down));
-    } else {
+    }
+    // A long merge may have to wait for a thread, so runs are merged meanwhile.
+    if (!goesDown || !isLeaving()) {
       merge.ifPresent(job -> jobs.add(new Candidate(job, Lane.L0, 1)));
     }
     Stream.of(deep.covered(), awaitedBelowLevelZero(), blobs.urgent())
         .flatMap(Optional::stream)
         .forEach(job -> jobs.add(new Candidate(job, Lane.L0, 1)));
-    if (down == null && now.terms().isCrowded()) {
+    if (down == null && now.terms().isBehind()) {
       blobs.deep().ifPresent(job -> jobs.add(new Candidate(job, Lane.BACKLOG, 1)));
     }
     return jobs;
@@ -163,7 +167,7 @@ final class CompactionPolicy {
     boolean garbage = awaited || gain.paysForGarbage(0, seed);
     Compaction job = BlobJobs.alongWith(zero.down(group, Reason.SIZE), now);
     double worth = Math.max(zero.isBegun(seed) ? 1 : 0, worthForSize(job));
-    if (worth >= 1 && (garbage || zero.isBegun(seed) || isBraked() || !blobs.freeMoreThan(job))) {
+    if (worth >= 1 && (garbage || zero.isBegun(seed) || braked || !blobs.freeMoreThan(job))) {
       boolean frees = garbage || job.inputs().stream().anyMatch(run -> gain.paysForGarbage(0, run));
       return new Candidate(
           frees ? job.because(Reason.TOMBSTONES) : job, awaited ? Lane.L0 : laneOf(job), worth);
@@ -180,6 +184,9 @@ final class CompactionPolicy {
   /** Fewer tables than the trigger wait for more: a job has its fsyncs however little it moves. */
   private double worthForSize(Compaction job) {
     List<TableMetadata> idle = zero.idle();
+    if (now.terms().isBehind() && isBeyondHalf(idle)) {
+      return Math.max(1, gain.worthOfMovingDown(job));
+    }
     boolean large =
         idle.size() > 1
             && Levels.bytes(idle) / now.terms().patience()
@@ -193,6 +200,12 @@ final class CompactionPolicy {
     return Math.max(limit ? 1 : 0, gain.worthOfMovingDown(job));
   }
 
+  /** Whether runs hold so much that writes would be slowed if those of all engines did. */
+  private boolean isBeyondHalf(List<TableMetadata> runs) {
+    long data = Levels.rawBytes(levels.tables(Levels.LAST));
+    return 2 * Levels.rawBytes(runs) > data * now.terms().patience();
+  }
+
   /**
    * In a leveled tree, going down is what bounds level 0. In a tiered one it can wait, unless it is
    * as short as a merge of runs, or space runs out.
@@ -204,7 +217,7 @@ final class CompactionPolicy {
       return Lane.L0;
     }
     boolean runsOut =
-        backlog() > 1 || isBraked() || now.terms().isCrowded() || job.bytes() > now.room().bytes();
+        backlog() > 1 || braked || now.terms().isBehind() || job.bytes() > now.room().bytes();
     return runsOut ? Lane.BACKLOG : Lane.DEEP;
   }
 
@@ -218,10 +231,6 @@ final class CompactionPolicy {
     return (double) Levels.uncompressedBytes(levels.tables(0))
         / Math.max(under, least)
         / now.terms().patience();
-  }
-
-  private boolean isBraked() {
-    return levels.tables(0).size() > options.l0BrakeWrites();
   }
 
   /** An oversized base level is made smaller in turns with level 0, or before it. */
@@ -244,44 +253,23 @@ final class CompactionPolicy {
 
   /** The merge that keeps writers from a stall. It leaves a long merge its runs. */
   private Optional<Compaction> urgentMerge(Situation withDeep) {
-    if (now.is(Load.PEAK_WITHOUT_OVERLAP) || hidesBacklog()) {
+    if (now.is(Load.PEAK_WITHOUT_OVERLAP)) {
       return Optional.empty();
     }
     List<Candidate> kept =
         withDeep.running().stream().filter(job -> job.isUrgent() || job.goesDown()).toList();
     LevelZeroJobs runs = new LevelZeroJobs(now.with(kept, now.unfit()), options);
-    // The runs of a long merge count towards the brake too.
-    int left = options.l0BrakeWrites() - levels.tables(0).size() + runs.idle().size();
-    int most = Math.max(options.maxL0Runs(), Math.min(options.urgentL0Runs(), left / 2));
+    int most = options.urgentL0Runs();
     boolean leaving = isLeaving();
     // Above damage, few runs would be rewritten ever more often until the repair.
     int least = leaving && !now.damaged().isEmpty() ? RUNS_BEHIND_DAMAGE : 0;
     return runs.merge(Math.max(most, least), leaving ? most : 0)
-        .or(() -> isBraked() && !isGoingDown() ? runs.merge(2, 0) : Optional.empty());
+        .or(() -> braked ? runs.merge(2, 0) : Optional.empty());
   }
 
-  /**
-   * Whether going down comes before a merge of runs. A long job does only with a backlog: it may
-   * have to wait for a thread, and its runs count towards the stall until it ends.
-   */
+  /** Whether going down takes the place of a merge of runs, because it has the same threads. */
   private boolean isLeaving() {
-    return down != null && down.isUrgent() && (down.lane() == Lane.L0 || backlog() > 1);
-  }
-
-  /**
-   * The scheduler's floor and the write stall go by the number of tables. So while a backlog is
-   * worked off, it takes the more tables to start a merge, the more bytes level 0 holds.
-   */
-  private boolean hidesBacklog() {
-    int stop = options.get(EngineOption.L0_STOP_WRITES);
-    return isGoingDown()
-        && now.damaged().isEmpty()
-        && backlog() > 1
-        && Math.min(levels.tables(0).size(), stop) < stop * backlog() / STALL_RATIO;
-  }
-
-  private boolean isGoingDown() {
-    return now.running().stream().anyMatch(job -> job.isUrgent() && job.goesDown());
+    return down != null && down.lane() == Lane.L0;
   }
 
   /** A merge for the sake of reads. A quiet engine has the bandwidth for more of them. */

@@ -6,6 +6,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.EngineIo;
+import io.silkkv.engine.scheduler.IoJob;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.DamagedTables;
@@ -55,6 +56,11 @@ public final class CompactionScheduler {
 
   /** Guarded by the lock, but for the methods that say otherwise. */
   private final Agenda agenda;
+
+  private final Arrears arrears;
+
+  /** What the share said at the last heartbeat, to which this is confined. */
+  private boolean wasBehind;
 
   @GuardedBy("lock")
   private final List<RunningJob> running = new ArrayList<>();
@@ -113,10 +119,11 @@ public final class CompactionScheduler {
     this.callbacks = callbacks;
     this.economy = new Economy(levels(), clocks.uptimeSeconds());
     this.agenda = new Agenda(callbacks.room());
+    this.arrears = new Arrears(agenda, share);
     IntStream.range(0, Levels.COUNT).forEach(level -> written.set(level, Written.NONE));
     for (Lane lane : List.of(Lane.L0, Lane.BACKLOG)) {
       for (int i = 0; i < options.get().get(EngineOption.MAX_L0_JOBS); i++) {
-        slots.add(jobs.slot(lane, () -> runNext(lane), this::urgency));
+        slots.add(jobs.slot(lane, () -> runNext(lane), () -> urgencyOfThread(lane)));
       }
     }
     for (int i = 0; i < options.get().get(EngineOption.MAX_DEEP_JOBS); i++) {
@@ -142,11 +149,7 @@ public final class CompactionScheduler {
 
   /** Looks for work soon, if some waits for room on the disk. */
   public void requestIfShort() {
-    boolean waits;
-    synchronized (lock) {
-      waits = agenda.waitsForRoom();
-    }
-    if (waits) {
+    if (agenda.waitsForRoom()) {
       request();
     }
   }
@@ -173,8 +176,11 @@ public final class CompactionScheduler {
     boolean peakEnded = economy.noteWrites(total, node, clocks.uptimeSeconds());
     budget.report(share, levels(), options.get());
     endTrim();
-    if (peakEnded
-        && (node.isInValley() || options.get().get(EngineOption.L0_OVERLAP_PERCENT) > 0)) {
+    boolean fellBehind = share.isBehind() && !wasBehind;
+    wasBehind = share.isBehind();
+    if (fellBehind
+        || (peakEnded
+            && (node.isInValley() || options.get().get(EngineOption.L0_OVERLAP_PERCENT) > 0))) {
       requestIfDue();
     }
   }
@@ -245,16 +251,38 @@ public final class CompactionScheduler {
   }
 
   /** Whether no urgent job is due or under way, so level 0 needs no bandwidth. Takes no lock. */
-  public boolean isCalm() {
+  private boolean isCalm() {
     return agenda.isCalm();
   }
 
+  /** The tables of level 0 that count against its limit. Takes no lock. */
+  public int runs() {
+    return arrears.runs(levels());
+  }
+
+  /** Those without the ones that wait on purpose. Takes no lock. */
+  public int pressingRuns() {
+    return arrears.pressingRuns(levels(), options.get());
+  }
+
+  /** See {@link io.silkkv.engine.scheduler.EngineLoad#l0Fill}. Takes no lock. */
+  public double l0Fill() {
+    return arrears.l0Fill(levels(), options.get());
+  }
+
   /**
-   * How far writes have outrun the jobs that make room for them on the disk, from 0 to 1. It is 0
-   * unless an urgent one runs here, since waiting would not help. Takes no lock.
+   * The engine's account of the node's write rates.
+   *
+   * @param memtables takes no lock
    */
-  public double crowding() {
-    return agenda.isMakingRoom() ? share.crowding() : 0;
+  public WriteRates.Account account(WriteRates rates, Supplier<WriteRates.Memtables> memtables) {
+    return rates.account(
+        () -> {
+          CompactionOptions use = options.get();
+          return new WriteRates.Load(
+              memtables.get(), arrears.look(levels(), use, damaged.count() > 0), use);
+        },
+        share);
   }
 
   /** What jobs have written to each level since the start. Takes no lock. */
@@ -293,7 +321,7 @@ public final class CompactionScheduler {
     if (work != null && work.isSplit()) {
       request();
     }
-    if (work != null && work.merge(this::urgency, clocks.nanoTime())) {
+    if (work != null && work.merge(() -> urgencyOfVolume(lane), clocks.nanoTime())) {
       end(work);
     }
   }
@@ -341,6 +369,7 @@ public final class CompactionScheduler {
     CompactionJob job = new CompactionJob(place, version, start.portion(), options.get(), live);
     RunningJob work = new RunningJob(job, start, callbacks);
     running.add(work);
+    arrears.started(start.candidate(), work::entriesSeen);
     return work;
   }
 
@@ -367,6 +396,7 @@ public final class CompactionScheduler {
     } finally {
       synchronized (lock) {
         running.remove(work);
+        arrears.ended(work.start().candidate(), end == RunningJob.End.COMMITTED, levels());
         agenda.finish(work.start());
       }
       work.release();
@@ -427,9 +457,13 @@ public final class CompactionScheduler {
     return tables.map(TableMetadata::number).collect(Collectors.toSet());
   }
 
-  /** Tables of level 0 as a multiple of the number that starts a merge; more during a trim. */
-  private double urgency() {
-    double tables = levels().tables(0).size();
-    return Math.max(tables / options.get().l0CompactionTrigger(), isTrimming() ? TRIM_URGENCY : 0);
+  private double urgencyOfThread(Lane lane) {
+    double own = arrears.urgencyOfThread(lane, levels(), options.get());
+    return Math.max(own, isTrimming() ? TRIM_URGENCY : 0);
+  }
+
+  private double urgencyOfVolume(Lane lane) {
+    double own = arrears.urgencyOfVolume(lane, levels(), options.get());
+    return Math.max(own, isTrimming() ? IoJob.MOST_AGED + TRIM_URGENCY : 0);
   }
 }

@@ -139,8 +139,8 @@ final class Economy {
       boolean free = !options.isTiered() || now - flushedAt >= UNUSED_SECONDS;
       double spare = free ? Double.POSITIVE_INFINITY : credit;
       // A drain rewrites tables too, so little garbage may cost much.
-      double blobs = spare > 0 || share.isCrowded() ? share.blobRatio() : Double.POSITIVE_INFINITY;
-      return new Terms(load, share.runRatio(options), blobs, share.isCrowded(), spare);
+      double blobs = spare > 0 || share.isBehind() ? share.blobRatio() : Double.POSITIVE_INFINITY;
+      return new Terms(load, share.runRatio(options), blobs, share.isBehind(), spare);
     }
   }
 }

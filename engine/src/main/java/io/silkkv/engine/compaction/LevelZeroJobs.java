@@ -184,17 +184,17 @@ final class LevelZeroJobs {
     if (usable < Math.max(2, most) || levels.tables(0).stream().anyMatch(this::isMerging)) {
       return Optional.empty();
     }
-    double limit =
-        options.isTiered() && spared == 0
-            ? now.terms().runRatio()
-                * Levels.uncompressedBytes(mergedWith(levels, options))
-                / LARGEST_RUN_ONE_IN
-            : Double.MAX_VALUE;
+    double due = now.terms().runRatio() * Levels.uncompressedBytes(mergedWith(levels, options));
+    // Runs that are overdue must not become ever more, all of that size.
+    double largest = Math.max(due, (double) Levels.uncompressedBytes(idle)) / LARGEST_RUN_ONE_IN;
+    double limit = options.isTiered() && spared == 0 ? largest : Double.MAX_VALUE;
     int end = 0;
     long bytes = 0;
     while (end < usable && fits(idle.subList(0, end + 1))) {
       long next = idle.get(end).uncompressedBytes();
-      if (end >= usable - most + 2 && next > Math.min((double) bytes, limit - bytes)) {
+      // Small runs that stayed below the result would have it rewritten for each new one.
+      boolean large = next > bytes || (bytes + next > limit && next * end > 2 * bytes);
+      if (end >= usable - most + 2 && large) {
         break;
       }
       bytes += next;

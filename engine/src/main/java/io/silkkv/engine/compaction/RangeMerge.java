@@ -22,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +87,7 @@ final class RangeMerge {
   private long reportedBytes;
 
   /** Entries seen so far. Also tells whoever holds the thread up whether it moves on. */
-  private long entries;
+  private final AtomicLong entries = new AtomicLong();
 
   private final EntryOrigins origins = new EntryOrigins();
 
@@ -120,9 +121,9 @@ final class RangeMerge {
     return finished;
   }
 
-  /** Entries seen so far. */
+  /** Entries seen so far. For any thread. */
   long entriesSeen() {
-    return entries;
+    return entries.get();
   }
 
   /** Bytes that it wrote, by where they came from. */
@@ -151,7 +152,7 @@ final class RangeMerge {
         if (stopped.getAsBoolean()) {
           return;
         }
-        entries++;
+        entries.setRelease(entries.getPlain() + 1);
         passIntact(all.key());
         addBoundaries(below, all.key());
         cutRangesUpTo(all.key());

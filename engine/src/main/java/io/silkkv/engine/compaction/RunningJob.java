@@ -202,6 +202,11 @@ final class RunningJob {
     return false;
   }
 
+  /** The entries that its parts have seen so far. Takes no lock. */
+  long entriesSeen() {
+    return parts.stream().mapToLong(RangeMerge::entriesSeen).sum();
+  }
+
   Written written() {
     return parts.stream().map(RangeMerge::written).reduce(new Written(1, 0, 0, 0), Written::plus);
   }

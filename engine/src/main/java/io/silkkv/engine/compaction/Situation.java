@@ -63,10 +63,10 @@ record Situation(
   /**
    * What a job has to gain, as {@link SpaceBudget.Share} tells, and what it may cost.
    *
-   * @param isCrowded whether jobs that free space are urgent
+   * @param isBehind whether jobs that free space are urgent
    * @param credit the bytes that optional jobs may read and write; see {@link Economy}
    */
-  record Terms(Load load, double runRatio, double blobRatio, boolean isCrowded, double credit) {
+  record Terms(Load load, double runRatio, double blobRatio, boolean isBehind, double credit) {
     /** How many times their usual limits runs may hold. Only those of a growing tree outgrow it. */
     int patience() {
       return runRatio > 1 ? SpaceBudget.GROWING_FACTOR : 1;
@@ -107,6 +107,15 @@ record Situation(
   /** With other jobs under way, and other tables without room. */
   Situation with(List<Candidate> jobs, Set<Long> withoutRoom) {
     return new Situation(levels, jobs, withoutRoom, marks, terms, room, live, nowSeconds);
+  }
+
+  /** The tables of level 0 that no job takes down, or has begun to. */
+  int stayingRuns() {
+    Set<Long> leaving = new HashSet<>(marks.begun());
+    running.stream()
+        .filter(Candidate::goesDown)
+        .forEach(job -> leaving.addAll(job.job().numbers()));
+    return (int) levels.tables(0).stream().filter(run -> !leaving.contains(run.number())).count();
   }
 
   /** Numbers of the tables that no job may take. */

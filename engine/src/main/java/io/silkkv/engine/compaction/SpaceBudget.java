@@ -56,6 +56,9 @@ public final class SpaceBudget {
     private volatile double crowding;
     private volatile boolean growing;
 
+    /** Written by {@link WriteRates}. */
+    private volatile double fill;
+
     /** Written by the threads of jobs. */
     private volatile boolean runsWereNew;
 
@@ -86,8 +89,23 @@ public final class SpaceBudget {
       return crowding;
     }
 
-    boolean isCrowded() {
-      return crowding > CROWDED;
+    /** The {@linkplain Outflow fill} of the bytes that it or the node has to work off. */
+    double fill() {
+      return fill;
+    }
+
+    void fill(double now) {
+      fill = now;
+    }
+
+    /** Whether jobs that free space are urgent. */
+    boolean isBehind() {
+      return crowding > CROWDED || fill > 0;
+    }
+
+    /** How many times their usual limits runs may hold. */
+    int patience() {
+      return growing ? GROWING_FACTOR : 1;
     }
   }
 
@@ -116,6 +134,20 @@ public final class SpaceBudget {
 
   /** The uncompressed bytes that all offers together may hold. */
   private double allowed;
+
+  // As of the last heartbeat; for any thread.
+  private volatile double crowding;
+  private volatile double crowdedBytes = 1;
+
+  /** See {@link Share#crowding}. */
+  double crowding() {
+    return crowding;
+  }
+
+  /** The bytes of which the crowding is a part. */
+  double crowdedBytes() {
+    return crowdedBytes;
+  }
 
   private static double budget(CompactionOptions options) {
     return options.get(EngineOption.SPACE_OVERHEAD_PERCENT) / 100.0;
@@ -152,11 +184,13 @@ public final class SpaceBudget {
     double overBudget =
         offers.stream().mapToDouble(Offer::freed).sum() - allowed * (valley ? IN_VALLEY : 1);
     long overDisk = offers.stream().mapToLong(Offer::diskBytes).sum() - room.bytes();
-    // A full disk takes only deletes, which must not be braked.
+    // A full disk takes only deletes, which must not be slowed.
     double overdue =
         room.toUnblock() > 0 ? 0 : offers.stream().mapToDouble(Offer::overdueBytes).sum();
+    crowdedBytes = overdue + Math.max(1, room.bytes());
+    crowding = overdue / crowdedBytes;
     for (Offer next : offers) {
-      next.of.crowding = overdue / (overdue + Math.max(1, room.bytes()));
+      next.of.crowding = crowding;
       // The budget is a mean, so a merge should end as far below it as it starts above.
       boolean due =
           overBudget > next.atOnce / 2 || overDisk > 0 || 2 * next.diskBytes > room.bytes();

@@ -11,7 +11,13 @@ import org.jspecify.annotations.Nullable;
  * thread works on it; figures may be read by any.
  */
 public final class IoJob {
-  /** Age that counts like one step of urgency, so that no job waits forever. */
+  /** The steps of urgency that a job can gain by its age. */
+  public static final int MOST_AGED = 4;
+
+  /**
+   * Age that counts like one step of urgency, so that a large job does not wait for ever smaller
+   * ones.
+   */
   private static final double AGING_NANOS = 30e9;
 
   /** Beyond it all are equally urgent; keeps sums far from overflow. */
@@ -79,7 +85,7 @@ public final class IoJob {
 
   long urgency(long now) {
     double own = description.urgency().getAsDouble();
-    double aged = own + Math.max(0, now - startedAt) / AGING_NANOS;
+    double aged = own + Math.min(MOST_AGED, Math.max(0, now - startedAt) / AGING_NANOS);
     // The cast takes care of NaN.
     return (long) Math.max(0, Math.min(aged, MAX_URGENCY));
   }

@@ -6,6 +6,7 @@ import io.silkkv.engine.volume.TableRoom;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** What {@link CompactionScheduler} is to an engine, for a {@link ModelTree}. Times are seconds. */
 final class ModelPicker {
@@ -15,6 +16,8 @@ final class ModelPicker {
   private final SpaceBudget.Share share = new SpaceBudget.Share();
   private final Economy economy;
   private final Agenda agenda;
+  private final Arrears arrears;
+  private boolean wasBehind;
 
   ModelPicker(ModelTree tree, CompactionOptions options, TableRoom room) {
     this.tree = tree;
@@ -22,12 +25,15 @@ final class ModelPicker {
     this.room = room;
     this.economy = new Economy(tree.levels(), 0);
     this.agenda = new Agenda(room);
+    this.arrears = new Arrears(agenda, share);
   }
 
   /** Returns whether to look for work. */
   boolean beat(long written, NodeWrites node, SpaceBudget budget, long now) {
     budget.report(share, tree.levels(), options);
-    return economy.noteWrites(written, node, now) || agenda.waitsForRoom();
+    boolean fellBehind = share.isBehind() && !wasBehind;
+    wasBehind = share.isBehind();
+    return economy.noteWrites(written, node, now) || agenda.waitsForRoom() || fellBehind;
   }
 
   void flushed(long written, long now) {
@@ -35,15 +41,16 @@ final class ModelPicker {
     agenda.noteFlush();
   }
 
-  double crowding() {
-    return agenda.isMakingRoom() ? share.crowding() : 0;
+  Arrears arrears() {
+    return arrears;
   }
 
-  /** As the engine tells the I/O scheduler. */
-  int pressingTables() {
-    int trigger = options.l0CompactionTrigger();
-    int pressing = Math.max(0, tree.levels().tables(0).size() - (options.maxL0Runs() - trigger));
-    return agenda.isCalm() ? Math.min(pressing, trigger - 1) : pressing;
+  WriteRates.Account account(WriteRates rates, Supplier<WriteRates.Memtables> memtables) {
+    return rates.account(
+        () ->
+            new WriteRates.Load(
+                memtables.get(), arrears.look(tree.levels(), options, false), options),
+        share);
   }
 
   Agenda.Step next(Lane lane, long now) {
@@ -66,6 +73,7 @@ final class ModelPicker {
    */
   void finish(Agenda.Start job, double done) {
     economy.charge(job.candidate().job(), done);
+    arrears.ended(job.candidate(), done > 0, tree.levels());
     agenda.finish(job);
   }
 }

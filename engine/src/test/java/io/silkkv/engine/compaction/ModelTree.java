@@ -52,7 +52,7 @@ final class ModelTree {
   }
 
   /** What a job reads, and the tables that it writes, in key order. */
-  record Merged(long readBytes, List<TableMetadata> outputs) {
+  record Merged(long readBytes, long readEntries, List<TableMetadata> outputs) {
     long writtenBytes() {
       return outputs.stream().mapToLong(TableMetadata::writtenBytes).sum();
     }
@@ -114,13 +114,15 @@ final class ModelTree {
   /** Works out a job, up to a key. The tree stays as it is. */
   Merged merge(Compaction job, @Nullable Slice end) {
     if (isMove(job)) {
-      return new Merged(0, List.of());
+      return new Merged(0, 0, List.of());
     }
     var newest = new TreeMap<Integer, Cell>();
     long read = 0;
+    long entries = 0;
     for (TableMetadata table : job.tables()) {
       for (Cell cell : cells(table, end)) {
         read += cell.tableBytes();
+        entries += cell.entries();
         newest.putIfAbsent(cell.key, cell);
       }
     }
@@ -139,6 +141,7 @@ final class ModelTree {
     long sequence = job.inputs().get(0).largestSequence();
     return new Merged(
         read,
+        entries,
         write(
             kept, single ? Long.MAX_VALUE : options.get(EngineOption.TARGET_FILE_BYTES), sequence));
   }

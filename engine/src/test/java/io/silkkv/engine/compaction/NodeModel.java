@@ -1,6 +1,8 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.api.EngineStats.Backlog;
+import io.silkkv.engine.api.EngineStats.WriteRate;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.compaction.ModelTree.Cell;
 import io.silkkv.engine.io.IoClass;
@@ -26,14 +28,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.DoubleSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node under the real compaction policy, space budget and I/O scheduler, in virtual time: shards
- * that share memtable memory, a volume and two threads for each lane. It leaves out compression,
- * IOPS, reads and the surveys of garbage.
+ * A node under the real compaction policy, space budget, write rates and I/O scheduler, in virtual
+ * time: shards that share memtable memory, a volume and two threads for each lane. It leaves out
+ * compression, IOPS, reads and the surveys of garbage.
  */
 final class NodeModel {
   private static final long SECOND = 1_000_000_000;
@@ -79,7 +82,7 @@ final class NodeModel {
     double secondsStopped;
 
     /** For how long a rate has held writes back, of all shards together. */
-    double secondsSlowed;
+    final Map<Backlog, Double> secondsSlowed = new EnumMap<>(Backlog.class);
 
     /** The bytes put in each second. */
     final List<Long> goodput = new ArrayList<>();
@@ -109,6 +112,7 @@ final class NodeModel {
   private final SpaceBudget budget = new SpaceBudget();
   private final NodeWrites writes = new NodeWrites();
   private final TableRoom room;
+  private final WriteRates rates;
   private final List<Shard> shards = new ArrayList<>();
   private final Map<Lane, Set<Shard>> queues = new EnumMap<>(Lane.class);
   private final List<Work> running = new ArrayList<>();
@@ -153,6 +157,7 @@ final class NodeModel {
     this.random = random;
     this.volume = new VirtualVolume(setup.volumeBytesPerSecond);
     this.room = new TableRoom(() -> memoryUsed);
+    this.rates = new WriteRates(setup.memoryBytes, () -> memoryUsed, budget, volume::now);
     room.watch(() -> new Space(diskBytes, freeBytes(), reserveBytes, false));
     LANES.forEach(lane -> queues.put(lane, new LinkedHashSet<>()));
     for (int i = 0; i < setup.shards; i++) {
@@ -291,7 +296,15 @@ final class NodeModel {
         Shard shard =
             lane == Lane.DEEP
                 ? queue.iterator().next()
-                : queue.stream().max(Comparator.comparingInt(Shard::runs)).orElseThrow();
+                : queue.stream()
+                    .max(
+                        Comparator.comparingInt(
+                            each ->
+                                (int)
+                                    each.picker
+                                        .arrears()
+                                        .urgencyOfThread(lane, each.tree.levels(), options)))
+                    .orElseThrow();
         queue.remove(shard);
         start(shard, shard.picker.next(lane, seconds()));
       }
@@ -307,9 +320,18 @@ final class NodeModel {
     if (start != null) {
       ModelTree.Merged merged = shard.tree.merge(start.candidate().job(), start.portion().end());
       IoClass why = start.candidate().isUrgent() ? IoClass.L0 : IoClass.DEEP;
-      running.add(
+      Arrears arrears = shard.picker.arrears();
+      Lane lane = start.candidate().lane();
+      DoubleSupplier urgency =
+          () -> lane == Lane.DEEP ? 0 : arrears.urgencyOfVolume(lane, shard.tree.levels(), options);
+      var work =
           new Work(
-              shard, start, merged, volume.begin(why, merged.readBytes() + merged.writtenBytes())));
+              shard,
+              start,
+              merged,
+              volume.begin(why, merged.readBytes() + merged.writtenBytes(), urgency));
+      running.add(work);
+      arrears.started(start.candidate(), () -> (long) (work.progress() * merged.readEntries()));
       queues.get(start.candidate().lane()).add(shard);
     }
   }
@@ -353,6 +375,7 @@ final class NodeModel {
       result.runs.accept(shard.runs());
     }
     budget.allot(room.offer(), writes.isInValley());
+    rates.look();
     result.space.accept(space());
   }
 
@@ -363,6 +386,7 @@ final class NodeModel {
     final ModelLoad load;
     final ModelTree tree;
     final ModelPicker picker;
+    final WriteRates.Account account;
     final Map<Integer, Long> live = new HashMap<>();
     final Deque<Memtable> waiting = new ArrayDeque<>();
     Map<Integer, Cell> active = new TreeMap<>();
@@ -371,6 +395,7 @@ final class NodeModel {
     long waitingBytes;
     long writtenBytes;
     long liveBytes;
+    long flushes;
     long firstWrite;
 
     /** What clients want to write, and have not written yet. */
@@ -391,6 +416,8 @@ final class NodeModel {
       this.load = new ModelLoad(setup.keys, setup.keysPerShard, setup.shardBytes, random);
       this.tree = new ModelTree(options, load.data());
       this.picker = new ModelPicker(tree, options, room);
+      this.account = picker.account(rates, this::memtables);
+      account.open();
       this.next = load.next();
       load.data().forEach(this::noteLive);
       storedBytes += tree.diskBytes();
@@ -409,6 +436,11 @@ final class NodeModel {
       return tree.levels().tables(0).size();
     }
 
+    private WriteRates.Memtables memtables() {
+      return new WriteRates.Memtables(
+          writtenBytes, writtenBytes, activeBytes, waitingBytes, waiting.size(), flushes);
+    }
+
     double share() {
       return (1 - hotShare) / shards.size() + (number == 0 ? hotShare : 0);
     }
@@ -418,9 +450,14 @@ final class NodeModel {
       boolean stopped =
           memoryUsed >= setup.memoryBytes
               || waiting.size() >= options.get(EngineOption.MAX_WAITING_MEMTABLES)
-              || runs() >= options.get(EngineOption.L0_STOP_WRITES);
+              || picker.arrears().runs(tree.levels()) >= options.get(EngineOption.L0_STOP_WRITES);
       result.secondsStopped += stopped ? seconds : 0;
-      return stopped ? 0 : wantedBytes;
+      WriteRate rate = account.rate();
+      double allowed = rate.bytesPerSecond() * seconds;
+      if (allowed < wantedBytes) {
+        result.secondsSlowed.merge(rate.limitedBy(), seconds, Double::sum);
+      }
+      return stopped ? 0 : Math.min(allowed, wantedBytes);
     }
 
     void noteGap(long bytes, double seconds) {
@@ -468,7 +505,9 @@ final class NodeModel {
       flushing.add(this);
       flush =
           volume.begin(
-              IoClass.FLUSH, waiting.getFirst().cells.stream().mapToLong(Cell::putBytes).sum());
+              IoClass.FLUSH,
+              waiting.getFirst().cells.stream().mapToLong(Cell::putBytes).sum(),
+              waiting::size);
     }
 
     void endFlush() {
@@ -476,6 +515,7 @@ final class NodeModel {
       flush.end();
       Memtable flushed = waiting.removeFirst();
       waitingBytes -= flushed.bytes;
+      flushes++;
       memoryUsed -= flushed.bytes;
       storedBytes -= tree.diskBytes();
       tree.flush(flushed.cells);
@@ -498,9 +538,7 @@ final class NodeModel {
               writtenBytes,
               waitingBytes,
               Math.max(0, options.get(EngineOption.MEMTABLE_BYTES) - activeBytes),
-              Math.max(
-                  (double) picker.pressingTables() / options.get(EngineOption.L0_STOP_WRITES),
-                  picker.crowding()),
+              picker.arrears().l0Fill(tree.levels(), options),
               0,
               false,
               1);

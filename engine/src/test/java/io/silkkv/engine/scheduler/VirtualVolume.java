@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.DoubleSupplier;
 
 /**
  * A volume under the real controller and ledger, in virtual time. Jobs move their bytes request by
@@ -35,8 +36,8 @@ public final class VirtualVolume {
     private int asked;
     private long movedAt = now;
 
-    private Transfer(IoClass why, long bytes) {
-      job = new IoJob(new IoJob.Description(why, 0, bytes, () -> 1, () -> false), now, 0, null);
+    private Transfer(IoClass why, long bytes, DoubleSupplier urgency) {
+      job = new IoJob(new IoJob.Description(why, 0, bytes, urgency, () -> false), now, 0, null);
       ask();
     }
 
@@ -104,8 +105,8 @@ public final class VirtualVolume {
     logged += bytes;
   }
 
-  public Transfer begin(IoClass why, long bytes) {
-    Transfer transfer = new Transfer(why, bytes);
+  public Transfer begin(IoClass why, long bytes, DoubleSupplier urgency) {
+    Transfer transfer = new Transfer(why, bytes, urgency);
     transfers.add(transfer);
     return transfer;
   }

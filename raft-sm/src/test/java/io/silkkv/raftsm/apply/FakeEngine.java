@@ -198,7 +198,8 @@ public class FakeEngine implements StorageEngine {
         0,
         List.of(),
         EngineStats.Reads.NONE,
-        EngineStats.Blobs.NONE);
+        EngineStats.Blobs.NONE,
+        EngineStats.WriteRate.UNLIMITED);
   }
 
   @Override

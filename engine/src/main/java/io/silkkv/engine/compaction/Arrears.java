@@ -1,0 +1,216 @@
+package io.silkkv.engine.compaction;
+
+import io.silkkv.engine.scheduler.IoJob;
+import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.version.BlobCensus;
+import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.TableMetadata;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an engine's compactions have yet to work off. A job that takes runs down counts as far as it
+ * has come, so the bytes fall evenly and not at its end, and its runs count as one. Thread-safe
+ * without a lock; the start and the end of jobs have one caller at a time.
+ */
+final class Arrears {
+  /** The size that level 0 may have, in sizes of what it is merged with. */
+  private static final int MOST_BACKLOG = 3;
+
+  /** The steps of urgency that the budget of those bytes is divided into. */
+  private static final int STEPS_OF_BYTES = 32;
+
+  /**
+   * A tree at one moment. Bytes are those before compression.
+   *
+   * @param runs see {@link #runs}
+   * @param runBytes of level 0, without large values
+   * @param mostRunBytes the budget of those
+   * @param spareBytes of all levels above the last, and the garbage in blob files
+   * @param dataBytes of the last level; more if the tree is growing
+   * @param isUrgent whether an urgent job is due or under way
+   * @param isShrinking whether a job is under way that frees spare bytes
+   * @param isBlocked whether damage or a full disk is in the way of jobs, so waiting does not help
+   */
+  record Figures(
+      int runs,
+      double runBytes,
+      double mostRunBytes,
+      double spareBytes,
+      double dataBytes,
+      boolean isUrgent,
+      boolean isShrinking,
+      boolean isBlocked) {}
+
+  /** The sums of one tree, which are asked for ten times a second. */
+  private record Sums(Levels of, long below, long upper, long last, long blobs, long garbage) {}
+
+  /**
+   * The part of a run that has gone down.
+   *
+   * @param before in jobs that have ended
+   */
+  private record Moved(double before, DoubleSupplier ofRest, boolean toLastLevel) {
+    double part() {
+      return before + (1 - before) * ofRest.getAsDouble();
+    }
+  }
+
+  private final Agenda agenda;
+  private final SpaceBudget.Share share;
+
+  /** By the numbers of runs. */
+  private final Map<Long, Moved> moved = new ConcurrentHashMap<>();
+
+  /** The bytes of level 0 as a part of their budget, at the last look. */
+  private volatile double backlog;
+
+  // Confined to whoever looks.
+  private @Nullable Sums sums;
+
+  /** After a split, each side takes the values of the other for garbage. */
+  private long inheritedGarbage = Long.MAX_VALUE;
+
+  Arrears(Agenda agenda, SpaceBudget.Share share) {
+    this.agenda = agenda;
+    this.share = share;
+  }
+
+  /**
+   * @param entriesSeen by the job so far; must not wait
+   */
+  void started(Candidate due, LongSupplier entriesSeen) {
+    if (!due.goesDown()) {
+      return;
+    }
+    Compaction job = due.job();
+    double entries =
+        job.tables().stream().mapToDouble(table -> table.entries() * (1 - part(table))).sum();
+    DoubleSupplier done = () -> Math.min(1, entriesSeen.getAsLong() / Math.max(1, entries));
+    for (TableMetadata run : job.inputs()) {
+      moved.put(run.number(), new Moved(part(run), done, job.outputLevel() == Levels.LAST));
+    }
+  }
+
+  /**
+   * @param committed whether what it has done is kept
+   * @param levels the tree after it
+   */
+  void ended(Candidate due, boolean committed, Levels levels) {
+    for (TableMetadata run : due.job().inputs()) {
+      Moved was = moved.get(run.number());
+      double part = was == null ? 0 : committed ? was.part() : was.before;
+      boolean stays = levels.tables(0).stream().anyMatch(each -> each.number() == run.number());
+      if (was != null && part > 0 && stays) {
+        moved.put(run.number(), new Moved(part, () -> 0, was.toLastLevel));
+      } else {
+        moved.remove(run.number());
+      }
+    }
+  }
+
+  private double part(TableMetadata table) {
+    Moved known = moved.get(table.number());
+    return known == null ? 0 : known.part();
+  }
+
+  /** The tables of level 0 that count against its limit: those on their way down count as one. */
+  int runs(Levels levels) {
+    int leaving = 0;
+    for (TableMetadata run : levels.tables(0)) {
+      leaving += moved.containsKey(run.number()) ? 1 : 0;
+    }
+    return levels.tables(0).size() - Math.max(0, leaving - 1);
+  }
+
+  /** Those without the ones that wait on purpose, which need no floor and block no ingest. */
+  int pressingRuns(Levels levels, CompactionOptions options) {
+    int trigger = options.l0CompactionTrigger();
+    int pressing = Math.max(0, runs(levels) - (options.maxL0Runs() - trigger));
+    return agenda.isCalm() ? Math.min(pressing, trigger - 1) : pressing;
+  }
+
+  /** See {@link io.silkkv.engine.scheduler.EngineLoad#l0Fill}. */
+  double l0Fill(Levels levels, CompactionOptions options) {
+    double ofRuns =
+        (double) pressingRuns(levels, options) / options.get(EngineOption.L0_STOP_WRITES);
+    // Where the write rate settles, the floor is what that rate needs.
+    double ofBytes = share.fill() > 0 ? (1 + 2 * share.fill()) / 4 : 0;
+    return Math.max(Math.max(ofRuns, ofBytes), agenda.isMakingRoom() ? share.crowding() : 0);
+  }
+
+  /**
+   * How much the engine needs a thread of a lane. Merges of runs go by their number, and long
+   * merges by their bytes, where they free the most for their cost.
+   */
+  double urgencyOfThread(Lane lane, Levels levels, CompactionOptions options) {
+    return lane == Lane.BACKLOG
+        ? STEPS_OF_BYTES * backlog
+        : (double) runs(levels) / options.l0CompactionTrigger();
+  }
+
+  /**
+   * How much an urgent job needs the volume. A short one goes before all long merges, however old,
+   * but for those of engines that are far into their own budget.
+   */
+  double urgencyOfVolume(Lane lane, Levels levels, CompactionOptions options) {
+    return lane == Lane.BACKLOG
+        ? STEPS_OF_BYTES * Math.max(0, 2 * backlog - 1)
+        : IoJob.MOST_AGED + urgencyOfThread(lane, levels, options);
+  }
+
+  /**
+   * For one thread at a time.
+   *
+   * @param damaged whether the engine has a damaged table
+   */
+  Figures look(Levels levels, CompactionOptions options, boolean damaged) {
+    Sums all = sumsOf(levels, options);
+    double runBytes = 0;
+    double arrived = 0;
+    for (TableMetadata run : levels.tables(0)) {
+      Moved known = moved.get(run.number());
+      double gone = known == null ? 0 : known.part() * run.uncompressedBytes();
+      runBytes += run.uncompressedBytes() - gone;
+      arrived += known != null && known.toLastLevel ? gone : 0;
+    }
+    inheritedGarbage = Math.min(inheritedGarbage, Math.min(all.garbage, all.blobs / 2));
+    int patience = share.patience();
+    double added = patience > 1 ? arrived : 0;
+    double below = Math.max(all.below + added, (double) options.get(EngineOption.LEVEL_BASE_BYTES));
+    double budget = MOST_BACKLOG * patience * below;
+    backlog = runBytes / budget;
+    return new Figures(
+        runs(levels),
+        runBytes,
+        budget,
+        all.upper - arrived + (options.isTiered() ? all.garbage - inheritedGarbage : 0),
+        patience * (all.last + added),
+        !agenda.isCalm(),
+        agenda.isShrinking(),
+        damaged || agenda.waitsForRoom());
+  }
+
+  private Sums sumsOf(Levels levels, CompactionOptions options) {
+    Sums known = sums;
+    if (known == null || !known.of.equals(levels)) {
+      List<List<TableMetadata>> upper = levels.byLevel().subList(0, Levels.LAST);
+      BlobCensus blobs = BlobCensus.of(levels);
+      known =
+          new Sums(
+              levels,
+              Levels.uncompressedBytes(LevelZeroJobs.mergedWith(levels, options)),
+              upper.stream().mapToLong(Levels::rawBytes).sum(),
+              Levels.rawBytes(levels.tables(Levels.LAST)),
+              blobs.fileBytes(),
+              blobs.garbageBytes());
+      sums = known;
+    }
+    return known;
+  }
+}

@@ -1,0 +1,303 @@
+package io.silkkv.engine.compaction;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.engine.api.EngineStats.Backlog;
+import io.silkkv.engine.api.EngineStats.WriteRate;
+import io.silkkv.engine.setting.EngineOption;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The bytes a second that each engine of a node may take. Each {@link Backlog} allows a rate by the
+ * one rule of {@link Outflow}, and the lowest counts. What those of the node allow is shared out:
+ * engines that want little get it, and the others equal parts of the rest.
+ *
+ * <p>Thread-safe. It has no thread: whoever asks for a rate that is due renews all, unless somebody
+ * else does. Engines are looked at under its lock, and take none for that.
+ */
+public final class WriteRates {
+  private static final long LOOK_NANOS = 100_000_000;
+
+  /** Small writes go on until the hard stop itself. */
+  private static final long LEAST_RATE = 2 << 10;
+
+  /** The part of the memtables' memory from which writes are slowed. Flushes begin below it. */
+  private static final double MEMORY_FROM = 0.85;
+
+  /** The crowding of the disk from which writes are slowed. */
+  private static final double CROWDING_FROM = 0.5;
+
+  /** Bytes on disk have no hard stop, and a tree may open beyond its budget. Writes go on there. */
+  private static final double MOST_FILL_OF_BYTES = 0.9;
+
+  /** An engine is taken to want so many times what it has taken, at least. */
+  private static final double WANTED = 1.25;
+
+  /** The time over which that is measured. */
+  private static final double TAKEN_SECONDS = 1;
+
+  /**
+   * The memtables of an engine at one moment.
+   *
+   * @param putBytes keys and values written since it was opened
+   * @param writtenBytes the memory that those have taken
+   * @param activeBytes the memory of the memtable that it writes to
+   * @param waitingBytes that of those that wait for their flush
+   * @param waiting their number
+   * @param flushes since it was opened
+   */
+  public record Memtables(
+      long putBytes,
+      long writtenBytes,
+      long activeBytes,
+      long waitingBytes,
+      int waiting,
+      long flushes) {
+    double putPerByte() {
+      return (putBytes + 1.0) / (writtenBytes + 1.0);
+    }
+
+    /** The keys and values that they hold. */
+    double heldBytes() {
+      return putPerByte() * (activeBytes + waitingBytes);
+    }
+  }
+
+  /** An engine at one moment. */
+  record Load(Memtables memtables, Arrears.Figures tree, CompactionOptions options) {}
+
+  /** What the engines of the node add up to at one look. */
+  private static final class Totals {
+    double flushed;
+    double waitingBytes;
+    double memtableBytes;
+    double retired;
+    double spareBytes;
+    double dataBytes;
+    double leastBudget;
+    boolean isShrinking;
+  }
+
+  private final long memoryBytes;
+  private final LongSupplier memoryUsed;
+  private final SpaceBudget disk;
+  private final LongSupplier nanoTime;
+  private final List<Account> accounts = new CopyOnWriteArrayList<>();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private final Outflow ofMemory = new Outflow();
+
+  @GuardedBy("lock")
+  private final Outflow ofSpace = new Outflow();
+
+  @GuardedBy("lock")
+  private final Outflow ofDisk = new Outflow();
+
+  /** Written under the lock. */
+  private volatile long lookedAt;
+
+  /**
+   * @param memoryBytes the budget of all memtables
+   * @param nanoTime a clock that never goes back, in nanoseconds
+   */
+  public WriteRates(
+      long memoryBytes, LongSupplier memoryUsed, SpaceBudget disk, LongSupplier nanoTime) {
+    this.memoryBytes = memoryBytes;
+    this.memoryUsed = memoryUsed;
+    this.disk = disk;
+    this.nanoTime = nanoTime;
+    this.lookedAt = nanoTime.getAsLong();
+  }
+
+  /**
+   * An account for an engine. It counts from {@link Account#open} on.
+   *
+   * @param load must not wait
+   */
+  Account account(Supplier<Load> load, SpaceBudget.Share share) {
+    return new Account(load, share);
+  }
+
+  /** Renews all rates, unless another thread does. */
+  public void look() {
+    if (lock.tryLock()) {
+      try {
+        long now = nanoTime.getAsLong();
+        double seconds = Math.max(0, now - lookedAt) / 1e9;
+        lookedAt = now;
+        renew(List.copyOf(accounts), seconds);
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  @GuardedBy("lock")
+  private void renew(List<Account> engines, double seconds) {
+    Totals all = new Totals();
+    engines.forEach(engine -> engine.look(seconds, all));
+
+    ofMemory.note(all.flushed, all.waitingBytes > 0 ? seconds : 0, (double) memoryBytes);
+    double from = MEMORY_FROM * memoryBytes;
+    double memory = Outflow.fill((double) memoryUsed.getAsLong(), from, (double) memoryBytes);
+    // A flush frees nothing before its end, so what is left must last until then.
+    double lasting = Math.min(1, (memoryBytes - from) / Math.max(1, all.waitingBytes));
+    WriteRate node = lower(WriteRate.UNLIMITED, Backlog.MEMORY, lasting * ofMemory.rate(memory));
+
+    double budget = Math.max(all.dataBytes, all.leastBudget);
+    double space = fillOfBytes(all.spareBytes, budget / 2, budget);
+    double crowding = fillOfBytes(disk.crowding(), CROWDING_FROM, 1);
+    ofSpace.note(all.retired, all.isShrinking && space > 0 ? seconds : 0, budget / 2);
+    ofDisk.note(all.retired, all.isShrinking && crowding > 0 ? seconds : 0, disk.crowdedBytes());
+    if (all.isShrinking) {
+      node = lower(node, Backlog.SPACE, ofSpace.rate(space));
+      node = lower(node, Backlog.DISK, ofDisk.rate(crowding));
+    }
+
+    if (node.isLimited()) {
+      double[] taken = engines.stream().mapToDouble(engine -> engine.taken).toArray();
+      node = lower(node, node.limitedBy(), level(taken, (double) node.bytesPerSecond()));
+    }
+    for (Account engine : engines) {
+      engine.settle(node, space);
+    }
+  }
+
+  private static double fillOfBytes(double held, double from, double limit) {
+    return Math.min(MOST_FILL_OF_BYTES, Outflow.fill(held, from, limit));
+  }
+
+  private static WriteRate lower(WriteRate known, Backlog cause, double rate) {
+    return rate < (double) known.bytesPerSecond()
+        ? new WriteRate(Math.max(LEAST_RATE, (long) rate), cause)
+        : known;
+  }
+
+  /** The highest rate that each engine may have, so that all together take no more than a total. */
+  static double level(double[] taken, double total) {
+    Arrays.sort(taken);
+    double wanted = Math.max(WANTED, total / Math.max(1, Arrays.stream(taken).sum()));
+    double left = total;
+    int served = 0;
+    while (served < taken.length - 1 && wanted * taken[served] < left / (taken.length - served)) {
+      left -= wanted * taken[served++];
+    }
+    return left / Math.max(1, taken.length - served);
+  }
+
+  /** One engine. Its fields are guarded by the lock, but for the rate. */
+  public final class Account {
+    private final Supplier<Load> load;
+    private final SpaceBudget.Share share;
+    private final Outflow ofMemtables = new Outflow();
+    private final Outflow ofRuns = new Outflow();
+    private final Outflow ofRunBytes = new Outflow();
+    private Load last;
+
+    /** Bytes per second, lately. */
+    private double taken;
+
+    /** The keys and values of a flush, lately. */
+    private double flushBytes;
+
+    // By its own backlogs.
+    private WriteRate own = WriteRate.UNLIMITED;
+    private double ownFill;
+
+    private volatile WriteRate rate = WriteRate.UNLIMITED;
+
+    private Account(Supplier<Load> load, SpaceBudget.Share share) {
+      this.load = load;
+      this.share = share;
+      this.last = load.get();
+    }
+
+    /** From now on other threads look at the engine. */
+    public void open() {
+      accounts.add(this);
+    }
+
+    /** What the engine may take now. */
+    public WriteRate rate() {
+      if (nanoTime.getAsLong() - lookedAt >= LOOK_NANOS) {
+        WriteRates.this.look();
+      }
+      return rate;
+    }
+
+    private void look(double seconds, Totals all) {
+      Load now = load.get();
+      Memtables memtables = now.memtables;
+      double put = (double) (memtables.putBytes - last.memtables.putBytes);
+      taken = (taken * TAKEN_SECONDS + put) / (TAKEN_SECONDS + seconds);
+      double flushed = put - (memtables.heldBytes() - last.memtables.heldBytes());
+      long flushes = memtables.flushes - last.memtables.flushes;
+      if (flushes > 0) {
+        flushBytes = Math.max(flushed / flushes, flushBytes / 2);
+      }
+      long full = Math.min(memoryBytes, now.options.get(EngineOption.MEMTABLE_BYTES));
+      int stop = now.options.get(EngineOption.L0_STOP_WRITES);
+      own = lower(WriteRate.UNLIMITED, Backlog.MEMTABLES, byMemtables(now, flushed, seconds));
+      own = lower(own, Backlog.LEVEL_ZERO, byRuns(now, seconds));
+      own = lower(own, Backlog.LEVEL_ZERO, byRunBytes(now, flushed, seconds, (double) stop * full));
+
+      all.flushed += flushed;
+      all.waitingBytes += (double) memtables.waitingBytes;
+      all.memtableBytes = Math.min((double) memoryBytes, all.memtableBytes + full);
+      if (!now.tree.isBlocked()) {
+        all.retired += flushed - (now.tree.spareBytes() - last.tree.spareBytes());
+        all.spareBytes += now.tree.spareBytes() + memtables.heldBytes();
+        all.dataBytes += now.tree.dataBytes();
+        all.leastBudget =
+            Math.max(all.leastBudget, Math.max(now.tree.mostRunBytes(), stop * all.memtableBytes));
+        all.isShrinking |= now.tree.isShrinking();
+      }
+      last = now;
+    }
+
+    private double byMemtables(Load now, double flushed, double seconds) {
+      Memtables memtables = now.memtables;
+      int most = now.options.get(EngineOption.MAX_WAITING_MEMTABLES);
+      double full = (double) now.options.get(EngineOption.MEMTABLE_BYTES);
+      ofMemtables.note(flushed, last.memtables.waiting > 0 ? seconds : 0, most * full);
+      double held = memtables.waiting + Math.min(1, memtables.activeBytes / full);
+      // One memtable that is being flushed is no sign of trouble, however short the queue.
+      return ofMemtables.rate(Outflow.fill(held, Math.max(2, most - 2), most));
+    }
+
+    private double byRuns(Load now, double seconds) {
+      int stop = now.options.get(EngineOption.L0_STOP_WRITES);
+      ofRuns.note(last.tree.runs() - now.tree.runs(), now.tree.isUrgent() ? seconds : 0, stop);
+      double perRun = Math.max(flushBytes, now.memtables.putPerByte() * now.memtables.activeBytes);
+      double active = now.memtables.putPerByte() * now.memtables.activeBytes / Math.max(1, perRun);
+      double held = now.tree.runs() + now.memtables.waiting + active;
+      double fill = now.tree.isUrgent() ? Outflow.fill(held, now.options.l0BrakeWrites(), stop) : 0;
+      return Math.max(1, perRun) * ofRuns.rate(fill);
+    }
+
+    private double byRunBytes(Load now, double flushed, double seconds, double leastBudget) {
+      boolean busy = now.tree.isUrgent() && !now.tree.isBlocked();
+      double budget = Math.max(now.tree.mostRunBytes(), leastBudget);
+      double grown = now.tree.runBytes() - last.tree.runBytes();
+      ofRunBytes.note(flushed - grown, busy ? seconds : 0, budget / 2);
+      double held = now.tree.runBytes() + now.memtables.heldBytes();
+      ownFill = busy ? fillOfBytes(held, budget / 2, budget) : 0;
+      return ofRunBytes.rate(ownFill);
+    }
+
+    private void settle(WriteRate ofNode, double fillOfNode) {
+      rate = ofNode.bytesPerSecond() < own.bytesPerSecond() ? ofNode : own;
+      share.fill(Math.max(ownFill, fillOfNode));
+    }
+
+    /** The engine is gone. */
+    public void close() {
+      accounts.remove(this);
+    }
+  }
+}

@@ -4,12 +4,9 @@ import static io.silkkv.engine.EngineFixture.TINY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
-import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** When an engine refuses writes, and when it flushes. */

@@ -235,7 +235,8 @@ class EnginePreloadTest {
     }
 
     fixture.jobs.runAll();
-    for (int round = 0; round < 2; round++) { fixture.engine.warm(every(3));
+    for (int round = 0; round < 2; round++) {
+      fixture.engine.warm(every(3));
       fixture.jobs.runAll();
     }
     WriteBatch others = new WriteBatch();

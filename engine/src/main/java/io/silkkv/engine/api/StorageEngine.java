@@ -76,8 +76,9 @@ public interface StorageEngine extends AutoCloseable {
   }
 
   /**
-   * The hard stop, which writes that keep to their {@linkplain #writeRate rate} do not reach: false while memtable memory is used up or too many L0
-   * files wait for compaction. Advisory; {@link #write} works regardless.
+   * The hard stop, which writes that keep to their {@linkplain #writeRate rate} do not reach: false
+   * while memtable memory is used up or too many L0 files wait for compaction. Advisory; {@link
+   * #write} works regardless.
    */
   boolean acceptsWrites();
 

@@ -168,7 +168,8 @@ public final class MemoryEngine implements StorageEngine {
         0,
         List.of(),
         EngineStats.Reads.NONE,
-        EngineStats.Blobs.NONE);
+        EngineStats.Blobs.NONE,
+        EngineStats.WriteRate.UNLIMITED);
   }
 
   @Override

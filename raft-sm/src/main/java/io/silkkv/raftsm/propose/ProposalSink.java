@@ -1,6 +1,5 @@
 package io.silkkv.raftsm.propose;
 
-
 /** Where closed entries go: the Raft log of a group. */
 @FunctionalInterface
 public interface ProposalSink {

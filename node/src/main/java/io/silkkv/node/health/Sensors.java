@@ -1,5 +1,6 @@
 package io.silkkv.node.health;
 
+import org.jspecify.annotations.Nullable;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.node.health.Refusals.Refused;
@@ -8,6 +9,7 @@ import io.silkkv.node.storage.DiskFigures;
 import io.silkkv.raftsm.WriteRate;
 import io.silkkv.raftsm.replica.Replica;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -61,6 +63,23 @@ public final class Sensors {
    */
   public record Cpu(LongSupplier process, LongSupplier idle, DoubleSupplier limit) {}
 
+  /**
+   * What a replica has applied.
+   *
+   * @param peak the most bytes a second since its engine's rate has been limited
+   */
+  private record Intake(long bytes, double peak) {
+    static Intake of(Replica replica, @Nullable Intake before, long nanos) {
+      long bytes = replica.loggedBytes();
+      if (before == null) {
+        return new Intake(bytes, 0);
+      }
+      double now = (bytes - before.bytes) * 1e9 / nanos;
+      boolean limited = replica.engine().writeRate() < Long.MAX_VALUE;
+      return new Intake(bytes, limited ? Math.max(before.peak, now) : now);
+    }
+  }
+
   private final Disk disk;
   private final Cpu cpu;
   private final int processors;
@@ -76,6 +95,7 @@ public final class Sensors {
 
   // As of the last sample.
   private long bytes;
+  private Map<Long, Intake> intakes = Map.of();
   private long usedNanos;
   private long idleNanos = -1;
   private double allowedCpus;
@@ -132,7 +152,7 @@ public final class Sensors {
             disk.reads().apply(nanos),
             load(nanos, withMachine),
             hang == null ? "" : hang.toString(),
-            groups(figures.full()));
+            groups(figures.full(), nanos));
     lateNanos = 0;
     latestNanos = 0;
     ticks = 0;
@@ -140,18 +160,22 @@ public final class Sensors {
   }
 
   /** A group fares as the worst of its shards. */
-  private Map<Long, Refusals.State> groups(boolean full) {
+  private Map<Long, Refusals.State> groups(boolean full, long nanos) {
+    Map<Long, Intake> before = intakes;
+    intakes = new HashMap<>();
     Map<Long, Refusals.State> groups = new TreeMap<>();
     for (Replica replica : replicas.get()) {
+      Intake intake = Intake.of(replica, before.get(replica.shardId()), nanos);
+      intakes.put(replica.shardId(), intake);
       groups.merge(
           replica.group().number(),
-          new Refusals.State(replica.leads(), refused(replica, full)),
+          new Refusals.State(replica.leads(), refused(replica, full, intake)),
           (one, other) -> one.refused().compareTo(other.refused()) >= 0 ? one : other);
     }
     return groups;
   }
 
-  private static Refused refused(Replica replica, boolean full) {
+  private static Refused refused(Replica replica, boolean full, Intake intake) {
     try {
       if (!replica.engine().acceptsWrites()) {
         return Refused.ALL;
@@ -159,11 +183,11 @@ public final class Sensors {
       if (full) {
         return Refused.THOSE_THAT_NEED_ROOM;
       }
-      // A follower cannot tell whether its rate would hold anybody back.
+      // A follower sees only what its leader has let through, so it allows for more.
       boolean limits =
           replica.leads()
               ? replica.group().writeRate(replica.shardId()).limit() == WriteRate.Limit.COMPACTION
-              : replica.engine().writeRate() < Long.MAX_VALUE;
+              : (double) replica.engine().writeRate() < Judge.TIMES * intake.peak;
       return limits ? Refused.SOME : Refused.NONE;
     } catch (EngineClosedException replaced) {
       // A repair gives up the lead by itself.

@@ -1,7 +1,6 @@
 package io.silkkv.raftsm;
 
 import io.silkkv.engine.api.EngineClosedException;
-import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.WriteRate.Limit;
 import io.silkkv.raftsm.command.Command;
@@ -14,7 +13,6 @@ import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.router.ShardMap;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,16 +41,12 @@ record GroupRefusals(RaftGroup raft, GroupState state, ProposalOptions options, 
   /** The hard stop: a shard whose engine has stalled refuses its own writes. */
   @Override
   public @Nullable ProposalException refusal(long shardId) {
-    return overloaded(shardId, StorageEngine::acceptsWrites);
-  }
-
-  @Nullable ProposalException overloaded(long shardId, Predicate<StorageEngine> admits) {
     ReplicaStore store = state.stores().find(shardId);
     if (store == null || !state.serves(shardId)) {
       return notServed(shardId);
     }
     try {
-      return admits.test(store.engine())
+      return store.engine().acceptsWrites()
           ? null
           : ProposalException.stalled(
               options.retryMillis(),

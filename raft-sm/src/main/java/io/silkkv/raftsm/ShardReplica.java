@@ -48,7 +48,6 @@ public final class ShardReplica implements Replica, AutoCloseable {
   private static final Duration READ_WAIT = Duration.ofMillis(500);
 
   private static final long INGEST_RETRY_MILLIS = 20;
-  private static final long EXPIRY_RETRY_MILLIS = 20;
   private static final long CLOCK_RETRY_MILLIS = 10;
   private static final long PRECHECK_RETRY_MILLIS = 20;
 
@@ -164,13 +163,6 @@ public final class ShardReplica implements Replica, AutoCloseable {
                   + " keeps no versions of keys (engine.key-versions is false), which ifVersion"
                   + " and a transact that writes need; compare values instead");
     }
-    if (refusal == null && !store.expiry().admits(command)) {
-      refusal =
-          ProposalException.retryAfter(
-              Reason.OVERLOADED,
-              EXPIRY_RETRY_MILLIS,
-              name + " gets new keys with a TTL faster than it deletes expired ones; retry later");
-    }
     if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);
     }
@@ -221,10 +213,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
 
   private @Nullable ProposalException admitIngest(GroupReplica now) {
     ProposalException refusal = notLeading(now);
-    refusal =
-        refusal == null
-            ? now.refusals().overloaded(shardId(), StorageEngine::acceptsWrites)
-            : refusal;
+    refusal = refusal == null ? now.refusals().refusal(shardId()) : refusal;
     if (refusal != null) {
       return refusal;
     }

@@ -1,6 +1,5 @@
 package io.silkkv.node.health;
 
-import org.jspecify.annotations.Nullable;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.node.health.Refusals.Refused;
@@ -19,6 +18,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Turns a node's counters into {@link Sample}s. Never waits for a disk. Not thread-safe. */
 public final class Sensors {
@@ -183,11 +183,14 @@ public final class Sensors {
       if (full) {
         return Refused.THOSE_THAT_NEED_ROOM;
       }
-      // A follower sees only what its leader has let through, so it allows for more.
+      // A rate is limited long before it holds anybody back, so it is compared with the load. A
+      // follower sees only what its leader has let through.
+      double rate = (double) replica.engine().writeRate();
       boolean limits =
           replica.leads()
               ? replica.group().writeRate(replica.shardId()).limit() == WriteRate.Limit.COMPACTION
-              : (double) replica.engine().writeRate() < Judge.TIMES * intake.peak;
+                  || rate < intake.peak / Judge.TIMES
+              : rate < intake.peak * Judge.TIMES;
       return limits ? Refused.SOME : Refused.NONE;
     } catch (EngineClosedException replaced) {
       // A repair gives up the lead by itself.

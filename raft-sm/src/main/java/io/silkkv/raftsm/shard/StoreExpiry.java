@@ -45,11 +45,6 @@ public final class StoreExpiry {
         : now.allowedRate(command, bytes);
   }
 
-  /** Always true: expiry lowers the write rate. */
-  public boolean admits(Command command) {
-    return true;
-  }
-
   /** False only if no key has expired since the last stamp. For the leader; reads no file. */
   public boolean mayShowExpiredKeys() {
     ShardClock logged = clock.logged();

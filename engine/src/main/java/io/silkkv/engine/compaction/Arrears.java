@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
  * without a lock; the start and the end of jobs have one caller at a time.
  */
 final class Arrears {
-  /** The size that level 0 may have, in sizes of what it is merged with. */
-  private static final int MOST_BACKLOG = 3;
+  /** The size of level 0 from which writes are slowed, in sizes of what it is merged with. */
+  private static final double FREE_BACKLOG = 1.5;
 
-  /** The steps of urgency that the budget of those bytes is divided into. */
-  private static final int STEPS_OF_BYTES = 32;
+  /** The steps of urgency that this size is divided into. */
+  private static final int STEPS_OF_BYTES = 16;
 
   /**
    * A tree at one moment. Bytes are those before compression.
    *
    * @param runs see {@link #runs}
    * @param runBytes of level 0, without large values
-   * @param mostRunBytes the budget of those
+   * @param freeRunBytes from so many of those, writes are slowed
    * @param spareBytes of all levels above the last, and the garbage in blob files
    * @param dataBytes of the last level; more if the tree is growing
    * @param isUrgent whether an urgent job is due or under way
@@ -40,14 +40,18 @@ final class Arrears {
   record Figures(
       int runs,
       double runBytes,
-      double mostRunBytes,
+      double freeRunBytes,
       double spareBytes,
       double dataBytes,
       boolean isUrgent,
       boolean isShrinking,
       boolean isBlocked) {}
 
-  /** The sums of one tree, which are asked for ten times a second. */
+  /**
+ * The sums of one tree, which are asked for ten times a second.
+ *
+ * @param below level 0 of a small tree; 0 in a large one, whose base level may be far too large
+ */
   private record Sums(Levels of, long below, long upper, long last, long blobs, long garbage) {}
 
   /**
@@ -67,7 +71,7 @@ final class Arrears {
   /** By the numbers of runs. */
   private final Map<Long, Moved> moved = new ConcurrentHashMap<>();
 
-  /** The bytes of level 0 as a part of their budget, at the last look. */
+  /** The bytes of level 0 in multiples of the size from which writes are slowed, at the last look. */
   private volatile double backlog;
 
   // Confined to whoever looks.
@@ -140,7 +144,7 @@ final class Arrears {
     double ofRuns =
         (double) pressingRuns(levels, options) / options.get(EngineOption.L0_STOP_WRITES);
     // Where the write rate settles, the floor is what that rate needs.
-    double ofBytes = share.fill() > 0 ? (1 + 2 * share.fill()) / 4 : 0;
+    double ofBytes = share.fill() > 0 ? (1 + share.fill() / Outflow.SETTLED) / 4 : 0;
     return Math.max(Math.max(ofRuns, ofBytes), agenda.isMakingRoom() ? share.crowding() : 0);
   }
 
@@ -156,12 +160,11 @@ final class Arrears {
 
   /**
    * How much an urgent job needs the volume. A short one goes before all long merges, however old,
-   * but for those of engines that are far into their own budget.
+   * but for those of engines that are further into their own budget.
    */
   double urgencyOfVolume(Lane lane, Levels levels, CompactionOptions options) {
-    return lane == Lane.BACKLOG
-        ? STEPS_OF_BYTES * Math.max(0, 2 * backlog - 1)
-        : IoJob.MOST_AGED + urgencyOfThread(lane, levels, options);
+    double ofBytes = STEPS_OF_BYTES * Math.max(0, backlog - 1);
+    return ofBytes + (lane == Lane.BACKLOG ? 0 : IoJob.MOST_AGED + urgencyOfThread(lane, levels, options));
   }
 
   /**
@@ -181,14 +184,14 @@ final class Arrears {
     }
     inheritedGarbage = Math.min(inheritedGarbage, Math.min(all.garbage, all.blobs / 2));
     int patience = share.patience();
-    double added = patience > 1 ? arrived : 0;
+    double added = share.newPart() * arrived;
     double below = Math.max(all.below + added, (double) options.get(EngineOption.LEVEL_BASE_BYTES));
-    double budget = MOST_BACKLOG * patience * below;
-    backlog = runBytes / budget;
+    double free = FREE_BACKLOG * patience * below;
+    backlog = runBytes / free;
     return new Figures(
         runs(levels),
         runBytes,
-        budget,
+        free,
         all.upper - arrived + (options.isTiered() ? all.garbage - inheritedGarbage : 0),
         patience * (all.last + added),
         !agenda.isCalm(),
@@ -204,7 +207,7 @@ final class Arrears {
       known =
           new Sums(
               levels,
-              Levels.uncompressedBytes(LevelZeroJobs.mergedWith(levels, options)),
+              LevelZeroJobs.isSmall(levels, options) ? Levels.uncompressedBytes(LevelZeroJobs.mergedWith(levels, options)) : 0,
               upper.stream().mapToLong(Levels::rawBytes).sum(),
               Levels.rawBytes(levels.tables(Levels.LAST)),
               blobs.fileBytes(),

@@ -3,11 +3,12 @@ package io.silkkv.engine.compaction;
 /**
  * How fast a backlog is worked off, and the write rate that follows from that. Not thread-safe.
  *
- * <p>A backlog's <em>fill</em> is 0 up to where writes are slowed, and 1 at its limit. The rate is
- * {@code outflow * (1 - fill) / fill}. So <b>a backlog settles halfway, and never reaches its
- * limit</b>. A measurement that is wrong by a factor only moves that point.
+ * <p>A backlog's <em>fill</em> is 0 up to where writes are slowed, and 1 at its limit. The rate falls from infinity to the outflow at a fill of a quarter, and from there in a straight line to 0 at the limit. So <b>a backlog settles at a quarter, and never reaches its limit</b>. A measurement that is wrong by a factor only moves that point.
  */
 final class Outflow {
+  /** Most of the way lies beyond it, so that a long job barely dents the rate. */
+  static final double SETTLED = 0.25;
+
   /** Shorter times are not measured. */
   private static final double LEAST_SECONDS = 0.1;
 
@@ -31,9 +32,8 @@ final class Outflow {
 
   /** Per second, in the unit of what drains; infinite at a fill of 0. */
   double rate(double fill) {
-    return fill > 0
-        ? window / Math.max(LEAST_SECONDS, seconds) * (1 - fill) / fill
-        : Double.POSITIVE_INFINITY;
+    double outflow = window / Math.max(LEAST_SECONDS, seconds);
+    return outflow * (fill < SETTLED ? SETTLED / fill : (1 - fill) / (1 - SETTLED));
   }
 
   /** Where a backlog is between the size from which writes are slowed, and its limit. */

@@ -38,8 +38,8 @@ public final class SpaceBudget {
   /** How many times as large the runs of a growing tree may become. */
   static final int GROWING_FACTOR = 2;
 
-  /** Runs count as new keys if no more than one byte in so many replaces another. */
-  private static final int REPLACING_ONE_IN = 10;
+  /** Runs count as new keys if more than this part of them replaces nothing. */
+  private static final double NEW_KEYS = 0.9;
 
   /** The part of the budget that holds in a valley. The rest is left for the next peak. */
   private static final double IN_VALLEY = 0.75;
@@ -59,14 +59,18 @@ public final class SpaceBudget {
     /** Written by {@link WriteRates}. */
     private volatile double fill;
 
-    /** Written by the threads of jobs. */
-    private volatile boolean runsWereNew;
+    /** The part of the last runs to go down that replaced nothing. Written by the threads of jobs. */
+    private volatile double newPart;
 
     /** A job has taken runs down. One that met no data says nothing about the keys. */
     void wentDown(Written written) {
       if (written.copied() + written.updated() > 0) {
-        runsWereNew = REPLACING_ONE_IN * written.updated() < written.fresh() + written.updated();
+        newPart = (double) written.fresh() / Math.max(1, written.fresh() + written.updated());
       }
+    }
+
+    double newPart() {
+      return newPart;
     }
 
     /** The bytes that level 0 must move down for each byte that it rewrites there. */
@@ -160,7 +164,7 @@ public final class SpaceBudget {
     long below = Levels.rawBytes(under);
     double deleted = Gain.deleted(runs, under);
     allowed += budget(options) * below;
-    share.growing = share.runsWereNew && LevelZeroJobs.isSmall(levels, options);
+    share.growing = share.newPart > NEW_KEYS && LevelZeroJobs.isSmall(levels, options);
     long held = Gain.heldGarbage(runs);
     long onDisk = levels.dataBytes(0) + held;
     double ratio = (Gain.ofMovingDown(runs) + deleted) / Math.max(1, below);

@@ -29,7 +29,10 @@ public final class WriteRates {
   private static final double MEMORY_FROM = 0.85;
 
   /** The crowding of the disk from which writes are slowed. */
-  private static final double CROWDING_FROM = 0.5;
+  private static final double CROWDING_FROM = 2.0 / 3;
+
+  /** The budget of unmerged bytes, in multiples of the size from which writes are slowed. */
+  private static final int BUDGET = 3;
 
   /** Bytes on disk have no hard stop, and a tree may open beyond its budget. Writes go on there. */
   private static final double MOST_FILL_OF_BYTES = 0.9;
@@ -78,7 +81,7 @@ public final class WriteRates {
     double retired;
     double spareBytes;
     double dataBytes;
-    double leastBudget;
+    double leastFree;
     boolean isShrinking;
   }
 
@@ -142,17 +145,11 @@ public final class WriteRates {
     Totals all = new Totals();
     engines.forEach(engine -> engine.look(seconds, all));
 
-    ofMemory.note(all.flushed, all.waitingBytes > 0 ? seconds : 0, (double) memoryBytes);
-    double from = MEMORY_FROM * memoryBytes;
-    double memory = Outflow.fill((double) memoryUsed.getAsLong(), from, (double) memoryBytes);
-    // A flush frees nothing before its end, so what is left must last until then.
-    double lasting = Math.min(1, (memoryBytes - from) / Math.max(1, all.waitingBytes));
-    WriteRate node = lower(WriteRate.UNLIMITED, Backlog.MEMORY, lasting * ofMemory.rate(memory));
-
-    double budget = Math.max(all.dataBytes, all.leastBudget);
-    double space = fillOfBytes(all.spareBytes, budget / 2, budget);
+    WriteRate node = lower(WriteRate.UNLIMITED, Backlog.MEMORY, byMemory(all, seconds));
+    double free = Math.max(all.dataBytes / 2, all.leastFree);
+    double space = fillOfBytes(all.spareBytes, free, BUDGET * free);
     double crowding = fillOfBytes(disk.crowding(), CROWDING_FROM, 1);
-    ofSpace.note(all.retired, all.isShrinking && space > 0 ? seconds : 0, budget / 2);
+    ofSpace.note(all.retired, all.isShrinking && space > 0 ? seconds : 0, free / 2);
     ofDisk.note(all.retired, all.isShrinking && crowding > 0 ? seconds : 0, disk.crowdedBytes());
     if (all.isShrinking) {
       node = lower(node, Backlog.SPACE, ofSpace.rate(space));
@@ -166,6 +163,21 @@ public final class WriteRates {
     for (Account engine : engines) {
       engine.settle(node, space);
     }
+  }
+
+  @GuardedBy("lock")
+  private double byMemory(Totals all, double seconds) {
+    ofMemory.note(all.flushed, all.waitingBytes > 0 ? seconds : 0, (double) memoryBytes);
+    double band = (1 - MEMORY_FROM) * memoryBytes;
+    double fill = Outflow.fill((double) memoryUsed.getAsLong(), memoryBytes - band, (double) memoryBytes);
+    // A flush frees nothing before its end, so what is left must last until then.
+    double rate = Math.min(1, band / Math.max(1, all.waitingBytes)) * ofMemory.rate(fill);
+    return lastingTwoLooks(rate, fill, band);
+  }
+
+  /** A fast volume could otherwise reach a hard stop before the rate is renewed. */
+  private static double lastingTwoLooks(double rate, double fill, double bandBytes) {
+    return fill > 0 ? Math.min(rate, (1 - fill) * bandBytes / (2 * LOOK_NANOS / 1e9)) : rate;
   }
 
   private static double fillOfBytes(double held, double from, double limit) {
@@ -244,7 +256,7 @@ public final class WriteRates {
       int stop = now.options.get(EngineOption.L0_STOP_WRITES);
       own = lower(WriteRate.UNLIMITED, Backlog.MEMTABLES, byMemtables(now, flushed, seconds));
       own = lower(own, Backlog.LEVEL_ZERO, byRuns(now, seconds));
-      own = lower(own, Backlog.LEVEL_ZERO, byRunBytes(now, flushed, seconds, (double) stop * full));
+      own = lower(own, Backlog.LEVEL_ZERO, byRunBytes(now, flushed, seconds, stop * full / 2.0));
 
       all.flushed += flushed;
       all.waitingBytes += (double) memtables.waitingBytes;
@@ -253,8 +265,8 @@ public final class WriteRates {
         all.retired += flushed - (now.tree.spareBytes() - last.tree.spareBytes());
         all.spareBytes += now.tree.spareBytes() + memtables.heldBytes();
         all.dataBytes += now.tree.dataBytes();
-        all.leastBudget =
-            Math.max(all.leastBudget, Math.max(now.tree.mostRunBytes(), stop * all.memtableBytes));
+        all.leastFree =
+ Math.max(all.leastFree, Math.max(now.tree.freeRunBytes(), stop * all.memtableBytes / 2));
         all.isShrinking |= now.tree.isShrinking();
       }
       last = now;
@@ -267,7 +279,9 @@ public final class WriteRates {
       ofMemtables.note(flushed, last.memtables.waiting > 0 ? seconds : 0, most * full);
       double held = memtables.waiting + Math.min(1, memtables.activeBytes / full);
       // One memtable that is being flushed is no sign of trouble, however short the queue.
-      return ofMemtables.rate(Outflow.fill(held, Math.max(2, most - 2), most));
+      int from = Math.max(2, most - 2);
+      double fill = Outflow.fill(held, from, most);
+      return lastingTwoLooks(ofMemtables.rate(fill), fill, (most - from) * full);
     }
 
     private double byRuns(Load now, double seconds) {
@@ -280,13 +294,13 @@ public final class WriteRates {
       return Math.max(1, perRun) * ofRuns.rate(fill);
     }
 
-    private double byRunBytes(Load now, double flushed, double seconds, double leastBudget) {
+    private double byRunBytes(Load now, double flushed, double seconds, double leastFree) {
       boolean busy = now.tree.isUrgent() && !now.tree.isBlocked();
-      double budget = Math.max(now.tree.mostRunBytes(), leastBudget);
+      double free = Math.max(now.tree.freeRunBytes(), leastFree);
       double grown = now.tree.runBytes() - last.tree.runBytes();
-      ofRunBytes.note(flushed - grown, busy ? seconds : 0, budget / 2);
+      ofRunBytes.note(flushed - grown, busy ? seconds : 0, free / 2);
       double held = now.tree.runBytes() + now.memtables.heldBytes();
-      ownFill = busy ? fillOfBytes(held, budget / 2, budget) : 0;
+      ownFill = busy ? fillOfBytes(held, free, BUDGET * free) : 0;
       return ofRunBytes.rate(ownFill);
     }
 

@@ -1,5 +1,6 @@
 package io.silkkv.engine.compaction;
 
+import io.silkkv.engine.api.EngineStats.Written;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.volume.TableRoom;
@@ -71,7 +72,10 @@ final class ModelPicker {
   /**
    * @param done the part of its bytes that it has moved
    */
-  void finish(Agenda.Start job, double done) {
+  void finish(Agenda.Start job, double done, Written origins) {
+ if (done > 0 && job.candidate().goesDown()) {
+ share.wentDown(origins);
+}
     economy.charge(job.candidate().job(), done);
     arrears.ended(job.candidate(), done > 0, tree.levels());
     agenda.finish(job);

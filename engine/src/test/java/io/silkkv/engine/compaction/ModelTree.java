@@ -1,5 +1,6 @@
 package io.silkkv.engine.compaction;
 
+import io.silkkv.engine.api.EngineStats.Written;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.BlobCensus;
@@ -51,8 +52,8 @@ final class ModelTree {
     }
   }
 
-  /** What a job reads, and the tables that it writes, in key order. */
-  record Merged(long readBytes, long readEntries, List<TableMetadata> outputs) {
+  /** What a job reads, where its keys come from, and the tables that it writes, in key order. */
+  record Merged(long readBytes, long readEntries, Written origins, List<TableMetadata> outputs) {
     long writtenBytes() {
       return outputs.stream().mapToLong(TableMetadata::writtenBytes).sum();
     }
@@ -114,16 +115,21 @@ final class ModelTree {
   /** Works out a job, up to a key. The tree stays as it is. */
   Merged merge(Compaction job, @Nullable Slice end) {
     if (isMove(job)) {
-      return new Merged(0, 0, List.of());
+      return new Merged(0, 0, Written.NONE, List.of());
     }
     var newest = new TreeMap<Integer, Cell>();
     long read = 0;
     long entries = 0;
+    long copied = 0;
+    long updated = 0;
     for (TableMetadata table : job.tables()) {
+      boolean below = !job.inputs().contains(table);
       for (Cell cell : cells(table, end)) {
         read += cell.tableBytes();
         entries += cell.entries();
-        newest.putIfAbsent(cell.key, cell);
+        boolean replaced = newest.putIfAbsent(cell.key, cell) != null;
+        copied += below && !replaced ? 1 : 0;
+        updated += below && replaced ? 1 : 0;
       }
     }
     List<Cell> kept = new ArrayList<>();
@@ -142,6 +148,7 @@ final class ModelTree {
     return new Merged(
         read,
         entries,
+        new Written(1, Math.max(0, newest.size() - updated - copied), updated, copied),
         write(
             kept, single ? Long.MAX_VALUE : options.get(EngineOption.TARGET_FILE_BYTES), sequence));
   }

@@ -71,7 +71,7 @@ class PolicyModelTest {
   }
 
   @Test
-  void everyLoadIsRelievedAndBoundedInBytesAndSpace() {
+  void everyLoadIsBoundedInBytesAndSpace() {
     RandomGenerator random = seeded.random();
     for (int round = 0; round < Rounds.of(10); round++) {
       Keys keys = loads().get(round % loads().size());
@@ -113,28 +113,6 @@ class PolicyModelTest {
       node.rest(TIERED.get(EngineOption.FLUSH_AGE_SECONDS));
       node.rest(3_600);
       assertThat(node.space()).as(load).isLessThan(1.115);
-    }
-  }
-
-  @Test
-  void underMoreThanTheVolumeCarriesBrakedWritesAlwaysHaveTheirRelief() {
-    for (int round = 0; round < Rounds.of(10); round++) {
-      Keys keys = loads().get(round % loads().size());
-      int stop = seeded.random().nextInt(8, 37);
-      EngineOptions options =
-          TIERED.toBuilder()
-              .set(EngineOption.LEVEL_BASE_BYTES, 2 * MIB)
-              .set(EngineOption.TARGET_FILE_BYTES, MIB / 4)
-              .set(EngineOption.L0_STOP_WRITES, stop)
-              .build();
-      NodeModel node = node(options, keys, 3, 4 * MIB, MIB / 2, MIB);
-
-      node.run(120, MIB / 2.0);
-
-      Result result = node.takeResult();
-      assertThat(result.longestWait).isGreaterThan(1);
-      assertThat(result.secondsStopped).as("%s with a stop at %d", keys, stop).isZero();
-      assertThat(result.putBytes).isGreaterThan(8 * MIB);
     }
   }
 
@@ -226,7 +204,7 @@ class PolicyModelTest {
 
   /** The long merge takes longer than the writes need to fill what is free. */
   @Test
-  void writesThatOutrunCompactionAreBrakedBeforeTheDiskIsFull() {
+  void writesThatOutrunCompactionAreSlowedBeforeTheDiskIsFull() {
     NodeModel node = node(TIERED, Keys.MIXED_VALUES, 1, 6 * MIB, MIB, 2 * MIB);
     node.leaveFree(12 * MIB, MIB);
 

@@ -48,10 +48,10 @@ final class Arrears {
       boolean isBlocked) {}
 
   /**
- * The sums of one tree, which are asked for ten times a second.
- *
- * @param below level 0 of a small tree; 0 in a large one, whose base level may be far too large
- */
+   * The sums of one tree, which are asked for ten times a second.
+   *
+   * @param below level 0 of a small tree; 0 in a large one, whose base level may be far too large
+   */
   private record Sums(Levels of, long below, long upper, long last, long blobs, long garbage) {}
 
   /**
@@ -71,7 +71,9 @@ final class Arrears {
   /** By the numbers of runs. */
   private final Map<Long, Moved> moved = new ConcurrentHashMap<>();
 
-  /** The bytes of level 0 in multiples of the size from which writes are slowed, at the last look. */
+  /**
+   * The bytes of level 0 in multiples of the size from which writes are slowed, at the last look.
+   */
   private volatile double backlog;
 
   // Confined to whoever looks.
@@ -164,7 +166,8 @@ final class Arrears {
    */
   double urgencyOfVolume(Lane lane, Levels levels, CompactionOptions options) {
     double ofBytes = STEPS_OF_BYTES * Math.max(0, backlog - 1);
-    return ofBytes + (lane == Lane.BACKLOG ? 0 : IoJob.MOST_AGED + urgencyOfThread(lane, levels, options));
+    return ofBytes
+        + (lane == Lane.BACKLOG ? 0 : IoJob.MOST_AGED + urgencyOfThread(lane, levels, options));
   }
 
   /**
@@ -207,7 +210,9 @@ final class Arrears {
       known =
           new Sums(
               levels,
-              LevelZeroJobs.isSmall(levels, options) ? Levels.uncompressedBytes(LevelZeroJobs.mergedWith(levels, options)) : 0,
+              LevelZeroJobs.isSmall(levels, options)
+                  ? Levels.uncompressedBytes(LevelZeroJobs.mergedWith(levels, options))
+                  : 0,
               upper.stream().mapToLong(Levels::rawBytes).sum(),
               Levels.rawBytes(levels.tables(Levels.LAST)),
               blobs.fileBytes(),

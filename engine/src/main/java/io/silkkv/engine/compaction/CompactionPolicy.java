@@ -103,12 +103,12 @@ final class CompactionPolicy {
         urgentMerge(withDeep.now)
             .or(() -> now.is(Load.VALLEY) ? withDeep.optionalMerge() : Optional.empty());
     boolean goesDown = down != null && down.isUrgent() && now.allows(down.job());
-    if (down != null && goesDown) {
-      jobs.addAll(withRelief(down));
-    }
     // A long merge may have to wait for a thread, so runs are merged meanwhile.
     if (!goesDown || !isLeaving()) {
       merge.ifPresent(job -> jobs.add(new Candidate(job, Lane.L0, 1)));
+    }
+    if (down != null && goesDown) {
+      jobs.addAll(withRelief(down));
     }
     Stream.of(deep.covered(), awaitedBelowLevelZero(), blobs.urgent())
         .flatMap(Optional::stream)

@@ -3,7 +3,10 @@ package io.silkkv.engine.compaction;
 /**
  * How fast a backlog is worked off, and the write rate that follows from that. Not thread-safe.
  *
- * <p>A backlog's <em>fill</em> is 0 up to where writes are slowed, and 1 at its limit. The rate falls from infinity to the outflow at a fill of a quarter, and from there in a straight line to 0 at the limit. So <b>a backlog settles at a quarter, and never reaches its limit</b>. A measurement that is wrong by a factor only moves that point.
+ * <p>A backlog's <em>fill</em> is 0 up to where writes are slowed, and 1 at its limit. The rate
+ * falls from infinity to the outflow at a fill of a quarter, and from there in a straight line to 0
+ * at the limit. So <b>a backlog settles at a quarter, and never reaches its limit</b>. A
+ * measurement that is wrong by a factor only moves that point.
  */
 final class Outflow {
   /** Most of the way lies beyond it, so that a long job barely dents the rate. */

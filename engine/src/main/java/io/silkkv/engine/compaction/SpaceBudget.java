@@ -59,7 +59,9 @@ public final class SpaceBudget {
     /** Written by {@link WriteRates}. */
     private volatile double fill;
 
-    /** The part of the last runs to go down that replaced nothing. Written by the threads of jobs. */
+    /**
+     * The part of the last runs to go down that replaced nothing. Written by the threads of jobs.
+     */
     private volatile double newPart;
 
     /** A job has taken runs down. One that met no data says nothing about the keys. */

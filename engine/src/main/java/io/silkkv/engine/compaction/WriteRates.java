@@ -83,6 +83,9 @@ public final class WriteRates {
     double dataBytes;
     double leastFree;
     boolean isShrinking;
+
+    /** Since the last look, if any engine is written to. */
+    double seconds;
   }
 
   private final long memoryBytes;
@@ -141,9 +144,10 @@ public final class WriteRates {
   }
 
   @GuardedBy("lock")
-  private void renew(List<Account> engines, double seconds) {
+  private void renew(List<Account> engines, double elapsed) {
     Totals all = new Totals();
-    engines.forEach(engine -> engine.look(seconds, all));
+    engines.forEach(engine -> engine.look(elapsed, all));
+    double seconds = all.seconds;
 
     WriteRate node = lower(WriteRate.UNLIMITED, Backlog.MEMORY, byMemory(all, seconds));
     double free = Math.max(all.dataBytes / 2, all.leastFree);
@@ -169,7 +173,8 @@ public final class WriteRates {
   private double byMemory(Totals all, double seconds) {
     ofMemory.note(all.flushed, all.waitingBytes > 0 ? seconds : 0, (double) memoryBytes);
     double band = (1 - MEMORY_FROM) * memoryBytes;
-    double fill = Outflow.fill((double) memoryUsed.getAsLong(), memoryBytes - band, (double) memoryBytes);
+    double fill =
+        Outflow.fill((double) memoryUsed.getAsLong(), memoryBytes - band, (double) memoryBytes);
     // A flush frees nothing before its end, so what is left must last until then.
     double rate = Math.min(1, band / Math.max(1, all.waitingBytes)) * ofMemory.rate(fill);
     return lastingTwoLooks(rate, fill, band);
@@ -242,11 +247,14 @@ public final class WriteRates {
       return rate;
     }
 
-    private void look(double seconds, Totals all) {
+    private void look(double elapsed, Totals all) {
       Load now = load.get();
       Memtables memtables = now.memtables;
       double put = (double) (memtables.putBytes - last.memtables.putBytes);
-      taken = (taken * TAKEN_SECONDS + put) / (TAKEN_SECONDS + seconds);
+      taken = (taken * TAKEN_SECONDS + put) / (TAKEN_SECONDS + elapsed);
+      // A day on a full disk says nothing about how fast the volume is.
+      double seconds = 2 * taken > LEAST_RATE ? elapsed : 0;
+      all.seconds = Math.max(all.seconds, seconds);
       double flushed = put - (memtables.heldBytes() - last.memtables.heldBytes());
       long flushes = memtables.flushes - last.memtables.flushes;
       if (flushes > 0) {
@@ -266,7 +274,8 @@ public final class WriteRates {
         all.spareBytes += now.tree.spareBytes() + memtables.heldBytes();
         all.dataBytes += now.tree.dataBytes();
         all.leastFree =
- Math.max(all.leastFree, Math.max(now.tree.freeRunBytes(), stop * all.memtableBytes / 2));
+            Math.max(
+                all.leastFree, Math.max(now.tree.freeRunBytes(), stop * all.memtableBytes / 2));
         all.isShrinking |= now.tree.isShrinking();
       }
       last = now;
@@ -286,11 +295,12 @@ public final class WriteRates {
 
     private double byRuns(Load now, double seconds) {
       int stop = now.options.get(EngineOption.L0_STOP_WRITES);
-      ofRuns.note(last.tree.runs() - now.tree.runs(), now.tree.isUrgent() ? seconds : 0, stop);
+      boolean busy = now.tree.isUrgent() && now.tree.runs() > 0;
+      ofRuns.note(last.tree.runs() - now.tree.runs(), busy ? seconds : 0, stop);
       double perRun = Math.max(flushBytes, now.memtables.putPerByte() * now.memtables.activeBytes);
       double active = now.memtables.putPerByte() * now.memtables.activeBytes / Math.max(1, perRun);
       double held = now.tree.runs() + now.memtables.waiting + active;
-      double fill = now.tree.isUrgent() ? Outflow.fill(held, now.options.l0BrakeWrites(), stop) : 0;
+      double fill = busy ? Outflow.fill(held, now.options.l0BrakeWrites(), stop) : 0;
       return Math.max(1, perRun) * ofRuns.rate(fill);
     }
 
@@ -298,9 +308,9 @@ public final class WriteRates {
       boolean busy = now.tree.isUrgent() && !now.tree.isBlocked();
       double free = Math.max(now.tree.freeRunBytes(), leastFree);
       double grown = now.tree.runBytes() - last.tree.runBytes();
-      ofRunBytes.note(flushed - grown, busy ? seconds : 0, free / 2);
       double held = now.tree.runBytes() + now.memtables.heldBytes();
       ownFill = busy ? fillOfBytes(held, free, BUDGET * free) : 0;
+      ofRunBytes.note(flushed - grown, ownFill > 0 ? seconds : 0, free / 2);
       return ofRunBytes.rate(ownFill);
     }
 

@@ -73,9 +73,9 @@ final class ModelPicker {
    * @param done the part of its bytes that it has moved
    */
   void finish(Agenda.Start job, double done, Written origins) {
- if (done > 0 && job.candidate().goesDown()) {
- share.wentDown(origins);
-}
+    if (done > 0 && job.candidate().goesDown()) {
+      share.wentDown(origins);
+    }
     economy.charge(job.candidate().job(), done);
     arrears.ended(job.candidate(), done > 0, tree.levels());
     agenda.finish(job);

@@ -353,7 +353,8 @@ final class NodeModel {
     storedBytes += shard.tree.diskBytes();
     double written = outputs.stream().mapToLong(TableMetadata::writtenBytes).sum();
     boolean whole = work.bytes.isDone() && end == null && !shard.tree.isMove(job);
-    shard.picker.finish(work.start, whole ? 1 : written / Math.max(1, job.bytes()), work.merged.origins());
+    shard.picker.finish(
+        work.start, whole ? 1 : written / Math.max(1, job.bytes()), work.merged.origins());
     shard.request();
   }
 

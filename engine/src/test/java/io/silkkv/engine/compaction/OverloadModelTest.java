@@ -69,7 +69,7 @@ class OverloadModelTest {
       long base = data / shards * List.of(1, 4, 8, 16).get(random.nextInt(4)) / 8;
       long memory = data / random.nextInt(6, 24);
       // At least what is written between two looks at the rate, twice.
- long memtable = Math.max(data / 120, memory / List.of(2, 4, 16).get(random.nextInt(3)));
+      long memtable = Math.max(data / 120, memory / List.of(2, 4, 16).get(random.nextInt(3)));
       int stop = random.nextBoolean() ? 36 : random.nextInt(16, 36);
       EngineOptions options =
           options(memtable, base).set(EngineOption.L0_STOP_WRITES, stop).build();
@@ -96,13 +96,25 @@ class OverloadModelTest {
       Result result = node.takeResult();
       String load =
           "round %d, %s, %d shards, %d bytes, base %d, memory %d, memtable %d, stop %d, hot %s, small disk %s, %.2f of the volume, slowed by %s"
-              .formatted(round, keys, shards, data, base, memory, memtable, stop, hot, smallDisk, offered / volume, result.secondsSlowed);
+              .formatted(
+                  round,
+                  keys,
+                  shards,
+                  data,
+                  base,
+                  memory,
+                  memtable,
+                  stop,
+                  hot,
+                  smallDisk,
+                  offered / volume,
+                  result.secondsSlowed);
       assertWritesGoOn(result, load);
       assertThat(result.runs.getMax()).as(load).isLessThan(2 * stop);
       if (OVERWRITES.contains(keys)) {
         long memtables = stop * Math.min(memory, shards * memtable);
         // Writes are slowed from the largest of these, and the budget is three times that.
- long from = Math.max(Math.max(data, memtables), 3 * Math.max(base, data / shards)) / 2;
+        long from = Math.max(Math.max(data, memtables), 3 * Math.max(base, data / shards)) / 2;
         assertThat(result.space.getMax()).as(load).isLessThan(1 + 3.0 * from / data);
       }
     }

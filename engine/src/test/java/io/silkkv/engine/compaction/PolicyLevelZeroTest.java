@@ -246,13 +246,34 @@ class PolicyLevelZeroTest {
   }
 
   @Test
-  void backlogIsNotHiddenFromTheWriteStall() {
-    tree.table(6, "a", "z", 1000);
+  void runsAreMergedWhileALongMergeWaitsForItsThreadAndBesideIt() {
+    CompactionOptions tiered = EngineOptions.DEFAULTS;
+    tree.table(6, "a", "z", 256L << 20);
     for (int i = 0; i < 20; i++) {
-      tree.table(0, "a", "z", 300);
+      tree.table(0, "a", "z", 30 << 20);
+    }
+    List<Candidate> due = CompactionPolicy.rank(now(), tiered);
+    assertThat(due).extracting(Candidate::lane).containsExactly(Lane.L0, Lane.BACKLOG);
+
+    for (int i = 0; i < 12; i++) {
+      tree.table(0, "a", "z", 30 << 20);
     }
 
-    assertThat(next(Tree.running(now(), pick(now())))).isEmpty();
+    assertThat(CompactionPolicy.rank(now().with(due.subList(1, 2), Set.of()), tiered))
+        .singleElement()
+        .returns(Lane.L0, Candidate::lane)
+        .returns(0, merge -> merge.job().outputLevel());
+  }
+
+  /** Left below the result, they would have it rewritten after each flush. */
+  @Test
+  void mergeLeavesNoSmallRunsBehind() {
+    tree.table(6, "a", "z", 256L << 20);
+    for (int i = 0; i < 22; i++) {
+      tree.table(0, "a", "z", 1 << 20);
+    }
+
+    assertThat(Tree.due(now(), EngineOptions.DEFAULTS).get(0).inputs()).hasSize(22);
   }
 
   @Test

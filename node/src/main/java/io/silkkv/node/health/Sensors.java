@@ -1,6 +1,5 @@
 package io.silkkv.node.health;
 
-import org.jspecify.annotations.Nullable;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.node.health.Refusals.Refused;
@@ -19,6 +18,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Turns a node's counters into {@link Sample}s. Never waits for a disk. Not thread-safe. */
 public final class Sensors {

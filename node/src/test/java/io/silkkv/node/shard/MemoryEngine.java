@@ -29,7 +29,6 @@ public final class MemoryEngine implements StorageEngine {
 
   public volatile boolean inFiles;
 
-  public volatile boolean stalled;
   public volatile boolean fullOfRanges;
   public volatile @Nullable EngineException readFailure;
 
@@ -79,7 +78,7 @@ public final class MemoryEngine implements StorageEngine {
 
   @Override
   public boolean acceptsWrites() {
-    return !stalled;
+    return true;
   }
 
   @Override

@@ -1,0 +1,40 @@
+package io.silkkv.engine.compaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import org.junit.jupiter.api.Test;
+
+/** The rule and the shares; {@link OverloadModelTest} has them at work. */
+class WriteRatesTest {
+  @Test
+  void backlogSettlesAtWhatIsWorkedOffHoweverFastThatIs() {
+    for (double outflow : new double[] {1e5, 3e6, 3e8}) {
+      var backlog = new Outflow();
+      double held = 0;
+      double rate = 0;
+      for (int look = 0; look < 4e10 / outflow + 1_000; look++) {
+        double fill = Outflow.fill(held, 4e8, 12e8);
+        assertThat(fill).isLessThan(0.6);
+        rate = Math.min(4 * outflow, backlog.rate(fill));
+        held += (rate - outflow) / 10;
+        backlog.note(outflow / 10, fill > 0 ? 0.1 : 0, 2e8);
+      }
+      assertThat(rate).isCloseTo(outflow, withinPercentage(1));
+      assertThat(held).isCloseTo(6e8, withinPercentage(10));
+    }
+  }
+
+  @Test
+  void enginesThatWantLittleGetItAndTheOthersEqualParts() {
+    assertThat(WriteRates.level(new double[] {500, 0, 80, 450}, 1000)).isEqualTo(450);
+    assertThat(WriteRates.level(new double[] {900, 900, 900, 900}, 1000)).isEqualTo(250);
+  }
+
+  @Test
+  void loneWriterHasTheWholeRateAndManyDoNotEachGetWhatIsLeft() {
+    assertThat(WriteRates.level(new double[] {0, 0, 10}, 1000)).isEqualTo(1000);
+    assertThat(WriteRates.level(new double[] {0, 0, 0}, 900)).isEqualTo(900);
+    assertThat(WriteRates.level(new double[] {10, 10, 10, 10}, 1000)).isEqualTo(250);
+  }
+}

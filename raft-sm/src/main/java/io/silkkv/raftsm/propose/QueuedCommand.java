@@ -3,6 +3,7 @@ package io.silkkv.raftsm.propose;
 import io.silkkv.raftsm.Backlog;
 import io.silkkv.raftsm.Caller;
 import io.silkkv.raftsm.TimedOutcome;
+import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.ShardCommand;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +44,10 @@ final class QueuedCommand {
     return command.command().lingers();
   }
 
+  /** What frees locks or a session, moves a clock or keeps a history going is urgent. */
   Caller.Rank rank() {
-    if (finishes() || command.command().isStamp()) {
+    Command its = command.command();
+    if (its.finishes() || its.isStamp() || its.watchMillis() > 0 || its.close() != null) {
       return Caller.Rank.URGENT;
     }
     return first == null ? Caller.Rank.ORDINARY : first.rank();

@@ -29,8 +29,8 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>The bytes of a large command that exceed a turn become <em>debt</em>. Idle time pays it, and
- * so do later commands, with turns of up to twice their length. Only another large command must
- * come later because of it. So any size passes at any rate, and holds up no small one.
+ * so do later commands, with turns of up to twice their length. Other large commands get a third of
+ * the rate meanwhile. So any size passes at any rate, and stops no smaller one.
  *
  * <p>Thread-safe. The lock is a leaf: nothing is called while it is held, but the {@link Caller}s.
  */
@@ -40,6 +40,11 @@ final class Throttle implements AutoCloseable {
 
   /** The longest turn for a command's own bytes. */
   private static final long TURN_NANOS = WAIT_NANOS / 4;
+
+  /**
+   * Beside an unpaid debt, one part in this many of the rate may be borrowed. Half is paid back.
+   */
+  private static final int BORROWED_PART = 3;
 
   /** The unused time that is saved up, so that chance delays nobody who stays below the rate. */
   private static final long BURST_NANOS = WAIT_NANOS;
@@ -95,6 +100,10 @@ final class Throttle implements AutoCloseable {
   @GuardedBy("lock")
   private double debtBytes;
 
+  /** When a command last added to the debt. */
+  @GuardedBy("lock")
+  private long borrowedNanos;
+
   /** When the earliest timer ends; in the past if none is set. */
   @GuardedBy("lock")
   private long timerNanos;
@@ -124,6 +133,7 @@ final class Throttle implements AutoCloseable {
     this.threads = threads;
     this.lines = Stream.of(Rank.values()).map(rank -> new Line(now)).toList();
     this.paidNanos = now - BURST_NANOS;
+    this.borrowedNanos = now;
     this.timerNanos = now;
   }
 
@@ -157,7 +167,9 @@ final class Throttle implements AutoCloseable {
     for (Line higher : lines.subList(0, rank.ordinal())) {
       wait += higher.turns.cost();
     }
-    double ahead = whole > own ? wait + debt : wait;
+    // A command that borrows waits for the debt to be paid, or until it has left others their part.
+    double spaced = WAIT_NANOS + BORROWED_PART * whole - (now - borrowedNanos);
+    double ahead = whole > own ? Math.max(wait, Math.min(wait + debt, spaced)) : wait;
     if (!urgent && ahead > 0) {
       heldAt = rate;
       heldNanos = now;
@@ -167,6 +179,7 @@ final class Throttle implements AutoCloseable {
         return;
       }
     }
+    borrowedNanos = whole > own && !urgent ? now : borrowedNanos;
     debtBytes = Math.max(0, debtBytes + (whole - turn.nanos) / nanosPerByte);
     line.turns.add(command.sender, turn);
   }

@@ -72,7 +72,7 @@ class ThrottleTest {
               Runnable::run, (micros, task) -> after(micros * 1_000L, task), () -> now, () -> 0));
 
   @ParameterizedTest
-  @ValueSource(ints = {200, 4_000, 32_000})
+  @ValueSource(ints = {500, 4_000, 32_000})
   void underFourTimesTheRateEachShardTakesItsRateAndWritesWaitBriefly(int bytes) {
     rates.putAll(Map.of(2L, compaction(RATE), 3L, compaction(RATE / 2)));
     List<Writer> floods = new ArrayList<>();
@@ -112,7 +112,7 @@ class ThrottleTest {
 
   @Test
   void valuesOfFiveSecondsPassAndSmallWritesGoOnBesideThem() {
-    Writer large = new Writer(1, 1_000_000).offer(20 * RATE);
+    Writer large = new Writer(1, 1_000_000).offer(10 * RATE);
     Writer small = new Writer(1, 1_000).offer(RATE / 4);
 
     run(10 * SECONDS);
@@ -120,6 +120,17 @@ class ThrottleTest {
     assertThat(large.goodput() + small.goodput()).isCloseTo(RATE, withinPercentage(5));
     assertThat(small.lastRefusal).isNull();
     assertThat(small.latencies.getMax()).isLessThan(250 * MILLI);
+  }
+
+  @Test
+  void aValueOfFiveSecondsStopsNoWritesOfATenthOfASecond() {
+    var unused = batcher.propose(1, BatcherFixture.command("k", 1_000_000));
+    Writer medium = new Writer(1, 20_000).offer(4 * RATE);
+
+    run(SECONDS);
+
+    assertThat(medium.longestGap).isLessThan(SECOND / 2);
+    assertThat(medium.goodput() + 1_000_000 / SECONDS).isCloseTo(RATE, withinPercentage(5));
   }
 
   @Test

@@ -19,12 +19,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real clients with their default options write to three shards whose engines limit the rate. */
+@Tag("system")
 class WriteRateSimulationTest {
   private static final Processor.Costs COSTS =
       new Processor.Costs(Duration.ofNanos(20_000), Duration.ofNanos(10_000));

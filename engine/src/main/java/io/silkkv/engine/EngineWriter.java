@@ -80,13 +80,9 @@ final class EngineWriter {
     if (searched) {
       memtable.keepMarks(sequence);
     }
-    long bytes = 0;
     List<RangeDeletion> ranges = new ArrayList<>();
     for (WriteBatch.Mutation mutation : batch.mutations()) {
       long at = ++sequence;
-      bytes +=
-          mutation.key().length()
-              + (mutation instanceof WriteBatch.Put put ? put.value().length() : 0);
       mutation.accept(
           put -> memtable.add(put, at),
           delete -> memtable.add(ValueKind.DELETE, delete.key(), at, Slice.EMPTY),
@@ -99,7 +95,7 @@ final class EngineWriter {
       rangeMemory.awaitRoom();
       memtable.addRanges(ranges);
     }
-    putBytes.setRelease(putBytes.getPlain() + bytes);
+    putBytes.setRelease(putBytes.getPlain() + batch.keyAndValueBytes());
     writtenBytes.setRelease(writtenBytes.getPlain() + memtable.sizeBytes() - before);
     state.publish(position, batch.clock());
     if (!batch.isEmpty()) {

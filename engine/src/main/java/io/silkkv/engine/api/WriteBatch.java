@@ -146,6 +146,15 @@ public final class WriteBatch {
     return mutations.size();
   }
 
+  /** What it counts against a {@linkplain StorageEngine#writeRate write rate}. */
+  public long keyAndValueBytes() {
+    long bytes = 0;
+    for (Mutation edit : mutations) {
+      bytes += edit.key().length() + (edit instanceof Put put ? put.value().length() : 0);
+    }
+    return bytes;
+  }
+
   public boolean isEmpty() {
     return mutations.isEmpty();
   }

@@ -98,7 +98,8 @@ public final class EngineOption<T> extends Declaration<T> {
           "l0-stop-writes",
           count(2, 10_000),
           "36",
-          "Number of level 0 files at which new writes are refused; more than the trigger.");
+          "Number of level 0 files at which writes stop, without those on their way down; more"
+              + " than the trigger.");
   public static final EngineOption<Integer> L0_OVERLAP_PERCENT =
       live(
           "l0-overlap-percent",
@@ -137,7 +138,7 @@ public final class EngineOption<T> extends Declaration<T> {
           "800MiB",
           "Input size above which a compaction adds no optional files.");
   public static final EngineOption<Integer> MAX_L0_JOBS =
-      fixed("max-l0-jobs", count(1, 8), "2", "Compactions of level 0 at a time.");
+      fixed("max-l0-jobs", count(1, 8), "2", "Compactions at a time that take level 0 down.");
   public static final EngineOption<Integer> MAX_SUB_JOBS =
       live(
           "max-sub-jobs",

@@ -57,6 +57,9 @@ final class SilkEngine implements MeasuredEngine {
   /** How often a writer looks whether it may go on; far below what a latency could show. */
   private static final long STALL_POLL_NANOS = 200_000;
 
+  /** The unused rate that is saved up, as a leader does. */
+  private static final double SAVED_SECONDS = 0.2;
+
   private static final byte[] NO_ATTACHMENT = {};
 
   private final EngineResources resources;
@@ -80,6 +83,13 @@ final class SilkEngine implements MeasuredEngine {
 
   @GuardedBy("turn")
   private long index;
+
+  /** What was written beyond the engine's rate, as of a time. */
+  @GuardedBy("turn")
+  private double owedBytes;
+
+  @GuardedBy("turn")
+  private long paidNanos;
 
   @GuardedBy("turn")
   private long sequence;
@@ -242,6 +252,7 @@ final class SilkEngine implements MeasuredEngine {
   private void write(WriteBatch batch) {
     index++;
     sequence += batch.count();
+    owedBytes += (double) batch.keyAndValueBytes();
     engine.write(batch, new LogPosition(1, index, sequence));
     if (rotates && engine.wantsRotation()) {
       // The listener hears of a failure.
@@ -264,11 +275,11 @@ final class SilkEngine implements MeasuredEngine {
   /** A leader would refuse its clients meanwhile, and they would come again. */
   @GuardedBy("turn")
   private void awaitRoom() throws InterruptedException {
-    if (engine.acceptsWrites()) {
+    if (hasRoom()) {
       return;
     }
     long began = nanoClock.getAsLong();
-    while (!engine.acceptsWrites()) {
+    while (!hasRoom()) {
       checkFailure();
       LockSupport.parkNanos(STALL_POLL_NANOS);
       if (Thread.interrupted()) {
@@ -276,6 +287,17 @@ final class SilkEngine implements MeasuredEngine {
       }
     }
     stallNanos.add(nanoClock.getAsLong() - began);
+  }
+
+  /** Whether what was written so far has kept to the engine's rate, and it has not stopped. */
+  @GuardedBy("turn")
+  private boolean hasRoom() {
+    long rate = engine.writeRate();
+    long now = nanoClock.getAsLong();
+    double left = owedBytes - (now - paidNanos) / 1e9 * rate;
+    owedBytes = rate == Long.MAX_VALUE ? 0 : Math.max(-SAVED_SECONDS * rate, left);
+    paidNanos = now;
+    return owedBytes <= 0 && engine.acceptsWrites();
   }
 
   /** An engine that has failed works no debt off: whoever waits for it must hear why. */

@@ -31,10 +31,10 @@ class WriteRateSimulationTest {
   private static final Processor.Costs COSTS =
       new Processor.Costs(Duration.ofNanos(20_000), Duration.ofNanos(10_000));
 
-  /** The puts a second that an engine allows, and their bytes with keys and sessions. */
+  /** The puts a second that an engine allows, and about their bytes in the log. */
   private static final int PUTS = 30;
 
-  private static final long RATE = PUTS * 1_075L;
+  private static final long RATE = PUTS * 1_005L;
 
   /** The client's default. */
   private static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -50,7 +50,7 @@ class WriteRateSimulationTest {
     simulation = new ScriptedSimulation(seeded.random().nextLong(1L << 40), COSTS, null);
     simulation.start();
     world = simulation.cluster.world;
-    application = Application.withDefaults(simulation.cluster, "app");
+    application = Application.withDefaults(simulation.cluster, "app", 1);
   }
 
   @AfterEach
@@ -96,14 +96,15 @@ class WriteRateSimulationTest {
   void aHotShardDoesNotSlowTheSameClientsWritesToOthers() {
     OpenPuts hot = new OpenPuts(List.of(application), List.of("b"));
     OpenPuts cold = new OpenPuts(List.of(application), List.of("n", "y"));
-    simulation.limitWrites(true, 2, RATE);
-    hot.offer(4 * PUTS);
+    // At this rate the client sets a limit that holds calls back.
+    simulation.limitWrites(true, 2, 10 * RATE);
+    hot.offer(20 * PUTS);
     cold.offer(PUTS);
 
     Span span = run(DEADLINE);
     world.run(DEADLINE);
 
-    assertThat(hot.goodput(span)).isCloseTo(PUTS, withinPercentage(15));
+    assertThat(hot.goodput(span)).isCloseTo(10 * PUTS, withinPercentage(15));
     assertThat(cold.shareOfSuccesses(span)).isEqualTo(1);
     assertThat(cold.meanMillis(span)).isLessThan(50);
   }

@@ -289,7 +289,7 @@ final class Confirmations {
   }
 
   /** Sends each follower a heartbeat now, at a leader. */
-  void triggerHeartbeats() {
+  private void triggerHeartbeats() {
     if (!view.leader()) {
       return;
     }

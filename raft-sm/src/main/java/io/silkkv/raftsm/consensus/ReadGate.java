@@ -206,11 +206,6 @@ public final class ReadGate {
     tell.forEach(Runnable::run);
   }
 
-  /** Sends each follower a heartbeat now, at a leader. */
-  public void triggerHeartbeats() {
-    confirmations.triggerHeartbeats();
-  }
-
   /** Says when followers have watchers, which must not wait for the next heartbeat. */
   public void watchedWhile(BooleanSupplier condition) {
     watched = condition;

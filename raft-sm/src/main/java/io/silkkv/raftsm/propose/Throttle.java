@@ -169,7 +169,7 @@ final class Throttle implements AutoCloseable {
     }
     // A command that borrows waits for the debt to be paid, or until it has left others their part.
     double spaced = WAIT_NANOS + BORROWED_PART * whole - (now - borrowedNanos);
-    double ahead = whole > own ? Math.max(wait, Math.min(wait + debt, spaced)) : wait;
+    double ahead = whole > own ? Math.max((double) wait, Math.min(wait + debt, spaced)) : wait;
     if (!urgent && ahead > 0) {
       heldAt = rate;
       heldNanos = now;
@@ -201,9 +201,10 @@ final class Throttle implements AutoCloseable {
   @GuardedBy("lock")
   private Runnable refuse(Line line, Turn turn, double roomNanos, double neededNanos, long now) {
     line.refusingNanos = line.promisedNanos - now < 0 ? now : line.refusingNanos;
-    long longest =
-        Math.min(FIRST_RETRY_NANOS + now - line.refusingNanos, Backlog.LONGEST_RETRY_NANOS);
-    double due = Math.max(Math.max(0, roomNanos), line.promisedNanos - now);
+    double longest =
+        (double)
+            Math.min(FIRST_RETRY_NANOS + now - line.refusingNanos, Backlog.LONGEST_RETRY_NANOS);
+    double due = Math.max(Math.max(0, roomNanos), (double) (line.promisedNanos - now));
     line.promisedNanos = now + (long) Math.min(due + neededNanos, longest);
     long millis = TimeUnit.NANOSECONDS.toMillis((long) Math.min(due, longest));
     return () ->
@@ -222,7 +223,7 @@ final class Throttle implements AutoCloseable {
         // Urgent commands go ahead of their turn, so that they wait only for a flood of their own.
         long due = urgent ? paidNanos - WAIT_NANOS : paidNanos;
         if (!command.hasTime(now, null) || (!urgent && now - command.sinceNanos > 2 * WAIT_NANOS)) {
-          then.add(refuse(line, turn, 0, turn.nanos, now));
+          then.add(refuse(line, turn, 0, (double) turn.nanos, now));
         } else if (due - now <= 0 || closed) {
           paidNanos += turn.nanos;
           then.add(() -> next.accept(command));

@@ -2,10 +2,12 @@ package io.silkkv.node.admin;
 
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineStats;
+import io.silkkv.engine.api.EngineStats.Backlog;
 import io.silkkv.engine.api.EngineStats.Stall;
 import io.silkkv.engine.api.EngineStats.Written;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.replica.Replica;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +28,7 @@ final class EngineMeters {
     addStats();
     addBlobs();
     addAmplifications();
+    addWriteRate();
     addReads();
     for (int level = 0; level < LEVELS; level++) {
       addLevel(level);
@@ -125,6 +128,19 @@ final class EngineMeters {
           "How long the engine refused new writes",
           labels,
           now -> stall(cause, Stall::nanos).applyAsDouble(now) / 1e9);
+    }
+  }
+
+  private void addWriteRate() {
+    for (Backlog backlog : EnumSet.complementOf(EnumSet.of(Backlog.NONE))) {
+      all.gauge(
+          "silkkv.engine.write.rate.bytes",
+          "Bytes a second that the engine may take, if this backlog allows the least; else 0",
+          Map.of("backlog", backlog.name().toLowerCase(Locale.ROOT)),
+          now ->
+              now.writeRate().limitedBy() == backlog
+                  ? (double) now.writeRate().bytesPerSecond()
+                  : 0);
     }
   }
 

@@ -43,6 +43,8 @@ final class EngineWriter {
   /** Written by the single writer only. */
   private final AtomicLong writtenBytes = new AtomicLong();
 
+  private final AtomicLong putBytes = new AtomicLong();
+
   /**
    * @param first the memtable that the state begins with
    * @param memtables makes the others
@@ -93,6 +95,7 @@ final class EngineWriter {
       rangeMemory.awaitRoom();
       memtable.addRanges(ranges);
     }
+    putBytes.setRelease(putBytes.getPlain() + batch.keyAndValueBytes());
     writtenBytes.setRelease(writtenBytes.getPlain() + memtable.sizeBytes() - before);
     state.publish(position, batch.clock());
     if (!batch.isEmpty()) {
@@ -174,6 +177,11 @@ final class EngineWriter {
   /** Its share of the node's memtable memory. */
   MemoryBudget.Account memory() {
     return memory;
+  }
+
+  /** Bytes of keys and values taken since the start. */
+  long putBytes() {
+    return putBytes.get();
   }
 
   /** Memtable bytes taken since the start. */

@@ -38,8 +38,8 @@ public final class SpaceBudget {
   /** How many times as large the runs of a growing tree may become. */
   static final int GROWING_FACTOR = 2;
 
-  /** Runs count as new keys if no more than one byte in so many replaces another. */
-  private static final int REPLACING_ONE_IN = 10;
+  /** Runs count as new keys if more than this part of them replaces nothing. */
+  private static final double NEW_KEYS = 0.9;
 
   /** The part of the budget that holds in a valley. The rest is left for the next peak. */
   private static final double IN_VALLEY = 0.75;
@@ -56,14 +56,23 @@ public final class SpaceBudget {
     private volatile double crowding;
     private volatile boolean growing;
 
-    /** Written by the threads of jobs. */
-    private volatile boolean runsWereNew;
+    /** Written by {@link WriteRates}. */
+    private volatile double fill;
+
+    /**
+     * The part of the last runs to go down that replaced nothing. Written by the threads of jobs.
+     */
+    private volatile double newPart;
 
     /** A job has taken runs down. One that met no data says nothing about the keys. */
     void wentDown(Written written) {
       if (written.copied() + written.updated() > 0) {
-        runsWereNew = REPLACING_ONE_IN * written.updated() < written.fresh() + written.updated();
+        newPart = (double) written.fresh() / Math.max(1, written.fresh() + written.updated());
       }
+    }
+
+    double newPart() {
+      return newPart;
     }
 
     /** The bytes that level 0 must move down for each byte that it rewrites there. */
@@ -86,8 +95,23 @@ public final class SpaceBudget {
       return crowding;
     }
 
-    boolean isCrowded() {
-      return crowding > CROWDED;
+    /** The {@linkplain Outflow fill} of the bytes that it or the node has to work off. */
+    double fill() {
+      return fill;
+    }
+
+    void fill(double now) {
+      fill = now;
+    }
+
+    /** Whether jobs that free space are urgent. */
+    boolean isBehind() {
+      return crowding > CROWDED || fill > 0;
+    }
+
+    /** How many times their usual limits runs may hold. */
+    int patience() {
+      return growing ? GROWING_FACTOR : 1;
     }
   }
 
@@ -117,6 +141,20 @@ public final class SpaceBudget {
   /** The uncompressed bytes that all offers together may hold. */
   private double allowed;
 
+  // As of the last heartbeat; for any thread.
+  private volatile double crowding;
+  private volatile double crowdedBytes = 1;
+
+  /** See {@link Share#crowding}. */
+  double crowding() {
+    return crowding;
+  }
+
+  /** The bytes of which the crowding is a part. */
+  double crowdedBytes() {
+    return crowdedBytes;
+  }
+
   private static double budget(CompactionOptions options) {
     return options.get(EngineOption.SPACE_OVERHEAD_PERCENT) / 100.0;
   }
@@ -128,7 +166,7 @@ public final class SpaceBudget {
     long below = Levels.rawBytes(under);
     double deleted = Gain.deleted(runs, under);
     allowed += budget(options) * below;
-    share.growing = share.runsWereNew && LevelZeroJobs.isSmall(levels, options);
+    share.growing = share.newPart > NEW_KEYS && LevelZeroJobs.isSmall(levels, options);
     long held = Gain.heldGarbage(runs);
     long onDisk = levels.dataBytes(0) + held;
     double ratio = (Gain.ofMovingDown(runs) + deleted) / Math.max(1, below);
@@ -152,11 +190,13 @@ public final class SpaceBudget {
     double overBudget =
         offers.stream().mapToDouble(Offer::freed).sum() - allowed * (valley ? IN_VALLEY : 1);
     long overDisk = offers.stream().mapToLong(Offer::diskBytes).sum() - room.bytes();
-    // A full disk takes only deletes, which must not be braked.
+    // A full disk takes only deletes, which must not be slowed.
     double overdue =
         room.toUnblock() > 0 ? 0 : offers.stream().mapToDouble(Offer::overdueBytes).sum();
+    crowdedBytes = overdue + Math.max(1, room.bytes());
+    crowding = overdue / crowdedBytes;
     for (Offer next : offers) {
-      next.of.crowding = overdue / (overdue + Math.max(1, room.bytes()));
+      next.of.crowding = crowding;
       // The budget is a mean, so a merge should end as far below it as it starts above.
       boolean due =
           overBudget > next.atOnce / 2 || overDisk > 0 || 2 * next.diskBytes > room.bytes();

@@ -156,7 +156,8 @@ final class Preloader {
         over,
         () -> {
           for (Slice key : wanted.keys()) {
-            if (over.getAsBoolean() || !cache.hasRoomAhead(Kind.DATA)) {
+            // A damaged replica is about to be replaced.
+            if (over.getAsBoolean() || damaged.count() > 0 || !cache.hasRoomAhead(Kind.DATA)) {
               return;
             }
             if (!state.hasUnflushedChange(key, 0)) {

@@ -235,7 +235,8 @@ class EnginePreloadTest {
     }
 
     fixture.jobs.runAll();
-    for (int round = 0; round < 2; round++) { fixture.engine.warm(every(3));
+    for (int round = 0; round < 2; round++) {
+      fixture.engine.warm(every(3));
       fixture.jobs.runAll();
     }
     WriteBatch others = new WriteBatch();
@@ -249,7 +250,7 @@ class EnginePreloadTest {
   }
 
   @Test
-  void damageInAHotBlockIsReportedOnce() throws IOException {
+  void damageInAHotBlockIsReportedAndEndsTheWarming() throws IOException {
     fill();
     disk.corrupt(table(), 3, 0x40);
 
@@ -260,7 +261,7 @@ class EnginePreloadTest {
 
     assertThat(fixture.told.damages).hasSize(1);
     assertThat(fixture.told.failures).isEmpty();
-    assertThat(isCached(key(KEYS - 1))).isTrue();
+    assertThat(reads).containsOnlyOnce(IoClass.WARM);
   }
 
   private final class RecordingFiles extends ForwardingFileSystem {

@@ -40,7 +40,7 @@ class EngineReadCostTest {
   private record Read(IoClass why, int bytes) {}
 
   private final List<Read> reads = new ArrayList<>();
-  private final EngineFixture fixture =
+  private EngineFixture fixture =
       new EngineFixture(new RecordingFiles(), OPTIONS, BackgroundJobs.inline(), 1);
 
   @AfterEach
@@ -142,6 +142,9 @@ class EngineReadCostTest {
 
   @Test
   void sizesAndSplitKeysAreBackgroundReads() {
+    // A cache would have the indexes.
+    fixture.close();
+    fixture = new EngineFixture(new RecordingFiles(), OPTIONS, BackgroundJobs.inline(), 1, 0);
     fill(2);
 
     assertThat(fixture.engine.bytesIn(key(100), key(900))).isPositive();

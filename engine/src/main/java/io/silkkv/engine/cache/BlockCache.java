@@ -46,9 +46,9 @@ public final class BlockCache {
   private static final int MOST_ATTEMPTS = 8;
 
   /** Less than this part of the whole is no room for blocks ahead: the next one may be larger. */
- private static final int LEAST_ROOM_PART = 64;
+  private static final int LEAST_ROOM_PART = 64;
 
- /** What a block is for. */
+  /** What a block is for. */
   public enum Kind {
     /** Entries. */
     DATA,

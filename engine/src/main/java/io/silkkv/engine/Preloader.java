@@ -4,7 +4,6 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.cache.BlockCache;
-import io.silkkv.engine.cache.BlockCache.Kind;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.read.PublishedState;
 import io.silkkv.engine.scheduler.BackgroundJobs;
@@ -157,7 +156,7 @@ final class Preloader {
         () -> {
           for (Slice key : wanted.keys()) {
             // A damaged replica is about to be replaced.
-            if (over.getAsBoolean() || damaged.count() > 0 || !cache.hasRoomAhead(Kind.DATA)) {
+            if (over.getAsBoolean() || damaged.count() > 0 || !cache.takesBlocksAhead()) {
               return;
             }
             if (!state.hasUnflushedChange(key, 0)) {

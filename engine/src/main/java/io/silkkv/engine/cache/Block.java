@@ -53,6 +53,9 @@ public final class Block {
   /** Up to {@link #MOST_USES}. Several threads count without care: some may get lost. */
   private int uses;
 
+  /** Whether a reader has used it. Written without care, like the uses. */
+  private boolean read;
+
   /** Which queue of its {@link EvictionOrder} it waits in; under the lock of the cache. */
   private boolean proven;
 
@@ -123,6 +126,7 @@ public final class Block {
     kind = newKind;
     length = newLength;
     uses = 0;
+    read = !newKind.isAhead();
     pins = PRIVATE;
   }
 
@@ -184,11 +188,6 @@ public final class Block {
     return kind;
   }
 
-  /** Under the lock of the cache, while it is in no queue. */
-  void setKind(Kind value) {
-    kind = value;
-  }
-
   /** Whether it has an array of its own, which the cache does not keep. */
   boolean isOutside() {
     return cache == null;
@@ -215,8 +214,26 @@ public final class Block {
     return now == PRIVATE || now > (cached ? 1 : 0);
   }
 
-  /** Counts a use. */
+  /** Counts a reader's use. */
   void used() {
+    if (!read) {
+      read = true;
+    }
+    expected();
+  }
+
+  /** Whether it came ahead of its readers, and one of them has come since. */
+  boolean isAdopted() {
+    return read && kind.isAhead();
+  }
+
+  /** It is a block like those that readers have loaded. Under the lock, while in no queue. */
+  void adopt() {
+    kind = kind == Kind.META_AHEAD ? Kind.META : Kind.DATA;
+  }
+
+  /** Counts a use that is no reader's. */
+  void expected() {
     int known = uses;
     // Most blocks in use are there: then no processor has to fetch the line for writing.
     if (known < MOST_USES) {

@@ -2,9 +2,13 @@ package io.silkkv.engine.cache;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +18,10 @@ import org.jspecify.annotations.Nullable;
  * only the room that these leave, so that a scan over cold data cannot make every lookup read two
  * blocks more. They may take up to three quarters of the whole.
  *
- * <p>A block that comes {@linkplain Kind#isAhead ahead} of its readers gets free room, or that of a
- * data block which readers have not come back to. It has no priority until one of them uses it.
+ * <p>Blocks that come {@linkplain Kind#isAhead ahead} of their readers get free room, or that of
+ * data which readers have not come back to. In a full cache they keep what costs its readers a few
+ * more misses in a hundred: much beside scattered reads, next to nothing beside a hot set that
+ * needs the room.
  *
  * <p>Blocks lie in {@link BlockMemory}, and whoever looks at one holds a pin. A block that leaves
  * the cache while somebody reads it keeps its slot until the last pin is gone. When a new block
@@ -48,15 +54,21 @@ public final class BlockCache {
   /** Less than this part of the whole is no room for blocks ahead: the next one may be larger. */
   private static final int LEAST_ROOM_PART = 64;
 
+  /** The part by which blocks ahead may raise the misses of readers. */
+  private static final double PRICE = 0.03;
+
+  /** The part of the room for data that they may take, however cheap it is. */
+  private static final double MOST_AHEAD = 0.75;
+
   /** What a block is for. */
   public enum Kind {
     /** Entries. */
     DATA,
     /** An index or a filter. */
     META,
-    /** Entries that no reader has asked for yet. */
+    /** Entries that no reader has asked for. */
     DATA_AHEAD,
-    /** An index or a filter that no reader has asked for yet. */
+    /** An index or a filter that no reader has asked for. */
     META_AHEAD;
 
     /** Whether it comes before any reader asks for it. */
@@ -87,6 +99,9 @@ public final class BlockCache {
   @GuardedBy("lock")
   private final EvictionOrder meta;
 
+  @GuardedBy("lock")
+  private final EvictionOrder ahead;
+
   /** Whether a call of {@link #grow} is requested or running. */
   @GuardedBy("lock")
   private boolean growing;
@@ -116,8 +131,15 @@ public final class BlockCache {
     this.table = new BlockTable(memory, capacityBytes / USUAL_BLOCK_BYTES);
     EvictionOrder.Neighbours neighbours = new EvictionOrder.Neighbours(memory.slots());
     Ghosts ghosts = new Ghosts(capacityBytes / USUAL_BLOCK_BYTES);
-    this.meta = new EvictionOrder(memory, neighbours, ghosts, null);
-    this.data = new EvictionOrder(memory, neighbours, ghosts, meta);
+    Map<Kind, EvictionOrder> adopting = new EnumMap<>(Kind.class);
+    Function<Kind, EvictionOrder> orders = kind -> Objects.requireNonNull(adopting.get(kind));
+    this.data = new EvictionOrder(memory, neighbours, ghosts, orders);
+    this.meta = new EvictionOrder(memory, neighbours, ghosts, orders);
+    this.ahead =
+        new EvictionOrder(
+            memory, neighbours, new Ghosts(capacityBytes / USUAL_BLOCK_BYTES), orders);
+    adopting.put(Kind.DATA, data);
+    adopting.put(Kind.META, meta);
   }
 
   /**
@@ -205,26 +227,51 @@ public final class BlockCache {
     return block;
   }
 
-  /** {@link #peek} that is no use of the block either, so it leaves no later. */
-  public @Nullable Block find(long cacheId, long offset) {
-    return table.find(cacheId, offset);
+  /** {@link #peek} for whoever loads ahead. It keeps a block longer only among those ahead. */
+  public @Nullable Block peekAhead(long cacheId, long offset) {
+    Block block = table.find(cacheId, offset);
+    if (block != null && block.kind().isAhead()) {
+      block.expected();
+    }
+    return block;
   }
 
-  /**
-   * Whether it is worth reading blocks ahead of their readers. Indexes and filters must not
-   * displace others that came ahead: those would have been read for nothing.
-   */
-  public boolean hasRoomAhead(Kind kind) {
+  /** Whether blocks that come ahead would stay for a while. */
+  public boolean takesBlocksAhead() {
     lock.lock();
     try {
-      long room = mostWeight - meta.bytes() - data.bytes() + data.unprovenBytes();
-      if (kind.ahead() == Kind.META_AHEAD) {
-        room = Math.min(room, mostMetaWeight() - meta.bytes()) - data.metaAheadBytes();
-      }
+      return ahead.bytes() + roomAhead() > mostWeight / LEAST_ROOM_PART;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether indexes and filters would come ahead without replacing any other such block. */
+  public boolean hasRoomForIndexes() {
+    lock.lock();
+    try {
+      long room = Math.min(roomAhead(), mostMetaWeight() - meta.bytes() - ahead.metaAheadBytes());
       return room > mostWeight / LEAST_ROOM_PART;
     } finally {
       lock.unlock();
     }
+  }
+
+  /** By how much the blocks ahead may grow now. */
+  @GuardedBy("lock")
+  private long roomAhead() {
+    long free = mostWeight - weight();
+    return Math.max(free, Math.min(free + data.unprovenBytes(), mostAheadWeight() - ahead.bytes()));
+  }
+
+  @GuardedBy("lock")
+  private long mostAheadWeight() {
+    return (long) ((mostWeight - meta.bytes()) * Math.min(MOST_AHEAD, PRICE / data.worth()));
+  }
+
+  @GuardedBy("lock")
+  private long weight() {
+    return data.bytes() + meta.bytes() + ahead.bytes();
   }
 
   /**
@@ -285,7 +332,7 @@ public final class BlockCache {
       List<Block> victims = memory.victims(length);
       if (kind.isAhead() && victims.stream().anyMatch(EvictionOrder::isWanted)) {
         // The next attempt may find the slot of another.
-        var unused = evicted(data.evictUnproven());
+        var unused = evictFor(kind);
         return null;
       }
       for (Block victim : victims) {
@@ -299,7 +346,7 @@ public final class BlockCache {
     return block;
   }
 
-  /** Evicts until blocks weigh so much less than they may; false when readers hold too many. */
+  /** Evicts until blocks weigh so much less than they may; false when none can leave. */
   @GuardedBy("lock")
   private boolean makeRoom(Kind kind, int weight) {
     while (meta.bytes() + (kind == Kind.META ? weight : 0) > mostMetaWeight()) {
@@ -307,16 +354,23 @@ public final class BlockCache {
         return false;
       }
     }
-    while (data.bytes() + meta.bytes() + weight > mostWeight) {
-      boolean freed =
-          kind.isAhead()
-              ? evicted(data.evictUnproven())
-              : evicted(data.evict()) || evicted(meta.evict());
-      if (!freed) {
+    while (weight() + weight > mostWeight) {
+      if (!evictFor(kind)) {
         return false;
       }
     }
     return true;
+  }
+
+  /** Evicts one of the blocks that a new one may replace. */
+  @GuardedBy("lock")
+  private boolean evictFor(Kind kind) {
+    if (ahead.bytes() > mostAheadWeight() && evicted(ahead.evict())) {
+      return true;
+    }
+    return kind.isAhead()
+        ? evicted(data.evictUnproven()) || evicted(ahead.evict())
+        : evicted(data.evict()) || evicted(ahead.evict()) || evicted(meta.evict());
   }
 
   @GuardedBy("lock")
@@ -413,7 +467,11 @@ public final class BlockCache {
 
   @GuardedBy("lock")
   private EvictionOrder of(Kind kind) {
-    return kind == Kind.META ? meta : data;
+    return switch (kind) {
+      case DATA -> data;
+      case META -> meta;
+      case DATA_AHEAD, META_AHEAD -> ahead;
+    };
   }
 
   /** The bound given at construction. */
@@ -425,7 +483,7 @@ public final class BlockCache {
   public long sizeBytes() {
     lock.lock();
     try {
-      return data.bytes() + meta.bytes();
+      return weight();
     } finally {
       lock.unlock();
     }
@@ -435,7 +493,7 @@ public final class BlockCache {
   public long metaBytes() {
     lock.lock();
     try {
-      return meta.bytes() + data.metaAheadBytes();
+      return meta.bytes() + ahead.metaAheadBytes();
     } finally {
       lock.unlock();
     }

@@ -1,6 +1,7 @@
 package io.silkkv.engine.cache;
 
 import io.silkkv.engine.cache.BlockCache.Kind;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * a block that was used gets another turn, up to three. A use is counted in the block and moves
  * nothing, so readers need no lock here.
  *
- * <p>Blocks that came {@linkplain Kind#isAhead ahead} of their readers wait in the short queue of
- * the data, and only readers take them further.
+ * <p>Blocks that came {@linkplain Kind#isAhead ahead} have an order of their own, which those leave
+ * that a reader has used. Indexes and filters enter its main queue at once.
  *
  * <p>Blocks that readers hold are passed over. Under the lock of the cache.
  */
@@ -29,20 +30,26 @@ final class EvictionOrder {
   /** So many blocks are looked at, at most, for one that nobody holds. */
   private static final int MOST_STEPS = 2 * PATIENCE;
 
+  /** The evictions over which {@link #worth} is averaged. */
+  private static final int EVICTIONS = 1_024;
+
   private final BlockMemory memory;
   private final Ghosts ghosts;
   private final Queue fresh;
   private final Queue main;
+  private final Function<Kind, EvictionOrder> orders;
 
-  /** Where an index or filter that came ahead goes on, if it was used. */
-  private final EvictionOrder indexes;
+  private double worth;
 
   /**
-   * @param indexes the order of indexes and filters; null if this is it
+   * @param orders where a block goes on that came ahead and was used
    */
   EvictionOrder(
-      BlockMemory memory, Neighbours neighbours, Ghosts ghosts, @Nullable EvictionOrder indexes) {
-    this.indexes = indexes == null ? this : indexes;
+      BlockMemory memory,
+      Neighbours neighbours,
+      Ghosts ghosts,
+      Function<Kind, EvictionOrder> orders) {
+    this.orders = orders;
     this.memory = memory;
     this.ghosts = ghosts;
     this.fresh = new Queue(neighbours);
@@ -118,14 +125,22 @@ final class EvictionOrder {
     return fresh.bytes + main.bytes;
   }
 
+  /**
+   * The uses that evictions have come across lately, for each block that left. A block in the main
+   * queue counts once a turn, so this is about the part by which misses rise as room is lost.
+   */
+  double worth() {
+    return worth;
+  }
+
   /** What those in the short queue weigh. */
   long unprovenBytes() {
     return fresh.bytes;
   }
 
-  /** What the indexes and filters among those weigh that came ahead. */
+  /** What the indexes and filters weigh that came ahead. */
   long metaAheadBytes() {
-    return fresh.metaAheadBytes;
+    return main.metaAheadBytes;
   }
 
   private static long hashOf(Block block) {
@@ -134,7 +149,7 @@ final class EvictionOrder {
 
   void add(Block block) {
     block.setProven(
-        !block.kind().isAhead() && ghosts.take(hashOf(block), fresh.count + main.count));
+        block.kind() == Kind.META_AHEAD || ghosts.take(hashOf(block), fresh.count + main.count));
     queueOf(block).append(block);
   }
 
@@ -146,75 +161,67 @@ final class EvictionOrder {
     return block.isProven() ? main : fresh;
   }
 
-  /** Takes out the block that should leave; null when readers hold all that were looked at. */
+  /** Takes out the block that should leave; null when none of those that were looked at may. */
   @Nullable Block evict() {
     for (int step = 0; step < MOST_STEPS; step++) {
       Queue queue = fresh.bytes * SHORT_PART > bytes() || main.count == 0 ? fresh : main;
       if (queue.count == 0) {
         return null;
       }
-      Block block = memory.block(queue.first);
-      queue.remove(block);
-      boolean patient = step < PATIENCE;
-      if (block.isInUse()) {
-        queue.append(block);
-      } else if (queue == fresh) {
-        if (!patient || !promote(block)) {
-          return unproven(block);
-        }
-      } else {
-        if (block.uses() == 0 || !patient) {
-          return block;
-        }
-        block.setUses(block.uses() - 1);
-        main.append(block);
+      Block victim = takeFirst(queue, step < PATIENCE);
+      if (victim != null) {
+        return victim;
       }
     }
     return null;
   }
 
-  /** {@link #evict} from the short queue alone, of a block that has not earned its place. */
+  /** The same from the short queue alone, of a block that has not earned a longer stay. */
   @Nullable Block evictUnproven() {
     for (int step = 0; step < MOST_STEPS && fresh.count > 0; step++) {
-      Block block = memory.block(fresh.first);
-      fresh.remove(block);
-      if (block.isInUse()) {
-        fresh.append(block);
-      } else if (!promote(block)) {
-        return unproven(block);
+      Block victim = takeFirst(fresh, true);
+      if (victim != null) {
+        return victim;
       }
     }
     return null;
   }
 
-  /** Whether a block has shown that readers need it. */
+  /** Takes out the first block of a queue; null when it goes on in one. */
+  private @Nullable Block takeFirst(Queue queue, boolean patient) {
+    Block block = memory.block(queue.first);
+    queue.remove(block);
+    if (block.isInUse()) {
+      queue.append(block);
+    } else if (block.isAdopted()) {
+      block.adopt();
+      orders.apply(block.kind()).add(block);
+    } else if (queue == fresh) {
+      worth += (double) block.uses() / EVICTIONS;
+      if (block.uses() < PROOF || !patient) {
+        worth -= worth / EVICTIONS;
+        ghosts.add(hashOf(block));
+        return block;
+      }
+      block.setProven(true);
+      block.setUses(0);
+      main.append(block);
+    } else {
+      if (block.uses() == 0 || !patient) {
+        worth -= worth / EVICTIONS;
+        return block;
+      }
+      worth += 1.0 / EVICTIONS;
+      block.setUses(block.uses() - 1);
+      main.append(block);
+    }
+    return null;
+  }
+
+  /** Whether readers have shown that they need a block. */
   static boolean isWanted(Block block) {
-    return block.kind() == Kind.META
-        || block.isProven()
-        || block.uses() >= (block.kind() == Kind.META_AHEAD ? 1 : PROOF);
-  }
-
-  /** Lets a block from the short queue go on, if its uses suffice. */
-  private boolean promote(Block block) {
-    if (block.kind() == Kind.META_AHEAD && block.uses() > 0) {
-      block.setKind(Kind.META);
-      indexes.add(block);
-      return true;
-    }
-    if (block.uses() < PROOF) {
-      return false;
-    }
-    block.setProven(true);
-    block.setUses(0);
-    main.append(block);
-    return true;
-  }
-
-  /** A block leaves from the short queue. If a reader has wanted it, it is remembered. */
-  private Block unproven(Block block) {
-    if (!block.kind().isAhead() || block.uses() > 0) {
-      ghosts.add(hashOf(block));
-    }
-    return block;
+    return block.kind().isAhead()
+        ? block.isAdopted()
+        : block.kind() == Kind.META || block.isProven() || block.uses() >= PROOF;
   }
 }

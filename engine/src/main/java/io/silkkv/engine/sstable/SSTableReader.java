@@ -219,7 +219,7 @@ public final class SSTableReader implements AutoCloseable {
         new ReadAheadBlocks(file, footer.top(), ReadAheadBlocks.WINDOW_BYTES, IoClass.WARM);
     try {
       for (BlockHandle handle : indexBlocks()) {
-        if (stopped.getAsBoolean() || !cache.hasRoomAhead(Kind.META)) {
+        if (stopped.getAsBoolean() || !cache.hasRoomForIndexes()) {
           return;
         }
         if (!blocks.has(handle)) {

@@ -69,9 +69,9 @@ final class TableBlocks {
     return cache.peek(cacheId, handle.offset());
   }
 
-  /** Whether a block is in the cache. That is no use of it. */
+  /** Whether a block is in the cache. That is no reader's use of it. */
   boolean has(BlockHandle handle) {
-    Block block = cache.find(cacheId, handle.offset());
+    Block block = cache.peekAhead(cacheId, handle.offset());
     if (block != null) {
       block.release();
     }
@@ -109,7 +109,7 @@ final class TableBlocks {
   private Block load(BlockHandle handle, Kind kind, IoClass why, boolean packed) {
     boolean ahead = why == IoClass.WARM;
     Block block =
-        ahead ? cache.find(cacheId, handle.offset()) : cache.get(cacheId, handle.offset());
+        ahead ? cache.peekAhead(cacheId, handle.offset()) : cache.get(cacheId, handle.offset());
     if (block != null) {
       return block;
     }

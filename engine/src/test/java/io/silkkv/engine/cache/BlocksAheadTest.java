@@ -3,6 +3,7 @@ package io.silkkv.engine.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.cache.BlockCache.Kind;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,17 +51,53 @@ final class BlocksAheadTest {
     assertThat(cache.blocksInUse()).isZero();
   }
 
+  /** Reads random blocks of file 2, and returns how many were missing. */
+  private int read(int blocks, int times) {
+    SplittableRandom random = new SplittableRandom(1);
+    int misses = 0;
+    for (int i = 0; i < times; i++) {
+      int offset = random.nextInt(blocks);
+      Block block = cache.get(2, offset);
+      if (block == null) {
+        misses++;
+        block = cache.publish(cache.reserve(2, offset, Kind.DATA, BLOCK));
+      }
+      block.release();
+    }
+    return misses;
+  }
+
   @Test
-  void anIndexHasPriorityOverDataOnlyOnceItIsUsed() {
+  void indexesOutlastScatteredReads() {
     put(1, 100, Kind.META_AHEAD, BLOCK);
-    long all = cache.metaBytes();
-    assertThat(use(1, 50)).isEqualTo(50);
 
-    put(2, MANY, Kind.DATA, BLOCK);
+    assertThat(read(100_000, 20_000)).isGreaterThan(19_000);
+
+    assertThat(use(1, 100)).isEqualTo(100);
+  }
+
+  @Test
+  void indexesThatNoReaderUsesGiveWayToAHotSet() {
+    put(1, 150, Kind.META_AHEAD, BLOCK);
+    assertThat(use(1, 20)).isEqualTo(20);
+
+    assertThat(read(200, 20_000)).isLessThan(2_000);
+
+    assertThat(read(200, 20_000)).isZero();
+    assertThat(use(1, 20)).isEqualTo(20);
+  }
+
+  @Test
+  void amongBlocksAheadThoseStayThatAreExpectedAgainAndAgain() {
+    put(1, 50, Kind.DATA_AHEAD, BLOCK);
+    for (int round = 0; round < 20; round++) {
+      for (int i = 0; i < 2 * 50; i++) {
+        cache.peekAhead(1, i / 2).release();
+      }
+      put(10 + round, 100, Kind.DATA_AHEAD, BLOCK);
+    }
 
     assertThat(use(1, 50)).isEqualTo(50);
-    assertThat(use(1, 100)).isEqualTo(50);
-    assertThat(cache.metaBytes()).isEqualTo(all / 2);
   }
 
   @Test
@@ -68,7 +105,7 @@ final class BlocksAheadTest {
     put(1, MANY, Kind.DATA, BLOCK);
 
     int loaded = 0;
-    for (; cache.hasRoomAhead(Kind.META); loaded++) {
+    for (; cache.hasRoomForIndexes(); loaded++) {
       cache.publish(cache.reserve(2, loaded, Kind.META_AHEAD, BLOCK)).release();
     }
 

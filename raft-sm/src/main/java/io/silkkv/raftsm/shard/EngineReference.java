@@ -86,13 +86,18 @@ final class EngineReference implements StorageEngine {
   }
 
   @Override
-  public boolean nearsStall() {
-    return ask(StorageEngine::nearsStall);
+  public long writeRate() {
+    // Without an engine, a proposal is refused for that reason.
+    StorageEngine engine = current;
+    return engine == null ? Long.MAX_VALUE : engine.writeRate();
   }
 
   @Override
-  public boolean admitWrite() {
-    return ask(StorageEngine::admitWrite);
+  public void warm(List<Slice> keys) {
+    StorageEngine engine = current;
+    if (engine != null) {
+      engine.warm(keys);
+    }
   }
 
   @Override

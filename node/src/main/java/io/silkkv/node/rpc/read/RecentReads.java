@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * loses a key, or keeps it for the next time.
  */
 public final class RecentReads {
-  static final int PLACES = 1_024;
+  private static final int PLACES = 1_024;
 
   /** A key takes one more place for so many bytes of its own, which travel to the followers. */
   private static final int KEY_BYTES = 64;

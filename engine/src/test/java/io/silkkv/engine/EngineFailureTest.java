@@ -216,7 +216,8 @@ class EngineFailureTest {
 
   @Test
   void cursorHasNoPositionAfterAReadErrorAndASeekRevivesIt() {
-    try (EngineFixture fixture = new EngineFixture(files, EngineFixture.TINY)) {
+    try (EngineFixture fixture =
+        new EngineFixture(files, EngineFixture.TINY, BackgroundJobs.inline(), 1, 0)) {
       WriteBatch batch = new WriteBatch();
       for (int i = 100; i < 200; i++) {
         batch.put(Slice.utf8("k" + i), Slice.wrap(new byte[50]));

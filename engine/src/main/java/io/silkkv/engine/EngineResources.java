@@ -264,6 +264,11 @@ public final class EngineResources implements AutoCloseable {
     io.countSyncs(cost, logSyncs, logExtensions);
   }
 
+  /** Tells where those of the logged bytes are counted that only preallocate the logs' files. */
+  public void countZeros(LongSupplier total) {
+    io.countZeros(total);
+  }
+
   /**
    * Tells the I/O scheduler that the IOPS of all volumes were only measured, so that it corrects
    * them by what the volumes carry. Without effect if the policy has a budget, or does not learn.

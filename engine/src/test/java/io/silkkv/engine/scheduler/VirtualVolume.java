@@ -42,7 +42,7 @@ public final class VirtualVolume {
     }
 
     private void ask() {
-      asked = (int) Math.max(1, Math.min(IoRequest.MAX_BYTES, job.remainingBytes()));
+      asked = (int) Math.max(1, Math.min(IoRequest.USUAL_BYTES, job.remainingBytes()));
       request = new IoRequest(job.description().why(), Direction.WRITE, asked, 0, job, null);
       ledger.add(request, now);
     }

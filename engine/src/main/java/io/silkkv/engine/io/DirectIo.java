@@ -9,7 +9,9 @@ package io.silkkv.engine.io;
  *
  * @param enabled whether to try
  * @param bufferBytes most memory, outside of the heap, for the buffers of reads under way, at least
- *     128 KiB; a read that finds none left waits for another one to end. A file that is being written, and a large read of background work, has 256 KiB of its own, and there are only as many of those as background jobs
+ *     128 KiB; a read that finds none left waits for another one to end. A file that is being
+ *     written, and a large read of background work, has 256 KiB of its own, and there are only as
+ *     many of those as background jobs
  */
 public record DirectIo(boolean enabled, long bufferBytes) {
   /** One buffer. */

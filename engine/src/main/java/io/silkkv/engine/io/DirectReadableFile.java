@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Reads past the page cache: whole units around what is wanted, at most 128 KiB per request, or 256 KiB for background work, into a
- * pooled buffer, and from there what is wanted. Counts the whole units, for those the device moved.
- * Thread-safe.
+ * Reads past the page cache: whole units around what is wanted, at most 128 KiB per request, or 256
+ * KiB for background work, into a pooled buffer, and from there what is wanted. Counts the whole
+ * units, for those the device moved. Thread-safe.
  */
 final class DirectReadableFile implements ReadableFile {
   private final Path file;

@@ -6,8 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Gathers what is written and makes requests of it, past the page cache where that is possible. A request has 256 KiB, or 128 KiB if a write ends there, so whoever writes such pieces chooses the size. A device takes whole blocks only, so the last one is padded with zeros and the file is
- * cut to its length before it is synced. A crash in between leaves padding behind the end of a file
+ * Gathers what is written and makes requests of it, past the page cache where that is possible. A
+ * request has 256 KiB, or 128 KiB if a write ends there, so whoever writes such pieces chooses the
+ * size. A device takes whole blocks only, so the last one is padded with zeros and the file is cut
+ * to its length before it is synced. A crash in between leaves padding behind the end of a file
  * that was not yet synced, where anything may be anyway. What follows a sync writes the padded
  * block again, with the same bytes at its beginning.
  *
@@ -16,7 +18,8 @@ import java.nio.file.Path;
  * whole table. Not thread-safe.
  */
 final class GatheringWritableFile implements WritableFile {
-  /** A millisecond's work for a disk that writes 1 GB/s. */ static final int SYNC_STEP_BYTES = 1 << 20;
+  /** A millisecond's work for a disk that writes 1 GB/s. */
+  static final int SYNC_STEP_BYTES = 1 << 20;
 
   private final Path file;
   private final UncachedChannel channel;

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class InterruptProofChannel implements AutoCloseable {
   /**
-   * Most bytes of the heap per system call. The JDK copies heap buffers through a direct buffer of the same
-   * size that it keeps per thread; this bounds it.
+   * Most bytes of the heap per system call. The JDK copies heap buffers through a direct buffer of
+   * the same size that it keeps per thread; this bounds it.
    */
   private static final int MAX_TRANSFER_BYTES = 128 * 1024;
 

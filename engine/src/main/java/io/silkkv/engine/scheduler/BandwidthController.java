@@ -224,7 +224,7 @@ final class BandwidthController {
     return need > 0 ? Math.min(need, most) : 0;
   }
 
-    /** What flushes and L0 compactions keep, in bytes per second. */
+  /** What flushes and L0 compactions keep, in bytes per second. */
   private record Floors(double flush, double l0) {
     double total() {
       return flush + l0;
@@ -256,9 +256,10 @@ final class BandwidthController {
     // A log that waits in that queue writes nothing meanwhile, which must not raise them.
     double logs = Math.max(writes.clientRate(), syncsOfWrites.clients());
     double l0 = Math.min(Math.max(l0Need, least), 2 * MAX_FLOORS * reads.most());
+    double leastWrites = Math.min(new Floors(least, least).writes(), writes.most());
     return new Floors(Math.max(flushNeed, least), l0)
         .within(Math.max(forFloors(all, logs), 2 * least), 1)
-        .within(forFloors(writes, logs), 0.5);
+        .within(Math.max(forFloors(writes, logs), leastWrites), 0.5);
   }
 
   private static double forFloors(VolumeShare bound, double logs) {
@@ -271,12 +272,13 @@ final class BandwidthController {
     double trim = needs.trimming() ? TRIM_PART * Math.min(device, processors * BYTES_PER_CORE) : 0;
     double l0Need = Math.max(sane(needs.l0(), device), trim);
     Floors floors = floors(sane(needs.flush(), device), l0Need);
-    double floor = floors.total();
+    double floor = Math.max(floors.total(), (double) options.floorBytesPerSecond());
     boolean leavesNothing =
         all.left() < floor || reads.left() < floors.reads() || writes.left() < floors.writes();
     // A volume that is trusted with little leaves nothing, even when nobody else wants it.
     boolean idle =
-        floor <= options.floorBytesPerSecond() && all.clientRate() < options.epsilonBytesPerSecond();
+        floor <= options.floorBytesPerSecond()
+            && all.clientRate() < options.epsilonBytesPerSecond();
     boolean known = pauses && !options.budget().isUnknown();
     // Not the trust, which follows what the volume carries for a tenth of a second.
     boolean bursts = known && burst.lasts((double) options.budget().writeBytesPerSecond());
@@ -285,7 +287,7 @@ final class BandwidthController {
     int size = requests == null ? IoRequest.USUAL_BYTES : requests.sizeFor(syncsOfAll.background());
     Allotment.Requests counted =
         requests == null ? Allotment.Requests.UNLIMITED : requests.allot(floor, claimable, size);
-    if (bursts || (known && needs.due() > 0 )) {
+    if (bursts || (known && needs.due() > 0)) {
       var claim = new SyncShare.Claim(logged, 0, claimable);
       counted =
           counted
@@ -312,8 +314,6 @@ final class BandwidthController {
         counted,
         size);
   }
-
-
 
   private static long rate(double left, double floor) {
     return (long) Math.max(1, Math.max(floor, left));

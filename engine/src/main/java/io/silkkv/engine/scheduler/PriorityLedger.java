@@ -114,8 +114,6 @@ final class PriorityLedger implements TokenLedger {
     requests.setRate((double) perSecond, now);
   }
 
-
-
   private long nanosUntilRequest() {
     return requests.ratePerSecond() == 0 ? 0 : requests.nanosUntil(1);
   }

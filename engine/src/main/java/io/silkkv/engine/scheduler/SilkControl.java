@@ -355,7 +355,6 @@ final class SilkControl implements AutoCloseable {
   private boolean isWorthwhile(Allotment next) {
     return !next.internal().equals(applied.internal())
         || next.deepPaused() != applied.deepPaused()
-        
         || differs((double) next.flushFloor(), (double) applied.flushFloor())
         || differs((double) next.l0Floor(), (double) applied.l0Floor())
         || differs((double) next.requests().internal(), (double) applied.requests().internal())
@@ -372,7 +371,7 @@ final class SilkControl implements AutoCloseable {
         (ledger, now) -> {
           ledger.setRates(next.internal(), now);
           ledger.limitRequests(next.requests().internal(), now);
-          
+
           if (controlled.parts() != SilkOptions.Parts.BANDWIDTH_ONLY) {
             ledger.reserve(IoClass.FLUSH, next.flushFloor(), now);
             ledger.reserve(IoClass.L0, next.l0Floor(), now);

@@ -38,8 +38,6 @@ final class TokenBucket {
     level = Math.min(level, capacity);
   }
 
-
-
   /** Whether it has so many tokens, or is full: a request may be larger than its capacity. */
   boolean covers(double tokens) {
     return level >= Math.min(tokens, capacity);

@@ -1,6 +1,4 @@
 package io.silkkv.engine.io;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,6 +31,8 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Files past the page cache do what others do. Where the test's directory does not take direct I/O,
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UncachedFileSystemTest extends FileSystemContract {
   private static final int BLOCK = AlignedBuffers.ALIGNMENT;
   private static final int REQUEST = AlignedBuffers.BUFFER_BYTES;
- private static final int LARGE = AlignedBuffers.LARGE_BYTES;
+  private static final int LARGE = AlignedBuffers.LARGE_BYTES;
 
   @TempDir Path directory;
 
@@ -167,7 +167,8 @@ class UncachedFileSystemTest extends FileSystemContract {
   void whatTheDeviceMovesIsCounted() throws IOException {
     assumeDirect();
     Path path = file(randomBytes(LARGE + 10));
- try (ReadableFile file = local.openUncached(path)) { file.read(BLOCK - 1, ByteBuffer.allocate(2), IoClass.DEEP);
+    try (ReadableFile file = local.openUncached(path)) {
+      file.read(BLOCK - 1, ByteBuffer.allocate(2), IoClass.DEEP);
     }
     assertThat(counters.bytes(IoClass.FLUSH, Direction.WRITE)).isEqualTo(LARGE + BLOCK);
     assertThat(counters.operations(IoClass.FLUSH, Direction.WRITE)).isEqualTo(2);

@@ -386,9 +386,9 @@ class BandwidthControllerTest {
   @Test
   void whatClientsAndFloorsNeedIsBelievedAtOnce() {
     flushNeed = 120 * MB;
- l0Need = 100 * MB;
- Allotment now = runOn(10 * T, 100, 300 * MB);
- assertThat(now.flushFloor()).isEqualTo(120 * MB);
+    l0Need = 100 * MB;
+    Allotment now = runOn(10 * T, 100, 300 * MB);
+    assertThat(now.flushFloor()).isEqualTo(120 * MB);
     assertThat(now.l0Floor()).isEqualTo(100 * MB);
   }
 

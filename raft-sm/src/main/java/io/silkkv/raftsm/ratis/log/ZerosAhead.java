@@ -119,13 +119,16 @@ final class ZerosAhead {
       return new Written(usualBytes, 0, extended);
     }
     long end = entriesEnd;
- boolean read = change( file -> {
-          // Also for small entries, or one later sync would have to skip a whole segment of them.
-          skipNewEntries(file);
-          if (!preallocated) {
-            truncateWaste(file);
-          }
-        });
+    boolean read =
+        change(
+            file -> {
+              // Also for small entries, or one later sync would have to skip a whole segment of
+              // them.
+              skipNewEntries(file);
+              if (!preallocated) {
+                truncateWaste(file);
+              }
+            });
     usualBytes = usualWith(entriesEnd - end, syncs);
     syncs = 0;
     long zeros = read ? length - entriesEnd : 0;
@@ -149,11 +152,11 @@ final class ZerosAhead {
     try (FileChannel file =
         FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       change.on(file);
- return true;
+      return true;
     } catch (IOException failure) {
       // Costs speed only. If the disk is full or broken, the next entry says so.
       LOG.debug("cannot change the preallocation of {}", segment, failure);
- return false;
+      return false;
     }
   }
 

@@ -134,7 +134,7 @@ class ZerosAheadTest {
   @Test
   void zerosEndWhenEntriesBecomeLargeAndReturnWhenTheyAreSmall() throws IOException {
     append(SMALL);
- for (int i = 0; i < 40; i++) {
+    for (int i = 0; i < 40; i++) {
       append(LARGE);
     }
     assertThat(trailingZeros()).isZero();

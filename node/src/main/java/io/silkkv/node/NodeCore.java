@@ -286,6 +286,7 @@ public final class NodeCore implements AutoCloseable {
     }
     if (countsLog) {
       resources.countSyncs(volumes.syncCost(), listener::logFsyncs, listener::logExtensions);
+      resources.countZeros(listener::logZeros);
       started.limitLogSyncs(() -> resources.iops().logSyncs());
     } else {
       resources.countSyncs(volumes.syncCost(), () -> 0, () -> 0);

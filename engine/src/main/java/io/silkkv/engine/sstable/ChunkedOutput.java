@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkedOutput {
   /** The largest request that the scheduler grants at once. */
-  private static final int CHUNK_BYTES = 128 << 10;
+  private static final int CHUNK_BYTES = 256 << 10;
 
   private final WritableFile file;
   private final String name;

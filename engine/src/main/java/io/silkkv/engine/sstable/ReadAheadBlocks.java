@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * of a file once and would only push out what clients need.
  */
 final class ReadAheadBlocks implements BlockSource {
-  /** Bytes per read; a multiple of the scheduler's 128 KiB grants. */
+  /** Bytes per read; the largest request that the scheduler grants. */
   static final int WINDOW_BYTES = 256 << 10;
 
   /** Bytes that a disk moves at least, or a multiple. */

@@ -24,6 +24,7 @@ public final class NodeListener implements ReplicaListener {
   private final LongAdder logWrites = new LongAdder();
   private final LongAdder logFsyncs = new LongAdder();
   private final LongAdder logExtensions = new LongAdder();
+  private final LongAdder logZeros = new LongAdder();
   private final SyncTimes syncTimes = new SyncTimes();
   private volatile LongPredicate expected = group -> false;
   private volatile LongPredicate isShard = id -> true;
@@ -109,6 +110,16 @@ public final class NodeListener implements ReplicaListener {
     logWrites.add(bytes);
     logFsyncs.increment();
     logExtensions.add(extended ? 1 : 0);
+  }
+
+  @Override
+  public void logPreallocated(long bytes) {
+    logZeros.add(bytes);
+  }
+
+  /** Those of the {@link #logWrites} that were zeros ahead of the entries. */
+  public long logZeros() {
+    return logZeros.sum();
   }
 
   /** The fsyncs of all Raft logs. */

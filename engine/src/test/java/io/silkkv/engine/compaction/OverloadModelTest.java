@@ -165,10 +165,19 @@ class OverloadModelTest {
         .isBetween(50.0, 100.0);
   }
 
-  @ParameterizedTest
-  @ValueSource(doubles = {0, 0.5})
+  @Test
   @Tag("system")
-  void thousandShardsGoOnAtFourTimesTheCapacity(double hot) {
+  void thousandShardsGoOnBesideAHotOne() {
+    overloadThousandShards(0.5);
+  }
+
+  @Test
+  @Tag("soak")
+  void thousandEqualShardsGoOn() {
+    overloadThousandShards(0);
+  }
+
+  private void overloadThousandShards(double hot) {
     long volume = 60_000_000;
     var setup =
         new NodeModel.Setup(

@@ -28,8 +28,8 @@ public final class WriteRates {
   /** The part of the memtables' memory from which writes are slowed. Flushes begin below it. */
   private static final double MEMORY_FROM = 0.85;
 
-  /** The crowding of the disk from which writes are slowed. */
-  private static final double CROWDING_FROM = 2.0 / 3;
+  /** The crowding of the disk from which writes are slowed. The space budget keeps it lower. */
+  private static final double CROWDING_FROM = 0.5;
 
   /** The budget of unmerged bytes, in multiples of the size from which writes are slowed. */
   private static final int BUDGET = 3;
@@ -154,11 +154,13 @@ public final class WriteRates {
     double space = fillOfBytes(all.spareBytes, free, BUDGET * free);
     double crowding = fillOfBytes(disk.crowding(), CROWDING_FROM, 1);
     ofSpace.note(all.retired, all.isShrinking && space > 0 ? seconds : 0, free / 2);
-    ofDisk.note(all.retired, all.isShrinking && crowding > 0 ? seconds : 0, disk.crowdedBytes());
+    ofDisk.note(
+        all.retired, all.isShrinking && crowding > 0 ? seconds : 0, disk.crowdedBytes() / 4);
     if (all.isShrinking) {
       node = lower(node, Backlog.SPACE, ofSpace.rate(space));
-      node = lower(node, Backlog.DISK, ofDisk.rate(crowding));
     }
+    // Also between two jobs: on a disk that garbage has filled, none would fit any more.
+    node = lower(node, Backlog.DISK, ofDisk.rate(crowding));
 
     if (node.isLimited()) {
       double[] taken = engines.stream().mapToDouble(engine -> engine.taken).toArray();

@@ -148,6 +148,26 @@ class OverloadModelTest {
     assertThat(node.takeResult().secondsSlowed).isEmpty();
   }
 
+  /** Its large values leave garbage that only two jobs in a row free, and both need room. */
+  @Test
+  void loneShardDoesNotFillASmallDiskWithGarbage() {
+    var setup =
+        new NodeModel.Setup(
+            options(MIB / 2, 32 * MIB).build(),
+            Keys.MIXED_VALUES,
+            1,
+            15 * MIB,
+            200,
+            2 * MIB,
+            1_300_000);
+    var node = new NodeModel(setup, seeded.random());
+    node.leaveFree(15 * MIB, 3 * MIB / 2);
+
+    node.offer(120, 360_000);
+
+    assertWritesGoOn(node.takeResult(), "a small disk");
+  }
+
   @Test
   void hotShardIsSlowedAndTheOthersAreNot() {
     var setup =

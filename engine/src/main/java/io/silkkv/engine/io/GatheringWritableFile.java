@@ -7,11 +7,11 @@ import java.nio.file.Path;
 
 /**
  * Gathers what is written and makes requests of it, past the page cache where that is possible. A
- * request has 256 KiB, or 128 KiB if a write ends there, so whoever writes such pieces chooses the
- * size. A device takes whole blocks only, so the last one is padded with zeros and the file is cut
- * to its length before it is synced. A crash in between leaves padding behind the end of a file
- * that was not yet synced, where anything may be anyway. What follows a sync writes the padded
- * block again, with the same bytes at its beginning.
+ * request has 256 KiB, or ends with a write at a multiple of 32 KiB, so whoever writes such pieces
+ * chooses the size. A device takes whole blocks only, so the last one is padded with zeros and the
+ * file is cut to its length before it is synced. A crash in between leaves padding behind the end
+ * of a file that was not yet synced, where anything may be anyway. What follows a sync writes the
+ * padded block again, with the same bytes at its beginning.
  *
  * <p>A device that is told to make bytes durable may answer no reads until it has. So a long file
  * is synced in steps: that takes longer all together, but a reader waits for a step and not for a
@@ -20,6 +20,8 @@ import java.nio.file.Path;
 final class GatheringWritableFile implements WritableFile {
   /** A millisecond's work for a disk that writes 1 GB/s. */
   static final int SYNC_STEP_BYTES = 1 << 20;
+
+  private static final int PIECE_BYTES = 32 << 10;
 
   private final Path file;
   private final UncachedChannel channel;
@@ -63,7 +65,7 @@ final class GatheringWritableFile implements WritableFile {
       int count = Math.min(end - bytes.position(), buffer.remaining());
       buffer.put(bytes.limit(bytes.position() + count));
       size += count;
-      if (buffer.position() % AlignedBuffers.BUFFER_BYTES == 0) {
+      if (buffer.position() % PIECE_BYTES == 0) {
         long steps = flushed / SYNC_STEP_BYTES;
         writeBuffer(buffer.position());
         flushed = size;

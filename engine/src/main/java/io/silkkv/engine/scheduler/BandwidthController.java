@@ -34,6 +34,12 @@ final class BandwidthController {
   /** Part of the volume, or of the CPUs if that is less, that is reserved during a trim. */
   private static final double TRIM_PART = 0.25;
 
+  /** An fsync may have to wait for a request of internal work, so one should take 10 ms at most. */
+  private static final int REQUESTS_PER_SECOND = 100;
+
+  /** What flushes claim for a byte that is logged. Blocks compress worse than entries do. */
+  private static final double FLUSHED_PER_BYTE = 1.25;
+
   /** The part of the bandwidth that the logs' fsyncs keep, beside their entries. */
   private static final double LEAST_FOR_SYNCS = 0.05;
 
@@ -284,11 +290,11 @@ final class BandwidthController {
     boolean bursts = known && burst.lasts((double) options.budget().writeBytesPerSecond());
     double logged = burst.logged();
     double claimable = bursts ? 0 : MOST_AMPLIFICATION * logged;
-    int size = requests == null ? IoRequest.USUAL_BYTES : requests.sizeFor(syncsOfAll.background());
+    int size = requestBytes();
     Allotment.Requests counted =
         requests == null ? Allotment.Requests.UNLIMITED : requests.allot(floor, claimable, size);
     if (bursts || (known && needs.due() > 0)) {
-      var claim = new SyncShare.Claim(logged, 0, claimable);
+      var claim = new SyncShare.Claim(FLUSHED_PER_BYTE * logged, 0, claimable);
       counted =
           counted
               .within(syncsOfAll.syncs(device, claim))
@@ -313,6 +319,16 @@ final class BandwidthController {
         cores,
         counted,
         size);
+  }
+
+  /** Smaller than usual only on a slow volume that is known to have the IOPS for that. */
+  private int requestBytes() {
+    if (requests == null) {
+      return IoRequest.USUAL_BYTES;
+    }
+    long brief = Long.highestOneBit(options.budget().writeBytesPerSecond() / REQUESTS_PER_SECOND);
+    long least = Math.max(IoRequest.SMALL_BYTES, Math.min(IoRequest.USUAL_BYTES, brief));
+    return requests.sizeFor(syncsOfAll.background(), (int) least);
   }
 
   private static long rate(double left, double floor) {

@@ -12,6 +12,9 @@ final class IoRequest {
    */
   static final int USUAL_BYTES = 128 << 10;
 
+  /** The size on the slowest volumes. */
+  static final int SMALL_BYTES = 32 << 10;
+
   /** The most that cloud volumes count as one request. */
   static final int MAX_BYTES = 256 << 10;
 

@@ -114,6 +114,15 @@ final class PriorityLedger implements TokenLedger {
     requests.setRate((double) perSecond, now);
   }
 
+  /** With smaller requests than usual, idle buckets gather less. */
+  void sizeRequests(int bytes, long now) {
+    int size = Math.min(bytes, IoRequest.USUAL_BYTES);
+    for (TokenBucket bucket : List.of(common, reads, writes)) {
+      bucket.setLeastCapacity((double) BURST_REQUESTS * size, now);
+    }
+    queues.values().forEach(queue -> queue.reserved.setLeastCapacity(size, now));
+  }
+
   private long nanosUntilRequest() {
     return requests.ratePerSecond() == 0 ? 0 : requests.nanosUntil(1);
   }

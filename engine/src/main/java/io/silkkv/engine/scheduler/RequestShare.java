@@ -16,6 +16,12 @@ final class RequestShare {
   private static final double FOR_BACKGROUND = 0.5;
 
   /**
+   * Background work is taken to want this multiple of its requests. Those of clients come by
+   * chance, so it never gets all that they leave.
+   */
+  private static final double GROWTH = 1.25;
+
+  /**
    * Requests since any start.
    *
    * @param logSyncs fsyncs of all logs
@@ -55,13 +61,23 @@ final class RequestShare {
     volume.follow(ofLogs + ofOthers, ofBackground, elapsed);
     volume.judge(verdict, elapsed);
     double syncs = BandwidthController.progress(before.logSyncs(), now.logSyncs());
-    logs.follow(syncs, ofLogs, ofLogs + ofOthers, ofBackground, elapsed);
+    // Lost trust slows only background work, which must not lose its claim by that.
+    double lost = (volume.most() - volume.trusted()) * elapsed / 1e9;
+    logs.follow(syncs, ofLogs, ofLogs + ofOthers, GROWTH * ofBackground + lost, elapsed);
   }
 
-  /** The size of the requests in which background work should move so many bytes a second. */
-  int sizeFor(double bytes) {
+  /**
+   * The size of the requests in which background work should move so many bytes a second.
+   *
+   * @param least a power of two
+   */
+  int sizeFor(double bytes, int least) {
     double spare = FOR_BACKGROUND * Math.max(0, volume.trusted() - logs.clients());
-    return bytes / IoRequest.USUAL_BYTES > spare ? IoRequest.MAX_BYTES : IoRequest.USUAL_BYTES;
+    int size = least;
+    while (size < IoRequest.MAX_BYTES && bytes / size > spare) {
+      size *= 2;
+    }
+    return size;
   }
 
   /**
@@ -73,9 +89,8 @@ final class RequestShare {
     double floor = floorBytes / size;
     return new Allotment.Requests(
         Math.round(logs.clients()),
-        (long) Math.max(1, Math.max(floor, volume.left())),
-        // Lost trust slows only background work. It may be a false alarm, which must not delay
-        // writes.
+        (long) Math.max(1, Math.max(floor, volume.leftOnAverage())),
+        // Not the trust: its loss may be a false alarm, which must not delay writes at once.
         logs.syncs(volume.most(), new SyncShare.Claim(0, floor, claimable / size)));
   }
 }

@@ -355,6 +355,7 @@ final class SilkControl implements AutoCloseable {
   private boolean isWorthwhile(Allotment next) {
     return !next.internal().equals(applied.internal())
         || next.deepPaused() != applied.deepPaused()
+        || next.requestBytes() != applied.requestBytes()
         || differs((double) next.flushFloor(), (double) applied.flushFloor())
         || differs((double) next.l0Floor(), (double) applied.l0Floor())
         || differs((double) next.requests().internal(), (double) applied.requests().internal())
@@ -371,6 +372,7 @@ final class SilkControl implements AutoCloseable {
         (ledger, now) -> {
           ledger.setRates(next.internal(), now);
           ledger.limitRequests(next.requests().internal(), now);
+          ledger.sizeRequests(next.requestBytes(), now);
 
           if (controlled.parts() != SilkOptions.Parts.BANDWIDTH_ONLY) {
             ledger.reserve(IoClass.FLUSH, next.flushFloor(), now);

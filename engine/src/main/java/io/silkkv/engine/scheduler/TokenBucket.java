@@ -6,7 +6,7 @@ package io.silkkv.engine.scheduler;
  */
 final class TokenBucket {
   private final double burstNanos;
-  private final double leastCapacity;
+  private double leastCapacity;
 
   private double perNano;
   private double capacity;
@@ -36,6 +36,12 @@ final class TokenBucket {
     perNano = perSecond / 1e9;
     capacity = Math.max(leastCapacity, perNano * burstNanos);
     level = Math.min(level, capacity);
+  }
+
+  /** Changes what it may gather at least. */
+  void setLeastCapacity(double tokens, long now) {
+    leastCapacity = tokens;
+    setRate(ratePerSecond(), now);
   }
 
   /** Whether it has so many tokens, or is full: a request may be larger than its capacity. */

@@ -217,6 +217,14 @@ final class VolumeShare {
     return trusted - clientRate() - epsilon - owed / PAY_BACK_NANOS * 1e9;
   }
 
+  /**
+   * The same without regard to the latest look. That sees so few requests that chance would pass
+   * for a rise of C.
+   */
+  double leftOnAverage() {
+    return left() + clientRate() - average(bytes) * 1e9;
+  }
+
   /** How often requests were found to wait. */
   int collisions() {
     return collisions;

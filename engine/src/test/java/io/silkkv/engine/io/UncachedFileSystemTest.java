@@ -177,7 +177,7 @@ class UncachedFileSystemTest extends FileSystemContract {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {REQUEST, LARGE})
+  @ValueSource(ints = {32 << 10, REQUEST, LARGE})
   void eachPieceOfBackgroundWorkIsOneRequest(int piece) throws IOException {
     assumeDirect();
     byte[] bytes = randomBytes(5 * LARGE);

@@ -49,9 +49,9 @@ class BurstTest {
   @Test
   void aBurstPausesDeepWorkAndGivesTheFsyncsWhatEntriesAndFlushesLeave() {
     assertThat(run(5, 30 * MB).deepPaused()).isTrue();
-    assertThat(control.iops().logSyncs()).isBetween(2_940L, 2_960L);
-    assertThat(run(5, 50 * MB).deepPaused()).isTrue();
-    assertThat(control.iops().logSyncs()).isBetween(940L, 960L);
+    assertThat(control.iops().logSyncs()).isBetween(2_565L, 2_585L);
+    assertThat(run(5, 40 * MB).deepPaused()).isTrue();
+    assertThat(control.iops().logSyncs()).isBetween(1_440L, 1_460L);
     assertThat(run(5, 70 * MB).deepPaused()).isTrue();
     assertThat(control.iops().logSyncs()).as("a twentieth").isBetween(345L, 355L);
 

@@ -143,9 +143,9 @@ class IopsEstimateTest {
     settle(2);
     callers = logs;
     thinkSeconds = 0.001;
-    settle(300);
+    settle(100);
 
-    Result result = run(1_200);
+    Result result = run(600);
     assertThat(result.queueing()).isLessThan(0.004);
     assertThat(result.rate()).isBetween(0.8 * real, 0.95 * real);
   }

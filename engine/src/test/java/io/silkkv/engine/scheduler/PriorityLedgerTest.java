@@ -102,6 +102,16 @@ class PriorityLedgerTest {
   }
 
   @Test
+  void withSmallRequestsAnIdleBucketLetsLessPassAtOnce() {
+    ledger.setRates(Rates.both(4 * MB), now);
+    ledger.sizeRequests(IoRequest.SMALL_BYTES, now);
+    passes(1_000 * MILLI);
+
+    assertThat(ask(IoClass.FLUSH).granted()).isTrue();
+    assertThat(ask(IoClass.FLUSH).granted()).isFalse();
+  }
+
+  @Test
   void theHigherClassGoesFirst() {
     ledger.setRates(Rates.both(100 * MB), now);
     Map<IoClass, Long> got = run(1_000 * MILLI, IoClass.DEEP, IoClass.L0, IoClass.FLUSH);

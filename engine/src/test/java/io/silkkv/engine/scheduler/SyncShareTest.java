@@ -111,4 +111,15 @@ class SyncShareTest {
 
     assertThat(controller.current().requestBytes()).isEqualTo(kib << 10);
   }
+
+  @ParameterizedTest
+  @CsvSource({"300, 32", "0, 128"})
+  void theyAreSmallOnASlowVolumeThatHasTheIops(long iops, int kib) {
+    controller =
+        new BandwidthController(
+            SilkSettings.DEFAULTS.on(DeviceBudget.shared((long) (4 * MB)).withIops(iops)), 2);
+    var unused = run(10, 0.2 * MB, 10);
+
+    assertThat(controller.current().requestBytes()).isEqualTo(kib << 10);
+  }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A function of its inputs and of what it saw before; never waits, knows no clock and no thread.
  * Inputs may be any: totals that go back count as no progress, absurd ones are cut, and within
- * {@value VolumeShare#WINDOW} looks nothing of them is left. Not thread-safe.
+ * {@value VolumeShare#WINDOW} looks nothing of them is left in C. Not thread-safe.
  */
 final class BandwidthController {
   /** Part of T that floors and the logs may take together. The floors keep half of it. */

@@ -78,6 +78,9 @@ final class ZerosAhead {
   /** Where the entries ended when Ratis last extended the file. */
   private long entriesEnd = SegmentScan.FIRST_ENTRY;
 
+  /** The zeros that followed them, less the estimate of what entries have overwritten since. */
+  private long zerosLeft;
+
   /** Zeros that were written ahead of large entries since the last truncation. */
   private long wastedBytes;
 
@@ -116,7 +119,9 @@ final class ZerosAhead {
     boolean preallocated = length > syncedLength + growth;
     syncedLength = length;
     if (growth <= 0) {
-      return new Written(usualBytes, 0, extended);
+      long bytes = Math.min(usualBytes, zerosLeft);
+      zerosLeft -= bytes;
+      return new Written(bytes, 0, extended);
     }
     long end = entriesEnd;
     boolean read =
@@ -129,10 +134,11 @@ final class ZerosAhead {
                 truncateWaste(file);
               }
             });
-    usualBytes = usualWith(entriesEnd - end, syncs);
+    // The first time, the entries of earlier syncs were skipped too.
+    usualBytes = usualWith(usualBytes == 0 ? growth : entriesEnd - end, syncs);
     syncs = 0;
-    long zeros = read ? length - entriesEnd : 0;
-    return new Written(growth + zeros, zeros, extended);
+    zerosLeft = read ? length - entriesEnd : 0;
+    return new Written(growth + zerosLeft, zerosLeft, extended);
   }
 
   private long usualWith(long bytes, int count) {

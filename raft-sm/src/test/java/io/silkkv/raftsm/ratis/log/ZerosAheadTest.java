@@ -159,6 +159,17 @@ class ZerosAheadTest {
   }
 
   @Test
+  void largeEntriesAmongSmallOnesAreCountedOnce() throws IOException {
+    append(LARGE, LARGE);
+    zeros = new ZerosAhead(files, segment);
+    for (int i = 0; i < 300; i++) {
+      append(i % 100 == 99 ? 500_000 : SMALL);
+    }
+
+    assertThat(writtenBytes - zeroBytes).isBetween(1_800_000L, 2_400_000L);
+  }
+
+  @Test
   void entriesOfAnySizeStayWhole() throws IOException {
     RandomGenerator random = seeded.random();
     for (int i = 0; i < 200; i++) {

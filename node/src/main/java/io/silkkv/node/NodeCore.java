@@ -55,7 +55,6 @@ import io.silkkv.node.founding.OwnFounding;
 import io.silkkv.node.founding.PeerFoundings;
 import io.silkkv.node.health.Evacuation;
 import io.silkkv.node.health.HealthMonitor;
-import io.silkkv.node.health.LostLeads;
 import io.silkkv.node.health.Sensors;
 import io.silkkv.node.health.Successors;
 import io.silkkv.node.ingest.IngestService;
@@ -158,7 +157,6 @@ public final class NodeCore implements AutoCloseable {
   private final LastBackups backups;
   private final StatusReport status;
   private final Successors successors;
-  private final LostLeads lostLeads;
   private final HealthService grpcHealth;
   private final VitalsService vitals;
   private final DiagnosticsService diagnostics;
@@ -229,11 +227,6 @@ public final class NodeCore implements AutoCloseable {
     backups = new LastBackups(data.meta(), loop);
     status = new StatusReport(facts(), replicas, maps, state, contact::leaderless, data, nanoTime);
     successors = new Successors(maps, peers::recent, loop);
-    LongSupplier calls = data.background().foreground()::calls;
-    lostLeads =
-        new LostLeads(
-            peerId, replicas, calls, data.overload()::isOverloaded, this::keepsLeads, nanoTime);
-    listener.tell(lostLeads);
     listener.choose(successors);
     Recorder recorder = recorder();
     grpcHealth = new HealthService(state::health);
@@ -345,12 +338,6 @@ public final class NodeCore implements AutoCloseable {
         client,
         (kind, details) -> events.add(kind, 0, details),
         loop.platform());
-  }
-
-  private boolean keepsLeads() {
-    return !Evacuation.isDue(health.verdict())
-        && maps.map().nodes().stream()
-            .noneMatch(node -> node.peerId().equals(peerId) && node.draining());
   }
 
   private Sensors.Cpu cpu() {
@@ -519,7 +506,6 @@ public final class NodeCore implements AutoCloseable {
             Duration.ofSeconds(1),
             () -> Evacuation.isDue(health.verdict()),
             evacuation::step);
-    loop.blocking("lost leads", Duration.ofSeconds(1), lostLeads::isDue, lostLeads::step);
     listener.tellAbdications(health::abdicated);
     health.watch(replicas);
     state.require("disks and engines", "keep up", health::problem);

@@ -2,7 +2,6 @@ package io.silkkv.node.control;
 
 import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.health.LostLeads;
 import io.silkkv.node.health.Successors;
 import io.silkkv.node.health.SyncTimes;
 import io.silkkv.raftsm.FoundingCheck;
@@ -31,7 +30,7 @@ public final class NodeListener implements ReplicaListener {
   private volatile Runnable whenChanged = () -> {};
   private volatile Runnable whenRosterChanged = () -> {};
   private volatile Runnable whenAbdicated = () -> {};
-  private volatile Optional<LostLeads> lostLeads = Optional.empty();
+
   private volatile Optional<Successors> successors = Optional.empty();
 
   /**
@@ -68,11 +67,6 @@ public final class NodeListener implements ReplicaListener {
   /** From now on this is told when a leader gives up because of its disk; must return fast. */
   public void tellAbdications(Runnable listener) {
     whenAbdicated = listener;
-  }
-
-  /** From now on this is told of events and claims. */
-  public void tell(LostLeads leads) {
-    lostLeads = Optional.of(leads);
   }
 
   /** From now on this ranks the successors of a leader in repair. */
@@ -138,11 +132,6 @@ public final class NodeListener implements ReplicaListener {
   }
 
   @Override
-  public void leadClaimed(long group, String peerId, long calls) {
-    lostLeads.ifPresent(leads -> leads.claimed(group, peerId, calls));
-  }
-
-  @Override
   public CompletableFuture<List<String>> chooseSuccessors(long group, List<String> peerIds) {
     return successors
         .map(by -> by.ranked(group, peerIds, (node, rank) -> true))
@@ -168,6 +157,5 @@ public final class NodeListener implements ReplicaListener {
       case ABDICATED -> whenAbdicated.run();
       default -> {}
     }
-    lostLeads.ifPresent(leads -> leads.note(event));
   }
 }

@@ -405,18 +405,6 @@ public final class GroupReplica implements Group {
     return hosted().handOver(peerIds);
   }
 
-  @Override
-  public void claimLead(long calls) {
-    if (whole() && !hosted().lag().own().isFarBehind()) {
-      raft.member().claimLead(calls);
-    }
-  }
-
-  @Override
-  public CompletableFuture<Void> grantClaim(String peerId) {
-    return raft.member().transferLeadership(peerId);
-  }
-
   /** Peers that can take over the lead now, the best first; empty at a replica that follows. */
   @Override
   public List<String> successors() {

@@ -39,12 +39,6 @@ public interface ReplicaListener {
   default void serves() {}
 
   /**
-   * A peer, which has served so many calls, asks for the lead of a group. Called from any thread;
-   * must return fast.
-   */
-  default void leadClaimed(long group, String peerId, long calls) {}
-
-  /**
    * A leader that needs a repair is about to give up its lead. Must return fast.
    *
    * @param peerIds the voters that answer it, those with most of the log first

@@ -36,11 +36,6 @@ public final class Members implements GroupMember {
   }
 
   @Override
-  public void claimLead(long calls) {
-    // A claim may get lost.
-  }
-
-  @Override
   public List<String> successors() {
     return leads ? others : List.of();
   }

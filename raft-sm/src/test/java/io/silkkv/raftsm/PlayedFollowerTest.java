@@ -152,7 +152,7 @@ class PlayedFollowerTest {
           cluster
               .server(cluster.awaitLeader(SHARD))
               .group(SHARD)
-              .grantClaim(PLAYED)
+              .transferLeadership(PLAYED)
               .handle((done, failure) -> true)
               .join();
           return follower.isInvited();

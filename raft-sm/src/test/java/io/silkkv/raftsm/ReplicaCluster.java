@@ -28,7 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -75,8 +75,6 @@ final class ReplicaCluster implements AutoCloseable {
   /** Log syncs that each node has reported. */
   final Map<String, Long> logSyncs = new ConcurrentHashMap<>();
 
-  final Set<String> claims = ConcurrentHashMap.newKeySet();
-
   private final class Listener implements ReplicaListener {
     private final String name;
 
@@ -88,11 +86,6 @@ final class ReplicaCluster implements AutoCloseable {
     public void logSynced(long nanos) {
       logSyncs.merge(name, 1L, Long::sum);
       afterLogSync.accept(name);
-    }
-
-    @Override
-    public void leadClaimed(long group, String peerId, long calls) {
-      claims.add(peerId + " asks " + name + " for " + group + " after " + calls);
     }
 
     @Override
@@ -218,7 +211,8 @@ final class ReplicaCluster implements AutoCloseable {
             resources,
             new EngineSettings(engine),
             new Listener(name),
-            peer -> channels.get(peer),
+            peer ->
+                Optional.ofNullable(channels.get(peer)).orElseThrow(IllegalArgumentException::new),
             room::get,
             () -> System.nanoTime() + skipped.get());
     Server grpc =

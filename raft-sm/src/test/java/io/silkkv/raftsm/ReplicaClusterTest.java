@@ -41,27 +41,6 @@ class ReplicaClusterTest {
   }
 
   @Test
-  void aClaimReachesTheLeaderWhichCanGrantIt() throws Exception {
-    try (ReplicaCluster cluster =
-        new ReplicaCluster(directory, HostCluster.fast(), SMALL, List.of(2L)).startAll()) {
-      assertThat(cluster.put(2, "k", value(0, 100))).isInstanceOf(CommandResult.Applied.class);
-      String leader = cluster.awaitLeader(2);
-      String claimant = cluster.others(leader).get(0);
-
-      Awaitility.await()
-          .untilAsserted(
-              () -> {
-                cluster.replica(claimant, 2).group().claimLead(77);
-                assertThat(cluster.claims)
-                    .contains(claimant + " asks " + leader + " for 2 after 77");
-              });
-      cluster.replica(leader, 2).group().grantClaim(claimant).get();
-
-      assertThat(cluster.awaitLeader(2)).isEqualTo(claimant);
-    }
-  }
-
-  @Test
   void aRangeConditionFromBeforeAFlushIsJudgedAlikeByAllReplicas() throws Exception {
     try (ReplicaCluster cluster =
         new ReplicaCluster(directory, HostCluster.fast(), SMALL, List.of(2L)).startAll()) {

@@ -38,7 +38,6 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -95,9 +94,6 @@ public final class FakeShard {
 
   public final List<String> transfers = new ArrayList<>();
   public volatile CompletableFuture<Void> transferEnd = CompletableFuture.completedFuture(null);
-
-  /** Gets the calls of each member that claims the lead. */
-  public volatile LongConsumer claims = calls -> {};
 
   /** The first key that it gave to another shard. */
   public volatile @Nullable Slice end;
@@ -388,16 +384,6 @@ public final class FakeShard {
       transfers.add(peerIds.get(0));
       leader = peerIds.get(0);
       return transferEnd;
-    }
-
-    @Override
-    public void claimLead(long calls) {
-      claims.accept(calls);
-    }
-
-    @Override
-    public CompletableFuture<Void> grantClaim(String peerId) {
-      return handOver(List.of(peerId));
     }
 
     @Override

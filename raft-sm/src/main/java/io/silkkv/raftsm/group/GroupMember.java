@@ -59,14 +59,6 @@ public interface GroupMember {
   /** The group is there: what was forbidden before holds for it from now on. */
   void enforce();
 
-  /**
-   * Asks the leader for the lead, which hears of it by {@link
-   * io.silkkv.raftsm.ReplicaListener#leadClaimed}. Returns at once, and the claim may get lost.
-   *
-   * @param calls how many this node has served
-   */
-  void claimLead(long calls);
-
   /** Makes another replica lead; fails with a {@link ProposalException}. */
   CompletableFuture<Void> transferLeadership(String peerId);
 }

@@ -99,11 +99,6 @@ public final class RaftMember implements GroupMember {
   }
 
   @Override
-  public void claimLead(long calls) {
-    transport.claimLead(group, calls);
-  }
-
-  @Override
   public List<String> successors() {
     RaftServer.Division division = transport.division(group);
     if (division == null || !division.getInfo().isLeader()) {

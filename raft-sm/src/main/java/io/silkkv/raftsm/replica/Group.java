@@ -70,20 +70,6 @@ public interface Group {
   /** Makes the first of these peers lead that has all shards, is not far behind, and takes over. */
   CompletableFuture<Void> handOver(List<String> peerIds);
 
-  /**
-   * Asks the leader for the lead, which hears of it by {@link
-   * io.silkkv.raftsm.ReplicaListener#leadClaimed}. Returns at once, and the claim may get lost.
-   *
-   * @param calls how many this node has served
-   */
-  void claimLead(long calls);
-
-  /**
-   * As {@link #handOver}, to a peer that has just claimed the lead. Only a whole replica that is
-   * not far behind does that, which saves a question on the client port.
-   */
-  CompletableFuture<Void> grantClaim(String peerId);
-
   /** Peers that can take over the lead now, the best first; empty at a follower. */
   List<String> successors();
 

@@ -741,11 +741,6 @@ final class ModelGroup
   }
 
   @Override
-  public void claimLead(long calls) {
-    // A claim may get lost.
-  }
-
-  @Override
   public List<String> successors() {
     return lead == null ? List.of() : lead.successors();
   }

@@ -117,7 +117,7 @@ public final class RaftTransport {
     this.earlyElections = Threads.timer(peerId + "-early-elections", 1);
     this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
     this.founding = new FoundingGuard(peerId, listener.founding());
-    this.trials = new Trials(peerId, this, listener);
+    this.trials = new Trials(peerId, this);
     this.entryStreams = new EntryStreams(this, new QuickReplies(lease, streams));
     this.rollCallStreams = new RollCallStreams(peer -> sideChannels().heartbeats(peer), streams);
     this.rollCall = new RollCall(rollCallStreams, stallTimer);
@@ -343,15 +343,6 @@ public final class RaftTransport {
   public CompletableFuture<Boolean> catchesUp(RaftGroupId group, RaftPeerId follower) {
     LeaderTransfer transfer = transfer(group);
     return CompletableFuture.supplyAsync(() -> transfer.awaitCaughtUp(follower), streams);
-  }
-
-  /** Sends a claim to the leader, if one is known. Returns at once. */
-  public void claimLead(RaftGroupId group, long calls) {
-    RaftServer.Division division = division(group);
-    RaftPeerId leader = division == null ? null : division.getInfo().getLeaderId();
-    if (leader != null && !leader.toString().equals(peerId) && !votesForbidden(group)) {
-      streams.execute(() -> trials.claim(group, leader, calls));
-    }
   }
 
   /** Starts each task at once. */

@@ -24,19 +24,17 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
  * Trial   question(bytes, limit in ms)     -> the time needed, in ms:i64
  * Support question(last term, last index)  -> nothing
  * Carry   any bytes                        -> nothing
- * Claim   question(calls served, 0)        -> nothing
  *
  * question(a, b) = group:16 a:i64 b:i64 peer:utf8
  * </pre>
  *
- * The peer is the addressee, but in a claim the sender.
+ * The peer is the addressee.
  */
 final class TrialCalls {
   static final String SERVICE = "silkkv.raft.Trials";
   static final MethodDescriptor<byte[], byte[]> TRIAL = method("Trial");
   static final MethodDescriptor<byte[], byte[]> SUPPORT = method("Support");
   static final MethodDescriptor<byte[], byte[]> CARRY = method("Carry");
-  static final MethodDescriptor<byte[], byte[]> CLAIM = method("Claim");
 
   private TrialCalls() {}
 

@@ -1,6 +1,5 @@
 package io.silkkv.raftsm.ratis.transport;
 
-import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.consensus.Leadership;
 import io.silkkv.raftsm.consensus.StallWatch;
 import io.silkkv.raftsm.ratis.transport.TrialCalls.Question;
@@ -32,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The three sides of a {@linkplain StallWatch.Log#trial trial}: the leader that asks for it, the
  * follower that takes it, and the voters that support that follower. A trial changes no state.
- * Questions travel with the heartbeats, because the connection of the entries may be stuck. So does
- * a former leader's claim to the lead. Thread-safe.
+ * Questions travel with the heartbeats, because the connection of the entries may be stuck.
+ * Thread-safe.
  */
 final class Trials {
   /** No log is longer. */
@@ -44,18 +43,14 @@ final class Trials {
   /** For the questions around a probe. */
   private static final Duration QUESTION_LIMIT = Duration.ofSeconds(1);
 
-  /** The leader that a claim is for is short of CPU. */
-  private static final Duration CLAIM_LIMIT = Duration.ofSeconds(3);
-
   private static final byte[] YES = {};
 
   private final String self;
   private final RaftTransport transport;
-  private final ReplicaListener listener;
+
   private final LinkProbes probes;
 
-  Trials(String self, RaftTransport transport, ReplicaListener listener) {
-    this.listener = listener;
+  Trials(String self, RaftTransport transport) {
     this.self = self;
     this.transport = transport;
     this.probes = new LinkProbes(transport);
@@ -80,27 +75,10 @@ final class Trials {
         .filter(took -> call(TrialCalls.SUPPORT, question, QUESTION_LIMIT).isPresent());
   }
 
-  /** A former leader's side. Blocks. */
-  void claim(RaftGroupId group, RaftPeerId leader, long calls) {
-    Question claim = new Question(group, calls, 0, RaftPeerId.valueOf(self));
-    var unused = call(leader, TrialCalls.CLAIM, claim, CLAIM_LIMIT);
-  }
-
-  private byte[] claimed(Question claim) {
-    listener.leadClaimed(
-        claim.group().getUuid().getLeastSignificantBits(), claim.peer().toString(), claim.first());
-    return YES;
-  }
-
   private Optional<byte[]> call(
       MethodDescriptor<byte[], byte[]> method, Question question, Duration limit) {
-    return call(question.peer(), method, question, limit);
-  }
-
-  private Optional<byte[]> call(
-      RaftPeerId to, MethodDescriptor<byte[], byte[]> method, Question question, Duration limit) {
     try {
-      var channel = transport.sideChannels().heartbeats(to);
+      var channel = transport.sideChannels().heartbeats(question.peer());
       return Optional.of(TrialCalls.call(channel, method, question.bytes(), limit));
     } catch (IOException | StatusRuntimeException no) {
       LOG.debug("{} of {}: {}", method.getBareMethodName(), question, no.getMessage());
@@ -112,7 +90,6 @@ final class Trials {
     return ServerServiceDefinition.builder(TrialCalls.SERVICE)
         .addMethod(TrialCalls.TRIAL, handler(request -> take(Question.of(request))))
         .addMethod(TrialCalls.SUPPORT, handler(request -> support(Question.of(request))))
-        .addMethod(TrialCalls.CLAIM, handler(request -> claimed(Question.of(request))))
         .addMethod(TrialCalls.CARRY, handler(request -> YES))
         .build();
   }

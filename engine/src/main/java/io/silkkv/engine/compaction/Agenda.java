@@ -61,9 +61,6 @@ final class Agenda {
   /** No urgent job was due or under way at the last look, and nothing was flushed since. */
   private volatile boolean calm;
 
-  /** Whether an urgent job is under way that frees space. */
-  private volatile boolean makingRoom;
-
   /** Whether any job but a merge of runs is under way. */
   private volatile boolean shrinking;
 
@@ -75,10 +72,6 @@ final class Agenda {
 
   boolean isCalm() {
     return calm;
-  }
-
-  boolean isMakingRoom() {
-    return makingRoom;
   }
 
   boolean isShrinking() {
@@ -178,7 +171,6 @@ final class Agenda {
   }
 
   private void noteRunning() {
-    makingRoom = running.stream().anyMatch(Candidate::makesRoom);
     shrinking = running.stream().anyMatch(job -> job.job().outputLevel() > 0);
   }
 

@@ -22,9 +22,6 @@ final class Arrears {
   /** The size of level 0 from which writes are slowed, in sizes of what it is merged with. */
   private static final double FREE_BACKLOG = 1.5;
 
-  /** The steps of urgency that this size is divided into. */
-  private static final int STEPS_OF_BYTES = 16;
-
   /**
    * A tree at one moment. Bytes are those before compression.
    *
@@ -50,7 +47,8 @@ final class Arrears {
   /**
    * The sums of one tree, which are asked for ten times a second.
    *
-   * @param below level 0 of a small tree; 0 in a large one, whose base level may be far too large
+   * @param below the data under level 0 in a small tree; 0 in a large one, whose base level may be
+   *     far too large
    */
   private record Sums(Levels of, long below, long upper, long last, long blobs, long garbage) {}
 
@@ -70,11 +68,6 @@ final class Arrears {
 
   /** By the numbers of runs. */
   private final Map<Long, Moved> moved = new ConcurrentHashMap<>();
-
-  /**
-   * The bytes of level 0 in multiples of the size from which writes are slowed, at the last look.
-   */
-  private volatile double backlog;
 
   // Confined to whoever looks.
   private @Nullable Sums sums;
@@ -147,27 +140,17 @@ final class Arrears {
         (double) pressingRuns(levels, options) / options.get(EngineOption.L0_STOP_WRITES);
     // Where the write rate settles, the floor is what that rate needs.
     double ofBytes = share.fill() > 0 ? (1 + share.fill() / Outflow.SETTLED) / 4 : 0;
-    return Math.max(Math.max(ofRuns, ofBytes), agenda.isMakingRoom() ? share.crowding() : 0);
+    return Math.max(ofRuns, ofBytes);
   }
 
-  /**
-   * How much the engine needs a thread of a lane. Merges of runs go by their number, and long
-   * merges by their bytes, where they free the most for their cost.
-   */
-  double urgencyOfThread(Lane lane, Levels levels, CompactionOptions options) {
-    return lane == Lane.BACKLOG
-        ? STEPS_OF_BYTES * backlog
-        : (double) runs(levels) / options.l0CompactionTrigger();
+  /** The runs as a multiple of the number that starts a merge. */
+  double urgency(Levels levels, CompactionOptions options) {
+    return (double) runs(levels) / options.l0CompactionTrigger();
   }
 
-  /**
-   * How much an urgent job needs the volume. A short one goes before all long merges, however old,
-   * but for those of engines that are further into their own budget.
-   */
-  double urgencyOfVolume(Lane lane, Levels levels, CompactionOptions options) {
-    double ofBytes = STEPS_OF_BYTES * Math.max(0, backlog - 1);
-    return ofBytes
-        + (lane == Lane.BACKLOG ? 0 : IoJob.MOST_AGED + urgencyOfThread(lane, levels, options));
+  /** How much a job needs the volume. A short one goes before all long merges, however old. */
+  static double urgencyOfJob(Lane lane, double ofEngine) {
+    return lane == Lane.L0 ? IoJob.MOST_AGED + ofEngine : 0;
   }
 
   /**
@@ -187,16 +170,13 @@ final class Arrears {
     }
     inheritedGarbage = Math.min(inheritedGarbage, Math.min(all.garbage, all.blobs / 2));
     int patience = share.patience();
-    double added = share.newPart() * arrived;
-    double below = Math.max(all.below + added, (double) options.get(EngineOption.LEVEL_BASE_BYTES));
-    double free = FREE_BACKLOG * patience * below;
-    backlog = runBytes / free;
+    double below = (double) Math.max(all.below, options.get(EngineOption.LEVEL_BASE_BYTES));
     return new Figures(
         runs(levels),
         runBytes,
-        free,
+        FREE_BACKLOG * patience * below,
         all.upper - arrived + (options.isTiered() ? all.garbage - inheritedGarbage : 0),
-        patience * (all.last + added),
+        (double) patience * all.last,
         !agenda.isCalm(),
         agenda.isShrinking(),
         damaged || agenda.waitsForRoom());

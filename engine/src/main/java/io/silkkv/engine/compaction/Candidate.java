@@ -14,11 +14,6 @@ record Candidate(Compaction job, Lane lane, double worth) {
     return lane != Lane.DEEP;
   }
 
-  /** Whether it frees space, and without a pause. */
-  boolean makesRoom() {
-    return isUrgent() && (goesDown() || job.reason() == Compaction.Reason.BLOBS);
-  }
-
   /** Whether it takes runs off level 0. */
   boolean goesDown() {
     return job.level() == 0 && job.outputLevel() > 0;

@@ -200,7 +200,10 @@ final class CompactionPolicy {
     return Math.max(limit ? 1 : 0, gain.worthOfMovingDown(job));
   }
 
-  /** Whether runs hold so much that writes would be slowed if those of all engines did. */
+  /**
+   * Whether runs hold so much that writes would be slowed if those of all engines did. They go down
+   * then however few they are, as after an ingest, or the node would stay behind.
+   */
   private boolean isBeyondHalf(List<TableMetadata> runs) {
     long data = Levels.rawBytes(levels.tables(Levels.LAST));
     return 2 * Levels.rawBytes(runs) > data * now.terms().patience();

@@ -6,7 +6,6 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.EngineIo;
-import io.silkkv.engine.scheduler.IoJob;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.DamagedTables;
@@ -123,7 +122,7 @@ public final class CompactionScheduler {
     IntStream.range(0, Levels.COUNT).forEach(level -> written.set(level, Written.NONE));
     for (Lane lane : List.of(Lane.L0, Lane.BACKLOG)) {
       for (int i = 0; i < options.get().get(EngineOption.MAX_L0_JOBS); i++) {
-        slots.add(jobs.slot(lane, () -> runNext(lane), () -> urgencyOfThread(lane)));
+        slots.add(jobs.slot(lane, () -> runNext(lane), this::urgency));
       }
     }
     for (int i = 0; i < options.get().get(EngineOption.MAX_DEEP_JOBS); i++) {
@@ -321,7 +320,8 @@ public final class CompactionScheduler {
     if (work != null && work.isSplit()) {
       request();
     }
-    if (work != null && work.merge(() -> urgencyOfVolume(lane), clocks.nanoTime())) {
+    if (work != null
+        && work.merge(() -> Arrears.urgencyOfJob(lane, urgency()), clocks.nanoTime())) {
       end(work);
     }
   }
@@ -457,13 +457,8 @@ public final class CompactionScheduler {
     return tables.map(TableMetadata::number).collect(Collectors.toSet());
   }
 
-  private double urgencyOfThread(Lane lane) {
-    double own = arrears.urgencyOfThread(lane, levels(), options.get());
-    return Math.max(own, isTrimming() ? TRIM_URGENCY : 0);
-  }
-
-  private double urgencyOfVolume(Lane lane) {
-    double own = arrears.urgencyOfVolume(lane, levels(), options.get());
-    return Math.max(own, isTrimming() ? IoJob.MOST_AGED + TRIM_URGENCY : 0);
+  /** More during a trim. */
+  private double urgency() {
+    return Math.max(arrears.urgency(levels(), options.get()), isTrimming() ? TRIM_URGENCY : 0);
   }
 }

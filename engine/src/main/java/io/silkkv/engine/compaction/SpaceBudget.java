@@ -38,13 +38,13 @@ public final class SpaceBudget {
   /** How many times as large the runs of a growing tree may become. */
   static final int GROWING_FACTOR = 2;
 
-  /** Runs count as new keys if more than this part of them replaces nothing. */
-  private static final double NEW_KEYS = 0.9;
+  /** Runs count as new keys if no more than one byte in so many replaces another. */
+  private static final int REPLACING_ONE_IN = 10;
 
   /** The part of the budget that holds in a valley. The rest is left for the next peak. */
   private static final double IN_VALLEY = 0.75;
 
-  /** The crowding from which the I/O scheduler's floor rises, and jobs should be urgent. */
+  /** The crowding from which jobs should be urgent. */
   private static final double CROWDED = 0.25;
 
   /** What the budget tells an engine. The heartbeat writes it. */
@@ -53,26 +53,20 @@ public final class SpaceBudget {
     private volatile double runs = Double.POSITIVE_INFINITY;
     private volatile double blobs = Double.POSITIVE_INFINITY;
 
-    private volatile double crowding;
+    private volatile boolean crowded;
     private volatile boolean growing;
 
     /** Written by {@link WriteRates}. */
     private volatile double fill;
 
-    /**
-     * The part of the last runs to go down that replaced nothing. Written by the threads of jobs.
-     */
-    private volatile double newPart;
+    /** Written by the threads of jobs. */
+    private volatile boolean runsWereNew;
 
     /** A job has taken runs down. One that met no data says nothing about the keys. */
     void wentDown(Written written) {
       if (written.copied() + written.updated() > 0) {
-        newPart = (double) written.fresh() / Math.max(1, written.fresh() + written.updated());
+        runsWereNew = REPLACING_ONE_IN * written.updated() < written.fresh() + written.updated();
       }
-    }
-
-    double newPart() {
-      return newPart;
     }
 
     /** The bytes that level 0 must move down for each byte that it rewrites there. */
@@ -87,14 +81,6 @@ public final class SpaceBudget {
       return Math.max(EAGER_RATIO, blobs);
     }
 
-    /**
-     * How far writes have outrun the compactions that make room for them, from 0 to 1: what eager
-     * jobs would have freed on the node, as a part of that and half of the free space.
-     */
-    double crowding() {
-      return crowding;
-    }
-
     /** The {@linkplain Outflow fill} of the bytes that it or the node has to work off. */
     double fill() {
       return fill;
@@ -106,7 +92,7 @@ public final class SpaceBudget {
 
     /** Whether jobs that free space are urgent. */
     boolean isBehind() {
-      return crowding > CROWDED || fill > 0;
+      return crowded || fill > 0;
     }
 
     /** How many times their usual limits runs may hold. */
@@ -145,7 +131,10 @@ public final class SpaceBudget {
   private volatile double crowding;
   private volatile double crowdedBytes = 1;
 
-  /** See {@link Share#crowding}. */
+  /**
+   * How far writes have outrun the compactions that make room for them, from 0 to 1: what eager
+   * jobs would have freed on the node, as a part of that and half of the free space.
+   */
   double crowding() {
     return crowding;
   }
@@ -166,7 +155,7 @@ public final class SpaceBudget {
     long below = Levels.rawBytes(under);
     double deleted = Gain.deleted(runs, under);
     allowed += budget(options) * below;
-    share.growing = share.newPart > NEW_KEYS && LevelZeroJobs.isSmall(levels, options);
+    share.growing = share.runsWereNew && LevelZeroJobs.isSmall(levels, options);
     long held = Gain.heldGarbage(runs);
     long onDisk = levels.dataBytes(0) + held;
     double ratio = (Gain.ofMovingDown(runs) + deleted) / Math.max(1, below);
@@ -196,7 +185,7 @@ public final class SpaceBudget {
     crowdedBytes = overdue + Math.max(1, room.bytes());
     crowding = overdue / crowdedBytes;
     for (Offer next : offers) {
-      next.of.crowding = crowding;
+      next.of.crowded = crowding > CROWDED;
       // The budget is a mean, so a merge should end as far below it as it starts above.
       boolean due =
           overBudget > next.atOnce / 2 || overDisk > 0 || 2 * next.diskBytes > room.bytes();

@@ -167,7 +167,7 @@ public final class WriteRates {
       node = lower(node, node.limitedBy(), level(taken, (double) node.bytesPerSecond()));
     }
     for (Account engine : engines) {
-      engine.settle(node, space);
+      engine.settle(node, Math.max(space, crowding));
     }
   }
 
@@ -177,14 +177,8 @@ public final class WriteRates {
     double band = (1 - MEMORY_FROM) * memoryBytes;
     double fill =
         Outflow.fill((double) memoryUsed.getAsLong(), memoryBytes - band, (double) memoryBytes);
-    // A flush frees nothing before its end, so what is left must last until then.
-    double rate = Math.min(1, band / Math.max(1, all.waitingBytes)) * ofMemory.rate(fill);
-    return lastingTwoLooks(rate, fill, band);
-  }
-
-  /** A fast volume could otherwise reach a hard stop before the rate is renewed. */
-  private static double lastingTwoLooks(double rate, double fill, double bandBytes) {
-    return fill > 0 ? Math.min(rate, (1 - fill) * bandBytes / (2 * LOOK_NANOS / 1e9)) : rate;
+    // A flush frees nothing before its end, so the rate must not have fallen to nothing by then.
+    return Math.min(1, 2 * band / Math.max(1, all.waitingBytes)) * ofMemory.rate(fill);
   }
 
   private static double fillOfBytes(double held, double from, double limit) {
@@ -290,9 +284,7 @@ public final class WriteRates {
       ofMemtables.note(flushed, last.memtables.waiting > 0 ? seconds : 0, most * full);
       double held = memtables.waiting + Math.min(1, memtables.activeBytes / full);
       // One memtable that is being flushed is no sign of trouble, however short the queue.
-      int from = Math.max(2, most - 2);
-      double fill = Outflow.fill(held, from, most);
-      return lastingTwoLooks(ofMemtables.rate(fill), fill, (most - from) * full);
+      return ofMemtables.rate(Outflow.fill(held, Math.max(2, most - 2), most));
     }
 
     private double byRuns(Load now, double seconds) {

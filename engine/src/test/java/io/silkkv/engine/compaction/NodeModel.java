@@ -300,10 +300,7 @@ final class NodeModel {
                     .max(
                         Comparator.comparingInt(
                             each ->
-                                (int)
-                                    each.picker
-                                        .arrears()
-                                        .urgencyOfThread(lane, each.tree.levels(), options)))
+                                (int) each.picker.arrears().urgency(each.tree.levels(), options)))
                     .orElseThrow();
         queue.remove(shard);
         start(shard, shard.picker.next(lane, seconds()));
@@ -323,7 +320,7 @@ final class NodeModel {
       Arrears arrears = shard.picker.arrears();
       Lane lane = start.candidate().lane();
       DoubleSupplier urgency =
-          () -> lane == Lane.DEEP ? 0 : arrears.urgencyOfVolume(lane, shard.tree.levels(), options);
+          () -> Arrears.urgencyOfJob(lane, arrears.urgency(shard.tree.levels(), options));
       var work =
           new Work(
               shard,

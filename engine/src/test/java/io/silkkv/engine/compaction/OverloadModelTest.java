@@ -176,13 +176,14 @@ class OverloadModelTest {
     var node = new NodeModel(setup, seeded.random());
     node.heatOneShard(0.95);
 
-    node.offer(100, MIB / 2.0);
+    node.offer(200, MIB / 2.0);
 
     Result result = node.takeResult();
     assertWritesGoOn(result, "one hot shard");
     assertThat(result.secondsSlowed.values().stream().mapToDouble(seconds -> seconds).sum())
         .as("of all shards together")
-        .isBetween(50.0, 100.0);
+        .isBetween(150.0, 200.0);
+    assertThat(result.space.getMax()).as("a twentieth of the data, at its budget").isLessThan(1.4);
   }
 
   @Test

@@ -265,6 +265,21 @@ class PolicyLevelZeroTest {
         .returns(0, merge -> merge.job().outputLevel());
   }
 
+  @Test
+  void loneRunGoesDownOnceItsBytesSlowTheNode() {
+    tree.table(0, "a", "z", 60 << 20);
+    Situation rest = now();
+    var terms = new Situation.Terms(Situation.Load.LOW, 0.8, Double.POSITIVE_INFINITY, true, 0);
+    var behind =
+        new Situation(
+            rest.levels(), List.of(), Set.of(), rest.marks(), terms, rest.room(), rest.live(), 0);
+
+    assertThat(Tree.due(rest, EngineOptions.DEFAULTS)).isEmpty();
+    assertThat(Tree.due(behind, EngineOptions.DEFAULTS))
+        .singleElement()
+        .returns(6, Compaction::outputLevel);
+  }
+
   /** Left below the result, they would have it rewritten after each flush. */
   @Test
   void mergeLeavesNoSmallRunsBehind() {

@@ -178,7 +178,9 @@ public final class WriteRates {
     double fill =
         Outflow.fill((double) memoryUsed.getAsLong(), memoryBytes - band, (double) memoryBytes);
     // A flush frees nothing before its end, so the rate must not have fallen to nothing by then.
-    return Math.min(1, 2 * band / Math.max(1, all.waitingBytes)) * ofMemory.rate(fill);
+    double rate = Math.min(1, 2 * band / Math.max(1, all.waitingBytes)) * ofMemory.rate(fill);
+    // A fast volume could fill the rest before the rate is renewed.
+    return fill > 0 ? Math.min(rate, (1 - fill) * band / (2 * LOOK_NANOS / 1e9)) : rate;
   }
 
   private static double fillOfBytes(double held, double from, double limit) {

@@ -58,6 +58,14 @@ final class Agenda {
 
   private long promisedBytes;
 
+  /**
+   * Whether a merge of runs {@linkplain #mergeShouldGiveWay gives way}, and has done so for a
+   * flush.
+   */
+  private boolean givingWay;
+
+  private boolean hasWaited;
+
   /** No urgent job was due or under way at the last look, and nothing was flushed since. */
   private volatile boolean calm;
 
@@ -81,6 +89,7 @@ final class Agenda {
   /** Level 0 has one more table. Its lane may be long in looking at it. */
   void noteFlush() {
     calm = false;
+    hasWaited |= givingWay;
   }
 
   /** Whether no job is due in a tree without jobs, or only deep ones if those are ignored. */
@@ -114,9 +123,12 @@ final class Agenda {
               .filter(job -> !(mergeFailed && job.job().reason() == Reason.L0_COUNT))
               .toList();
       calm = Stream.concat(due.stream(), running.stream()).noneMatch(Candidate::isUrgent);
+      givingWay = !hasWaited && mergeShouldGiveWay(due, tree, options);
       Candidate first =
           due.stream()
-              .filter(job -> job.lane() == lane)
+              .filter(
+                  job ->
+                      job.lane() == lane && !(givingWay && job.job().reason() == Reason.L0_COUNT))
               .min(Comparator.comparingInt(this::turn))
               .orElse(null);
       if (first == null) {
@@ -140,6 +152,16 @@ final class Agenda {
   }
 
   /**
+   * Whether a merge leaves its runs to an urgent long merge, which may find a thread until the next
+   * flush. Merges that follow each other without a pause would never let it begin.
+   */
+  private static boolean mergeShouldGiveWay(
+      List<Candidate> due, Situation tree, CompactionOptions options) {
+    return due.stream().anyMatch(job -> job.lane() == Lane.BACKLOG && job.goesDown())
+        && tree.stayingRuns() + 2 < options.get(EngineOption.L0_STOP_WRITES);
+  }
+
+  /**
    * The jobs that it meets, or else those that take runs down if they are too many for one more. A
    * merge of runs may always run beside those.
    */
@@ -157,6 +179,10 @@ final class Agenda {
   private Start start(Candidate due, Portion portion) {
     Candidate job = new Candidate(portion.compaction(), due.lane(), due.worth());
     running.add(job);
+    if (job.job().level() == 0) {
+      givingWay = false;
+      hasWaited = false;
+    }
     noteRunning();
     if (job.isUrgent()) {
       turns.remove(job.job().reason());

@@ -168,6 +168,19 @@ class OverloadModelTest {
     assertWritesGoOn(node.takeResult(), "a small disk");
   }
 
+  /** Flushes are so small that one merge of runs follows the other. */
+  @Test
+  void mergesOfRunsLeaveTheLongMergeItsTurn() {
+    EngineOptions options = options(MIB / 8, 15 * MIB).set(EngineOption.L0_STOP_WRITES, 24).build();
+    var setup = new NodeModel.Setup(options, Keys.UNIFORM, 2, 15 * MIB / 2, 240, MIB, 1_300_000);
+    var node = new NodeModel(setup, seeded.random());
+    node.leaveFree(15 * MIB, 3 * MIB / 2);
+
+    node.offer(100, 700_000);
+
+    assertWritesGoOn(node.takeResult(), "small flushes");
+  }
+
   @Test
   void hotShardIsSlowedAndTheOthersAreNot() {
     var setup =

@@ -132,6 +132,10 @@ final class EngineWriter {
     return !current.isEmpty() && (isFull(current) || memory.rotationWanted());
   }
 
+  boolean isFull() {
+    return isFull(active);
+  }
+
   private boolean isFull(MemTable memtable) {
     return inStep ? memtable.fill() >= resources.firstMemtableShare() : memtable.isFull();
   }

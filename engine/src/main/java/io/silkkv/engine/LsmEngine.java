@@ -375,9 +375,10 @@ public final class LsmEngine implements StorageEngine {
 
   @Override
   public boolean wantsRotation() {
-    return !isStopped()
-        && flushQueue.waitingMemtables() < options.get().get(EngineOption.MAX_WAITING_MEMTABLES)
-        && writer.wantsRotation();
+    int most = options.get().get(EngineOption.MAX_WAITING_MEMTABLES);
+    // The last place stops writes, and the rate foresees only a full memtable there.
+    int places = writer.isFull() ? most : Math.max(1, most - 1);
+    return !isStopped() && flushQueue.waitingMemtables() < places && writer.wantsRotation();
   }
 
   @Override

@@ -90,6 +90,26 @@ class EnginePacingTest {
   }
 
   @Test
+  void flushThatIsOnlyAskedForLeavesTheLastPlaceInTheQueue() {
+    try (var fixture = open(TIERED, BackgroundJobs.manual())) {
+      for (int i = 0; i < 3; i++) {
+        fixture.put("key", VALUE);
+        fixture.rotate("");
+      }
+      fixture.put("key", VALUE);
+      fixture.pass(TIERED.get(EngineOption.FLUSH_AGE_SECONDS));
+      for (int beat = 0; beat < 20; beat++) {
+        fixture.resources.heartbeat().beat();
+      }
+      assertThat(fixture.engine.wantsRotation()).isFalse();
+
+      fixture.jobs.runOne(Lane.FLUSH);
+
+      assertThat(fixture.engine.wantsRotation()).isTrue();
+    }
+  }
+
+  @Test
   void longMergeStopsNobodyAndRunsAreMergedBesideIt() {
     var files = new FaultInjectingFileSystem(new MemFileSystem());
     EngineOptions options = TIERED.toBuilder().set(EngineOption.MAX_L0_JOBS, 1).build();

@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.DoubleSummaryStatistics;
@@ -276,10 +277,11 @@ final class NodeModel {
     double limit = (writes.isInValley() ? 0.25 : 0.8) * setup.memoryBytes;
     while (memoryUsed >= limit
         && shards.stream().mapToLong(shard -> shard.activeBytes).sum() >= limit) {
-      shards.stream()
-          .max(Comparator.comparingLong(shard -> shard.activeBytes))
-          .orElseThrow()
-          .rotate();
+      Shard largest = Collections.max(shards, Comparator.comparingLong(shard -> shard.activeBytes));
+      if (largest.waiting.size() >= options.get(EngineOption.MAX_WAITING_MEMTABLES) - 1) {
+        return;
+      }
+      largest.rotate();
     }
   }
 

@@ -152,7 +152,7 @@ public final class EngineResources implements AutoCloseable {
     heartbeat.add(ranges::choose);
     heartbeat.add(() -> spaceBudget.allot(room.offer(), heartbeat.writes().isInValley()));
     heartbeat.add(writeRates::look);
-    heartbeat.add(() -> budget.follow(heartbeat.writes().isInValley()));
+    heartbeat.add(() -> budget.follow(heartbeat.writes().isInValley(), io.bursts()));
     io.watchMemory(() -> slabs.budgetBytes() - slabs.usedBytes());
     this.seeds = new SplittableRandom(seed);
   }

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * memtables would free too little for their fsyncs. By size alone, idle ones would keep their
  * memory and leave none to a busy one. Close to a stall only size counts.
  *
- * <p>In the valley after a peak the limit is lower, so that the next peak finds memory free.
+ * <p>In the valley after a peak the limit is lower, so that the next peak finds memory free. In a
+ * burst it leaves room for one more memtable: flushes are then hardly quicker than writes, so about
+ * as much comes in while one is flushed.
  *
  * <p>Range deletions are on the heap, and take no slab; see {@link RangeBudget}.
  *
@@ -29,6 +31,7 @@ final class MemoryBudget {
 
   private static final double ASK_AT = 0.8;
   private static final double ASK_IN_VALLEY_AT = 0.25;
+  private static final double ASK_IN_BURST_FROM = 0.5;
   private static final double LARGEST_FIRST_AT = 0.9;
 
   private final SlabPool pool;
@@ -66,10 +69,18 @@ final class MemoryBudget {
   }
 
   /** Called by each heartbeat. */
-  void follow(boolean valley) {
-    limitBytes = (long) (pool.budgetBytes() * (valley ? ASK_IN_VALLEY_AT : ASK_AT));
-    if (valley) {
+  void follow(boolean valley, boolean burst) {
+    double budget = (double) pool.budgetBytes();
+    double usual = Math.max(budget * ASK_IN_BURST_FROM, budget * ASK_AT - (burst ? largest() : 0));
+    limitBytes = (long) (valley ? budget * ASK_IN_VALLEY_AT : usual);
+    if (valley || burst) {
       check();
+    }
+  }
+
+  private long largest() {
+    synchronized (lock) {
+      return accounts.stream().mapToLong(each -> each.activeBytes.getAsLong()).max().orElse(0);
     }
   }
 

@@ -64,6 +64,19 @@ class ManyEnginesTest {
   }
 
   @Test
+  void aBurstLeavesRoomForWhatComesInDuringAFlush() {
+    open(4, node.resources);
+    for (int i = 0; node.slabs.usedBytes() < 0.7 * (double) node.slabs.budgetBytes(); i++) {
+      write(engines.get(i % engines.size()), 8 << 10);
+    }
+    node.resources.budget().follow(false, false);
+    assertThat(engines).noneMatch(StorageEngine::wantsRotation);
+
+    node.resources.budget().follow(false, true);
+    assertThat(engines).filteredOn(StorageEngine::wantsRotation).hasSize(1);
+  }
+
+  @Test
   void memtablesThatGrowOldTogetherAreFlushedInTurns() {
     open(3 * MemoryBudget.FLUSHES_AT_A_TIME, node.resources).forEach(engine -> write(engine, 10));
     node.nanoTime.addAndGet(TimeUnit.HOURS.toNanos(1));

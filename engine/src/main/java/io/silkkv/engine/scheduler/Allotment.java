@@ -11,6 +11,7 @@ package io.silkkv.engine.scheduler;
  * @param flushFloor what of it is kept for flushes
  * @param l0Floor what of it is kept for compactions of level 0
  * @param deepPaused whether deeper compactions wait
+ * @param bursts whether the node is in a {@link Burst}
  * @param cores processors that compactions, transfers and scrubs may keep busy
  * @param requests how the IOPS are shared
  * @param requestBytes the size of the requests of internal work
@@ -24,6 +25,7 @@ record Allotment(
     long flushFloor,
     long l0Floor,
     boolean deepPaused,
+    boolean bursts,
     double cores,
     Requests requests,
     int requestBytes) {

@@ -120,6 +120,9 @@ final class BandwidthController {
   /** Null while the IOPS are unknown. */
   private final @Nullable RequestShare requests;
 
+  /** Collisions of reads or writes that were held against the IOPS alone. */
+  private int excused;
+
   private @Nullable Sample last;
   private Allotment current;
 
@@ -156,7 +159,7 @@ final class BandwidthController {
 
   /** How often requests were found to wait in the volume. */
   int collisions() {
-    return reads.collisions() + writes.collisions();
+    return reads.collisions() + writes.collisions() + excused;
   }
 
   /** How the volume is shared now. */
@@ -211,12 +214,19 @@ final class BandwidthController {
     syncsOfWrites.follow(syncs, cost, sane(written, most), sane(ownWritten, most), elapsed);
     syncsOfAll.follow(
         syncs, cost, sane(read + written + sent, most), sane(ownRead + ownWritten, most), elapsed);
-    all.judge(now.verdicts().both(), elapsed);
-    reads.judge(now.verdicts().reads(), elapsed);
-    writes.judge(now.verdicts().writes(), elapsed);
+    Verdicts verdicts = now.verdicts();
     if (requests != null) {
-      requests.follow(before.requests(), now.requests(), now.verdicts().ofRequests(), elapsed);
+      requests.follow(before.requests(), now.requests(), verdicts.ofRequests(), elapsed);
     }
+    judge(all, verdicts.both(), elapsed);
+    judge(reads, verdicts.reads(), elapsed);
+    judge(writes, verdicts.writes(), elapsed);
+  }
+
+  private void judge(VolumeShare bytes, Verdict verdict, double elapsed) {
+    Verdict own = requests == null ? verdict : requests.about(bytes, verdict);
+    excused += own != verdict && !bytes.equals(all) ? 1 : 0;
+    bytes.judge(own, elapsed);
   }
 
   static double progress(long before, long now) {
@@ -316,6 +326,7 @@ final class BandwidthController {
         (long) floors.flush(),
         (long) Math.min(floors.l0(), Math.max(l0Need, cores * BYTES_PER_CORE)),
         bursts || (pauses && leavesNothing && !idle),
+        bursts,
         cores,
         counted,
         size);
@@ -368,6 +379,7 @@ final class BandwidthController {
             budget.writeBytesPerSecond()),
         floor,
         floor,
+        false,
         false,
         processors,
         Allotment.Requests.UNLIMITED,

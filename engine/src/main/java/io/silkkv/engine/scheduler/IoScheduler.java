@@ -231,6 +231,11 @@ public final class IoScheduler implements AutoCloseable {
     }
   }
 
+  /** Whether the logs and their flushes need the volume for themselves; see {@link Burst}. */
+  public boolean bursts() {
+    return control != null && control.bursts();
+  }
+
   /** What compactions have to read and write, as of the controller's last look. */
   public long dueBytes() {
     return control == null ? 0 : control.dueBytes();

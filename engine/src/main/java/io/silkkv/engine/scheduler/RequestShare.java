@@ -67,6 +67,15 @@ final class RequestShare {
   }
 
   /**
+   * What a verdict says about another bound. A queue is not held against one that is less used than
+   * the IOPS, or compactions would lose bandwidth that is idle.
+   */
+  VolumeShare.Verdict about(VolumeShare other, VolumeShare.Verdict verdict) {
+    boolean excused = verdict == VolumeShare.Verdict.CONGESTED && volume.used() > other.used();
+    return excused ? VolumeShare.Verdict.UNKNOWN : verdict;
+  }
+
+  /**
    * The size of the requests in which background work should move so many bytes a second.
    *
    * @param least a power of two

@@ -187,6 +187,10 @@ final class SilkControl implements AutoCloseable {
     clientRequests.increment();
   }
 
+  boolean bursts() {
+    return latest.bursts();
+  }
+
   int requestBytes() {
     return latest.requestBytes();
   }

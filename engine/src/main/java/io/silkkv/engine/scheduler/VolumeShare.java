@@ -156,7 +156,7 @@ final class VolumeShare {
       return;
     }
     unjudgedNanos += elapsed;
-    double carried = (average(bytes) + average(internal)) * 1e9;
+    double carried = carried();
     boolean usedUp = carried > trusted * USED_UP;
     // Beyond the bound, only what was tried proves anything.
     calmNanos += usedUp || trusted < bound ? elapsed : 0;
@@ -205,6 +205,15 @@ final class VolumeShare {
       allNanos += nanos[i];
     }
     return allNanos > 0 ? allBytes / allNanos : 0;
+  }
+
+  private double carried() {
+    return (average(bytes) + average(internal)) * 1e9;
+  }
+
+  /** The part of the bound that was in use during the window. */
+  double used() {
+    return carried() / most();
   }
 
   /** C in bytes per second. */

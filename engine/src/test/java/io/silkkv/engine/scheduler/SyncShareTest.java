@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.scheduler.BandwidthController.Moved;
+import io.silkkv.engine.scheduler.BandwidthController.Verdicts;
+import io.silkkv.engine.scheduler.VolumeShare.Verdict;
 import io.silkkv.engine.setting.SilkSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +31,7 @@ class SyncShareTest {
   private double moved;
   private double requests;
   private double due;
+  private Verdicts verdicts = Verdicts.UNKNOWN;
 
   private static BandwidthController volume(long iops) {
     return new BandwidthController(
@@ -69,7 +72,7 @@ class SyncShareTest {
         0,
         0,
         new BandwidthController.Needs(0, 0, due, false),
-        BandwidthController.Verdicts.UNKNOWN);
+        verdicts);
   }
 
   @ParameterizedTest
@@ -121,5 +124,19 @@ class SyncShareTest {
     var unused = run(10, 0.2 * MB, 10);
 
     assertThat(controller.current().requestBytes()).isEqualTo(kib << 10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3000, true", "100000, false"})
+  void aQueueCostsNoBandwidthWhileTheIopsAreNearerToTheirLimit(long iops, boolean keeps) {
+    controller = volume(iops);
+    var unused = run(10, 8 * MB, 700);
+    long before = controller.current().internal().writes();
+
+    verdicts = new Verdicts(Verdict.CALM, Verdict.CONGESTED);
+    unused = run(1, 8 * MB, 700);
+
+    assertThat(controller.current().internal().writes() > 0.9 * (double) before).isEqualTo(keeps);
+    assertThat(controller.collisions()).isPositive();
   }
 }

@@ -289,8 +289,14 @@ final class BandwidthController {
     double l0Need = Math.max(sane(needs.l0(), device), trim);
     Floors floors = floors(sane(needs.flush(), device), l0Need);
     double floor = Math.max(floors.total(), (double) options.floorBytesPerSecond());
+    int size = requestBytes();
+    // A volume that moves a large request in a period shows each rise of C at once.
+    double chance = sane(IoRequest.MAX_BYTES - device * options.periodMillis() / 1e3, size);
+    double left = all.left(chance);
+    double readsLeft = reads.left(chance);
+    double writesLeft = writes.left(chance);
     boolean leavesNothing =
-        all.left() < floor || reads.left() < floors.reads() || writes.left() < floors.writes();
+        left < floor || readsLeft < floors.reads() || writesLeft < floors.writes();
     // A volume that is trusted with little leaves nothing, even when nobody else wants it.
     boolean idle =
         floor <= options.floorBytesPerSecond()
@@ -300,7 +306,7 @@ final class BandwidthController {
     boolean bursts = known && burst.lasts((double) options.budget().writeBytesPerSecond());
     double logged = burst.logged();
     double claimable = bursts ? 0 : MOST_AMPLIFICATION * logged;
-    int size = requestBytes();
+
     Allotment.Requests counted =
         requests == null ? Allotment.Requests.UNLIMITED : requests.allot(floor, claimable, size);
     if (bursts || (known && needs.due() > 0)) {
@@ -312,9 +318,7 @@ final class BandwidthController {
     }
     Allotment.Rates rates =
         new Allotment.Rates(
-            rate(all.left(), floor),
-            rate(reads.left(), floors.reads()),
-            rate(writes.left(), floors.writes()));
+            rate(left, floor), rate(readsLeft, floors.reads()), rate(writesLeft, floors.writes()));
     return new Allotment(
         (long) Math.min(all.trusted(), reads.trusted() + writes.trusted()),
         collisions(),

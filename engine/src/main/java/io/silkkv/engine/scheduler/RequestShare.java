@@ -21,6 +21,9 @@ final class RequestShare {
    */
   private static final double GROWTH = 1.25;
 
+  /** The requests that meet by chance: those of two fsyncs with their metadata, and two reads. */
+  private static final int BY_CHANCE = 8;
+
   /**
    * Requests since any start.
    *
@@ -98,7 +101,7 @@ final class RequestShare {
     double floor = floorBytes / size;
     return new Allotment.Requests(
         Math.round(logs.clients()),
-        (long) Math.max(1, Math.max(floor, volume.leftOnAverage())),
+        (long) Math.max(1, Math.max(floor, volume.left(BY_CHANCE))),
         // Not the trust: its loss may be a false alarm, which must not delay writes at once.
         logs.syncs(volume.most(), new SyncShare.Claim(0, floor, claimable / size)));
   }

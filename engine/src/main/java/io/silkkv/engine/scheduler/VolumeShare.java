@@ -221,17 +221,16 @@ final class VolumeShare {
     return Math.max(latest, average(bytes)) * 1e9;
   }
 
-  /** What clients leave, in bytes per second; below 0 when they use more than there is. */
-  double left() {
-    return trusted - clientRate() - epsilon - owed / PAY_BACK_NANOS * 1e9;
-  }
-
   /**
-   * The same without regard to the latest look. That sees so few requests that chance would pass
-   * for a rise of C.
+   * What clients leave, in bytes per second; below 0 when they use more than there is.
+   *
+   * @param chance so much in one look, or waiting in the volume, is no rise of C. A look at a slow
+   *     volume sees an fsync or none, and taking each for a rise would leave a part of it idle
    */
-  double leftOnAverage() {
-    return left() + clientRate() - average(bytes) * 1e9;
+  double left(double chance) {
+    double elapsed = nanos[(int) ((looks + WINDOW - 1) % WINDOW)];
+    double clients = Math.max(average(bytes), elapsed > 0 ? latest - chance / elapsed : 0);
+    return trusted - epsilon - (clients + Math.max(0, owed - chance) / PAY_BACK_NANOS) * 1e9;
   }
 
   /** How often requests were found to wait. */

@@ -139,4 +139,16 @@ class SyncShareTest {
     assertThat(controller.current().internal().writes() > 0.9 * (double) before).isEqualTo(keeps);
     assertThat(controller.collisions()).isPositive();
   }
+
+  /** A look sees an fsync or none. */
+  @Test
+  void aSlowVolumeIsUsedUp() {
+    controller =
+        new BandwidthController(
+            SilkSettings.DEFAULTS.on(DeviceBudget.shared((long) (12 * MB)).withIops(150)), 2);
+    due = 100_000 * MB;
+    var unused = run(60, 0, 10);
+
+    assertThat((moved + syncs * SYNC_BYTES) / 60 / MB).isGreaterThan(11.2);
+  }
 }

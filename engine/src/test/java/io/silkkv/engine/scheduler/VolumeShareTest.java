@@ -15,8 +15,8 @@ class VolumeShareTest {
 
   private void useUp(double capacity, int minutes) {
     for (int look = 0; look < minutes * LOOKS_A_MINUTE; look++) {
-      double rate = Math.min(capacity, Math.max(0, share.left()));
-      boolean waits = share.left() > capacity;
+      double rate = Math.min(capacity, Math.max(0, share.left(0)));
+      boolean waits = share.left(0) > capacity;
       share.follow(0, rate * LOOK_NANOS / 1e9, LOOK_NANOS);
       boolean windowEnds = look % 10 == 9;
       share.judge(

@@ -120,6 +120,9 @@ final class BandwidthController {
   /** Null while the IOPS are unknown. */
   private final @Nullable RequestShare requests;
 
+  /** Collisions of reads or writes that were held against the IOPS alone. */
+  private int excused;
+
   private @Nullable Sample last;
   private Allotment current;
 
@@ -156,7 +159,7 @@ final class BandwidthController {
 
   /** How often requests were found to wait in the volume. */
   int collisions() {
-    return reads.collisions() + writes.collisions();
+    return reads.collisions() + writes.collisions() + excused;
   }
 
   /** How the volume is shared now. */
@@ -211,12 +214,19 @@ final class BandwidthController {
     syncsOfWrites.follow(syncs, cost, sane(written, most), sane(ownWritten, most), elapsed);
     syncsOfAll.follow(
         syncs, cost, sane(read + written + sent, most), sane(ownRead + ownWritten, most), elapsed);
-    all.judge(now.verdicts().both(), elapsed);
-    reads.judge(now.verdicts().reads(), elapsed);
-    writes.judge(now.verdicts().writes(), elapsed);
+    Verdicts verdicts = now.verdicts();
     if (requests != null) {
-      requests.follow(before.requests(), now.requests(), now.verdicts().ofRequests(), elapsed);
+      requests.follow(before.requests(), now.requests(), verdicts.ofRequests(), elapsed);
     }
+    judge(all, verdicts.both(), elapsed);
+    judge(reads, verdicts.reads(), elapsed);
+    judge(writes, verdicts.writes(), elapsed);
+  }
+
+  private void judge(VolumeShare bytes, Verdict verdict, double elapsed) {
+    Verdict own = requests == null ? verdict : requests.about(bytes, verdict);
+    excused += own != verdict && !bytes.equals(all) ? 1 : 0;
+    bytes.judge(own, elapsed);
   }
 
   static double progress(long before, long now) {
@@ -279,8 +289,14 @@ final class BandwidthController {
     double l0Need = Math.max(sane(needs.l0(), device), trim);
     Floors floors = floors(sane(needs.flush(), device), l0Need);
     double floor = Math.max(floors.total(), (double) options.floorBytesPerSecond());
+    int size = requestBytes();
+    // A volume that moves a large request in a period shows each rise of C at once.
+    double chance = sane(IoRequest.MAX_BYTES - device * options.periodMillis() / 1e3, size);
+    double left = all.left(chance);
+    double readsLeft = reads.left(chance);
+    double writesLeft = writes.left(chance);
     boolean leavesNothing =
-        all.left() < floor || reads.left() < floors.reads() || writes.left() < floors.writes();
+        left < floor || readsLeft < floors.reads() || writesLeft < floors.writes();
     // A volume that is trusted with little leaves nothing, even when nobody else wants it.
     boolean idle =
         floor <= options.floorBytesPerSecond()
@@ -290,7 +306,7 @@ final class BandwidthController {
     boolean bursts = known && burst.lasts((double) options.budget().writeBytesPerSecond());
     double logged = burst.logged();
     double claimable = bursts ? 0 : MOST_AMPLIFICATION * logged;
-    int size = requestBytes();
+
     Allotment.Requests counted =
         requests == null ? Allotment.Requests.UNLIMITED : requests.allot(floor, claimable, size);
     if (bursts || (known && needs.due() > 0)) {
@@ -302,9 +318,7 @@ final class BandwidthController {
     }
     Allotment.Rates rates =
         new Allotment.Rates(
-            rate(all.left(), floor),
-            rate(reads.left(), floors.reads()),
-            rate(writes.left(), floors.writes()));
+            rate(left, floor), rate(readsLeft, floors.reads()), rate(writesLeft, floors.writes()));
     return new Allotment(
         (long) Math.min(all.trusted(), reads.trusted() + writes.trusted()),
         collisions(),
@@ -316,6 +330,7 @@ final class BandwidthController {
         (long) floors.flush(),
         (long) Math.min(floors.l0(), Math.max(l0Need, cores * BYTES_PER_CORE)),
         bursts || (pauses && leavesNothing && !idle),
+        bursts,
         cores,
         counted,
         size);
@@ -368,6 +383,7 @@ final class BandwidthController {
             budget.writeBytesPerSecond()),
         floor,
         floor,
+        false,
         false,
         processors,
         Allotment.Requests.UNLIMITED,

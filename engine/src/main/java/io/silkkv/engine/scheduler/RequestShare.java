@@ -21,6 +21,9 @@ final class RequestShare {
    */
   private static final double GROWTH = 1.25;
 
+  /** The requests that meet by chance: those of two fsyncs with their metadata, and two reads. */
+  private static final int BY_CHANCE = 8;
+
   /**
    * Requests since any start.
    *
@@ -67,6 +70,15 @@ final class RequestShare {
   }
 
   /**
+   * What a verdict says about another bound. A queue is not held against one that is less used than
+   * the IOPS, or compactions would lose bandwidth that is idle.
+   */
+  VolumeShare.Verdict about(VolumeShare other, VolumeShare.Verdict verdict) {
+    boolean excused = verdict == VolumeShare.Verdict.CONGESTED && volume.used() > other.used();
+    return excused ? VolumeShare.Verdict.UNKNOWN : verdict;
+  }
+
+  /**
    * The size of the requests in which background work should move so many bytes a second.
    *
    * @param least a power of two
@@ -89,7 +101,7 @@ final class RequestShare {
     double floor = floorBytes / size;
     return new Allotment.Requests(
         Math.round(logs.clients()),
-        (long) Math.max(1, Math.max(floor, volume.leftOnAverage())),
+        (long) Math.max(1, Math.max(floor, volume.left(BY_CHANCE))),
         // Not the trust: its loss may be a false alarm, which must not delay writes at once.
         logs.syncs(volume.most(), new SyncShare.Claim(0, floor, claimable / size)));
   }

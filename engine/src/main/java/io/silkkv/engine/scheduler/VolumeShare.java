@@ -156,7 +156,7 @@ final class VolumeShare {
       return;
     }
     unjudgedNanos += elapsed;
-    double carried = (average(bytes) + average(internal)) * 1e9;
+    double carried = carried();
     boolean usedUp = carried > trusted * USED_UP;
     // Beyond the bound, only what was tried proves anything.
     calmNanos += usedUp || trusted < bound ? elapsed : 0;
@@ -207,22 +207,30 @@ final class VolumeShare {
     return allNanos > 0 ? allBytes / allNanos : 0;
   }
 
+  private double carried() {
+    return (average(bytes) + average(internal)) * 1e9;
+  }
+
+  /** The part of the bound that was in use during the window. */
+  double used() {
+    return carried() / most();
+  }
+
   /** C in bytes per second. */
   double clientRate() {
     return Math.max(latest, average(bytes)) * 1e9;
   }
 
-  /** What clients leave, in bytes per second; below 0 when they use more than there is. */
-  double left() {
-    return trusted - clientRate() - epsilon - owed / PAY_BACK_NANOS * 1e9;
-  }
-
   /**
-   * The same without regard to the latest look. That sees so few requests that chance would pass
-   * for a rise of C.
+   * What clients leave, in bytes per second; below 0 when they use more than there is.
+   *
+   * @param chance so much in one look, or waiting in the volume, is no rise of C. A look at a slow
+   *     volume sees an fsync or none, and taking each for a rise would leave a part of it idle
    */
-  double leftOnAverage() {
-    return left() + clientRate() - average(bytes) * 1e9;
+  double left(double chance) {
+    double elapsed = nanos[(int) ((looks + WINDOW - 1) % WINDOW)];
+    double clients = Math.max(average(bytes), elapsed > 0 ? latest - chance / elapsed : 0);
+    return trusted - epsilon - (clients + Math.max(0, owed - chance) / PAY_BACK_NANOS) * 1e9;
   }
 
   /** How often requests were found to wait. */

@@ -143,20 +143,7 @@ public final class LsmEngine implements StorageEngine {
     this.io = resources.newEngineIo(this::load);
     this.compactions =
         new CompactionScheduler(
-            store,
-            versions,
-            damaged,
-            options::get,
-            jobs,
-            resources.clocks(),
-            new CompactionScheduler.Callbacks(
-                state::liveSequences,
-                this::installCompacted,
-                this::mustNotCompact,
-                this::fail,
-                rangeMemory::isAsked,
-                io,
-                resources.room()));
+            store, versions, damaged, options::get, jobs, resources.clocks(), newCallbacks());
     this.gate = new WriteGate(options, resources, flushQueue, compactions);
     this.flushes =
         new FlushLane(
@@ -232,6 +219,17 @@ public final class LsmEngine implements StorageEngine {
   private EngineWriter newWriter(MemTable first) {
     return new EngineWriter(
         first, this::newMemTable, state, flushQueue, resources, rangeMemory, notices::flushWanted);
+  }
+
+  private CompactionScheduler.Callbacks newCallbacks() {
+    return new CompactionScheduler.Callbacks(
+        state::liveSequences,
+        this::installCompacted,
+        this::mustNotCompact,
+        this::fail,
+        rangeMemory::isAsked,
+        io,
+        resources.room());
   }
 
   private Scrubber newScrubber() {

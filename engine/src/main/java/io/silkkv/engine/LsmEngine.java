@@ -22,6 +22,7 @@ import io.silkkv.engine.checkpoint.PinnedVersion;
 import io.silkkv.engine.compaction.CompactionScheduler;
 import io.silkkv.engine.compaction.Debt;
 import io.silkkv.engine.compaction.LevelTargets;
+import io.silkkv.engine.compaction.WriteRates;
 import io.silkkv.engine.flush.FlushQueue;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.memtable.MemTable;
@@ -84,10 +85,12 @@ public final class LsmEngine implements StorageEngine {
   private final DamagedTables damaged;
   private final Scrubber scrubber;
   private final Upkeep upkeep;
+  private final Preloader preloader;
   private final Runnable heartbeat;
   private final EngineWriter writer;
   private final RangeBudget.Account rangeMemory;
   private final WriteGate gate;
+  private final WriteRates.Account rate;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** The first failure; the engine takes no writes after it. */
@@ -140,21 +143,8 @@ public final class LsmEngine implements StorageEngine {
     this.io = resources.newEngineIo(this::load);
     this.compactions =
         new CompactionScheduler(
-            store,
-            versions,
-            damaged,
-            options::get,
-            jobs,
-            resources.clocks(),
-            new CompactionScheduler.Callbacks(
-                state::liveSequences,
-                this::installCompacted,
-                this::mustNotCompact,
-                this::fail,
-                rangeMemory::isAsked,
-                io,
-                resources.room()));
-    this.gate = new WriteGate(options, resources, versions, flushQueue, writer, compactions);
+            store, versions, damaged, options::get, jobs, resources.clocks(), newCallbacks());
+    this.gate = new WriteGate(options, resources, flushQueue, compactions);
     this.flushes =
         new FlushLane(
             flushQueue,
@@ -164,8 +154,10 @@ public final class LsmEngine implements StorageEngine {
             resources,
             io,
             new FlushLane.Engine(this::isStopped, this::fail, listener::flushing, this::flushed));
+    this.rate = compactions.account(resources.writeRates(), this::memtables);
     this.scrubber = newScrubber();
     this.upkeep = newUpkeep();
+    this.preloader = new Preloader(resources, versions, state, damaged, io, this::isStopped);
     this.heartbeat = upkeep::look;
   }
 
@@ -205,8 +197,10 @@ public final class LsmEngine implements StorageEngine {
     writer.memory().open();
     io.open();
     rangeMemory.open();
+    rate.open();
     compactions.requestIfDue();
     purgeIfAsked();
+    preloader.requestIfDue();
     resources.heartbeat().add(heartbeat);
   }
 
@@ -225,6 +219,17 @@ public final class LsmEngine implements StorageEngine {
   private EngineWriter newWriter(MemTable first) {
     return new EngineWriter(
         first, this::newMemTable, state, flushQueue, resources, rangeMemory, notices::flushWanted);
+  }
+
+  private CompactionScheduler.Callbacks newCallbacks() {
+    return new CompactionScheduler.Callbacks(
+        state::liveSequences,
+        this::installCompacted,
+        this::mustNotCompact,
+        this::fail,
+        rangeMemory::isAsked,
+        io,
+        resources.room());
   }
 
   private Scrubber newScrubber() {
@@ -348,11 +353,12 @@ public final class LsmEngine implements StorageEngine {
   @Override
   public boolean acceptsIngest() {
     // Each ingest closes a memtable: they must not fill the flush queue and stall writes.
-    return !nearsStall()
+    return acceptsWrites()
+        && !rate.rate().isLimited()
         && state.waitingTables() == 0
         && flushQueue.waitingMemtables()
             < Math.max(1, options.get().get(EngineOption.MAX_WAITING_MEMTABLES) - 1)
-        && pressingTables() <= options.get().l0CompactionTrigger();
+        && compactions.pressingRuns() <= options.get().l0CompactionTrigger();
   }
 
   private void checkFollows(int edits, LogPosition position) {
@@ -367,9 +373,10 @@ public final class LsmEngine implements StorageEngine {
 
   @Override
   public boolean wantsRotation() {
-    return !isStopped()
-        && flushQueue.waitingMemtables() < options.get().get(EngineOption.MAX_WAITING_MEMTABLES)
-        && writer.wantsRotation();
+    int most = options.get().get(EngineOption.MAX_WAITING_MEMTABLES);
+    // The last place stops writes, and the rate foresees only a full memtable there.
+    int places = writer.isFull() ? most : Math.max(1, most - 1);
+    return !isStopped() && flushQueue.waitingMemtables() < places && writer.wantsRotation();
   }
 
   @Override
@@ -400,13 +407,8 @@ public final class LsmEngine implements StorageEngine {
   }
 
   @Override
-  public boolean admitWrite() {
-    return acceptsWrites() && gate.passesBrake();
-  }
-
-  @Override
-  public boolean nearsStall() {
-    return !acceptsWrites() || gate.isBraking();
+  public long writeRate() {
+    return rate.rate().bytesPerSecond();
   }
 
   @Override
@@ -459,6 +461,11 @@ public final class LsmEngine implements StorageEngine {
   @Override
   public Probe probe(Slice key) {
     return state.probe(key);
+  }
+
+  @Override
+  public void warm(List<Slice> keys) {
+    preloader.expect(keys);
   }
 
   @Override
@@ -535,13 +542,15 @@ public final class LsmEngine implements StorageEngine {
         scrubber.scrubbedBytes(),
         gate.stalls(),
         sources.figures(),
-        LevelFigures.of(blobs));
+        LevelFigures.of(blobs),
+        rate.rate());
   }
 
   private void flushed(LogPosition position) {
     rangeMemory.treeChanged();
     io.changed();
     notices.flushed(position);
+    preloader.requestIfDue();
     if (wantsRotation()) {
       // It filled up while the flush queue was full, and no further write may come.
       notices.flushWanted();
@@ -565,24 +574,21 @@ public final class LsmEngine implements StorageEngine {
         writer.writtenBytes(),
         flushQueue.waitingBytes(),
         Math.max(0, now.get(EngineOption.MEMTABLE_BYTES) - writer.active().sizeBytes()),
-        Math.max(
-            (double) pressingTables() / now.get(EngineOption.L0_STOP_WRITES),
-            compactions.crowding()),
+        compactions.l0Fill(),
         compactions.debtBytes(levels),
         compactions.isTrimming() || isPurging(),
         levels.tables(0).isEmpty() ? 1 : levels.tables(0).get(0).storedPerRawByte());
   }
 
-  /**
-   * The tables of level 0 without those that wait on purpose, which need no floor and block no
-   * ingest.
-   */
-  private int pressingTables() {
-    EngineOptions now = options.get();
-    int trigger = now.l0CompactionTrigger();
-    int tables = versions.durable().version().tables(0).size();
-    int pressing = Math.max(0, tables - (now.maxL0Runs() - trigger));
-    return compactions.isCalm() ? Math.min(pressing, trigger - 1) : pressing;
+  /** For the write rate; takes no lock. */
+  private WriteRates.Memtables memtables() {
+    return new WriteRates.Memtables(
+        writer.putBytes(),
+        writer.writtenBytes(),
+        writer.active().sizeBytes(),
+        flushQueue.waitingBytes(),
+        flushQueue.waitingMemtables(),
+        flushes.count());
   }
 
   private void foundDamage(CorruptionException cause) {
@@ -644,12 +650,14 @@ public final class LsmEngine implements StorageEngine {
     resources.heartbeat().remove(heartbeat);
     writer.memory().close();
     rangeMemory.close();
+    rate.close();
     notices.close();
     flushQueue.fail(new EngineClosedException(name));
     io.wakeStopped();
     flushes.close();
     compactions.close();
     upkeep.close();
+    preloader.close();
     io.close();
     deletions.close();
     state.close();

@@ -76,17 +76,19 @@ public interface StorageEngine extends AutoCloseable {
   }
 
   /**
-   * Whether a leader should admit new writes: false while memtable memory is used up or too many L0
-   * files wait for compaction. Advisory; {@link #write} works regardless.
+   * The hard stop, which writes that keep to their {@linkplain #writeRate rate} do not reach: false
+   * while memtable memory is used up or too many L0 files wait for compaction. Advisory; {@link
+   * #write} works regardless.
    */
   boolean acceptsWrites();
 
   /**
-   * Asked by a leader once for each new write. Refuses a share of them that rises as the engine
-   * nears a stall, and all while it does not {@linkplain #acceptsWrites accept writes}.
+   * The bytes a second, of keys and values before compression, that this engine may take now: its
+   * share of what the node's volume sustains. It is {@link Long#MAX_VALUE} while the backlog is
+   * well within its budget, and never 0. Advisory, cheap, and renewed several times a second.
    */
-  default boolean admitWrite() {
-    return acceptsWrites();
+  default long writeRate() {
+    return Long.MAX_VALUE;
   }
 
   /**
@@ -96,11 +98,6 @@ public interface StorageEngine extends AutoCloseable {
    */
   default boolean acceptsRangeDeletes() {
     return true;
-  }
-
-  /** Whether {@link #admitWrite} refuses any writes now. */
-  default boolean nearsStall() {
-    return !acceptsWrites();
   }
 
   /**
@@ -189,6 +186,12 @@ public interface StorageEngine extends AutoCloseable {
 
   /** What memtables and cached blocks say about a key. Never reads files. */
   Probe probe(Slice key);
+
+  /**
+   * Brings the blocks of keys into the cache, as far as the volume and the cache have room to
+   * spare. Returns at once. Keys are dropped that still wait after a second, or at the next call.
+   */
+  default void warm(List<Slice> keys) {}
 
   /** Pins the state as of now. */
   ReadView view();

@@ -2,8 +2,13 @@ package io.silkkv.engine.cache;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * EvictionOrder}). Blocks that lead to others (indexes and filters) have priority: data blocks get
  * only the room that these leave, so that a scan over cold data cannot make every lookup read two
  * blocks more. They may take up to three quarters of the whole.
+ *
+ * <p>Blocks that come {@linkplain Kind#isAhead ahead} of their readers get free room, or that of
+ * data which readers have not come back to. In a full cache they keep what costs its readers a few
+ * more misses in a hundred: much beside scattered reads, next to nothing beside a hot set that
+ * needs the room.
  *
  * <p>Blocks lie in {@link BlockMemory}, and whoever looks at one holds a pin. A block that leaves
  * the cache while somebody reads it keeps its slot until the last pin is gone. When a new block
@@ -41,12 +51,35 @@ public final class BlockCache {
   /** How often a block that finds no slot evicts others, before it goes without one. */
   private static final int MOST_ATTEMPTS = 8;
 
+  /** Less than this part of the whole is no room for blocks ahead: the next one may be larger. */
+  private static final int LEAST_ROOM_PART = 64;
+
+  /** The part by which blocks ahead may raise the misses of readers. */
+  private static final double PRICE = 0.03;
+
+  /** The part of the room for data that they may take, however cheap it is. */
+  private static final double MOST_AHEAD = 0.75;
+
   /** What a block is for. */
   public enum Kind {
     /** Entries. */
     DATA,
     /** An index or a filter. */
-    META
+    META,
+    /** Entries that no reader has asked for. */
+    DATA_AHEAD,
+    /** An index or a filter that no reader has asked for. */
+    META_AHEAD;
+
+    /** Whether it comes before any reader asks for it. */
+    public boolean isAhead() {
+      return this == DATA_AHEAD || this == META_AHEAD;
+    }
+
+    /** The kind of the same block if it comes ahead. */
+    public Kind ahead() {
+      return this == DATA || this == DATA_AHEAD ? DATA_AHEAD : META_AHEAD;
+    }
   }
 
   private final long capacityBytes;
@@ -65,6 +98,9 @@ public final class BlockCache {
 
   @GuardedBy("lock")
   private final EvictionOrder meta;
+
+  @GuardedBy("lock")
+  private final EvictionOrder ahead;
 
   /** Whether a call of {@link #grow} is requested or running. */
   @GuardedBy("lock")
@@ -95,8 +131,15 @@ public final class BlockCache {
     this.table = new BlockTable(memory, capacityBytes / USUAL_BLOCK_BYTES);
     EvictionOrder.Neighbours neighbours = new EvictionOrder.Neighbours(memory.slots());
     Ghosts ghosts = new Ghosts(capacityBytes / USUAL_BLOCK_BYTES);
-    this.data = new EvictionOrder(memory, neighbours, ghosts);
-    this.meta = new EvictionOrder(memory, neighbours, ghosts);
+    Map<Kind, EvictionOrder> adopting = new EnumMap<>(Kind.class);
+    Function<Kind, EvictionOrder> orders = kind -> Objects.requireNonNull(adopting.get(kind));
+    this.data = new EvictionOrder(memory, neighbours, ghosts, orders);
+    this.meta = new EvictionOrder(memory, neighbours, ghosts, orders);
+    this.ahead =
+        new EvictionOrder(
+            memory, neighbours, new Ghosts(capacityBytes / USUAL_BLOCK_BYTES), orders);
+    adopting.put(Kind.DATA, data);
+    adopting.put(Kind.META, meta);
   }
 
   /**
@@ -184,6 +227,53 @@ public final class BlockCache {
     return block;
   }
 
+  /** {@link #peek} for whoever loads ahead. It keeps a block longer only among those ahead. */
+  public @Nullable Block peekAhead(long cacheId, long offset) {
+    Block block = table.find(cacheId, offset);
+    if (block != null && block.kind().isAhead()) {
+      block.expected();
+    }
+    return block;
+  }
+
+  /** Whether blocks that come ahead would stay for a while. */
+  public boolean takesBlocksAhead() {
+    lock.lock();
+    try {
+      return ahead.bytes() + roomAhead() > mostWeight / LEAST_ROOM_PART;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether indexes and filters would come ahead without replacing any other such block. */
+  public boolean hasRoomForIndexes() {
+    lock.lock();
+    try {
+      long room = Math.min(roomAhead(), mostMetaWeight() - meta.bytes() - ahead.metaAheadBytes());
+      return room > mostWeight / LEAST_ROOM_PART;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** By how much the blocks ahead may grow now. */
+  @GuardedBy("lock")
+  private long roomAhead() {
+    long free = mostWeight - weight();
+    return Math.max(free, Math.min(free + data.unprovenBytes(), mostAheadWeight() - ahead.bytes()));
+  }
+
+  @GuardedBy("lock")
+  private long mostAheadWeight() {
+    return (long) ((mostWeight - meta.bytes()) * Math.min(MOST_AHEAD, PRICE / data.worth()));
+  }
+
+  @GuardedBy("lock")
+  private long weight() {
+    return data.bytes() + meta.bytes() + ahead.bytes();
+  }
+
   /**
    * {@link #get} of a block that the caller has met before and remembers, at a fraction of the
    * cost.
@@ -214,7 +304,7 @@ public final class BlockCache {
             || !makeRoom(kind, memory.slotBytes(length) + ENTRY_OVERHEAD_BYTES)) {
           break;
         }
-        Block block = allocate(length);
+        Block block = allocate(kind, length);
         grow = !growing && memory.wantedBytes() > 0;
         growing |= grow;
         if (block != null) {
@@ -228,16 +318,24 @@ public final class BlockCache {
         }
       }
     }
-    outside.increment();
+    if (!kind.isAhead()) {
+      outside.increment();
+    }
     return Block.outside(length);
   }
 
   /** A slot, if there is one, or one can be had by evictions. */
   @GuardedBy("lock")
-  private @Nullable Block allocate(int length) {
+  private @Nullable Block allocate(Kind kind, int length) {
     Block block = memory.allocate(length);
     if (block == null && memory.isFullSize()) {
-      for (Block victim : memory.victims(length)) {
+      List<Block> victims = memory.victims(length);
+      if (kind.isAhead() && victims.stream().anyMatch(EvictionOrder::isWanted)) {
+        // The next attempt may find the slot of another.
+        var unused = evictFor(kind);
+        return null;
+      }
+      for (Block victim : victims) {
         if (victim.isCached()) {
           of(victim.kind()).remove(victim);
           leave(victim);
@@ -248,25 +346,35 @@ public final class BlockCache {
     return block;
   }
 
-  /** Evicts until blocks weigh so much less than they may; false when readers hold too many. */
+  /** Evicts until blocks weigh so much less than they may; false when none can leave. */
   @GuardedBy("lock")
   private boolean makeRoom(Kind kind, int weight) {
-    while (kind == Kind.META && meta.bytes() + weight > mostMetaWeight()) {
-      if (!evict(meta)) {
+    while (meta.bytes() + (kind == Kind.META ? weight : 0) > mostMetaWeight()) {
+      if (!evicted(meta.evict())) {
         return false;
       }
     }
-    while (data.bytes() + meta.bytes() + weight > mostWeight) {
-      if (!evict(data) && !evict(meta)) {
+    while (weight() + weight > mostWeight) {
+      if (!evictFor(kind)) {
         return false;
       }
     }
     return true;
   }
 
+  /** Evicts one of the blocks that a new one may replace. */
   @GuardedBy("lock")
-  private boolean evict(EvictionOrder order) {
-    Block victim = order.evict();
+  private boolean evictFor(Kind kind) {
+    if (ahead.bytes() > mostAheadWeight() && evicted(ahead.evict())) {
+      return true;
+    }
+    return kind.isAhead()
+        ? evicted(data.evictUnproven()) || evicted(ahead.evict())
+        : evicted(data.evict()) || evicted(ahead.evict()) || evicted(meta.evict());
+  }
+
+  @GuardedBy("lock")
+  private boolean evicted(@Nullable Block victim) {
     if (victim != null) {
       leave(victim);
     }
@@ -359,7 +467,11 @@ public final class BlockCache {
 
   @GuardedBy("lock")
   private EvictionOrder of(Kind kind) {
-    return kind == Kind.DATA ? data : meta;
+    return switch (kind) {
+      case DATA -> data;
+      case META -> meta;
+      case DATA_AHEAD, META_AHEAD -> ahead;
+    };
   }
 
   /** The bound given at construction. */
@@ -371,7 +483,7 @@ public final class BlockCache {
   public long sizeBytes() {
     lock.lock();
     try {
-      return data.bytes() + meta.bytes();
+      return weight();
     } finally {
       lock.unlock();
     }
@@ -381,7 +493,7 @@ public final class BlockCache {
   public long metaBytes() {
     lock.lock();
     try {
-      return meta.bytes();
+      return meta.bytes() + ahead.metaAheadBytes();
     } finally {
       lock.unlock();
     }

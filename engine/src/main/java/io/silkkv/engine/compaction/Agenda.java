@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Starts what {@link CompactionPolicy} finds due in an engine, as far as the disk has room. It
  * knows the jobs under way, whose turn it is among the urgent ones, and which have found no room.
  * Those are passed over until the tree or the free space has changed. Knows no file and no thread;
- * not thread-safe, but any thread may ask {@link #isCalm} and {@link #isMakingRoom}.
+ * not thread-safe, but any thread may ask the questions that have no parameter.
  */
 final class Agenda {
   /** Less than a quarter more room is not worth another attempt, nor less than this. */
@@ -58,11 +58,21 @@ final class Agenda {
 
   private long promisedBytes;
 
+  /**
+   * Whether a merge of runs {@linkplain #mergeShouldGiveWay gives way}, and has done so for a
+   * flush.
+   */
+  private boolean givingWay;
+
+  private boolean hasWaited;
+
   /** No urgent job was due or under way at the last look, and nothing was flushed since. */
   private volatile boolean calm;
 
-  /** Whether an urgent job is under way that frees space. */
-  private volatile boolean makingRoom;
+  /** Whether any job but a merge of runs is under way. */
+  private volatile boolean shrinking;
+
+  private volatile boolean waitsForRoom;
 
   Agenda(TableRoom disk) {
     this.disk = disk;
@@ -72,13 +82,14 @@ final class Agenda {
     return calm;
   }
 
-  boolean isMakingRoom() {
-    return makingRoom;
+  boolean isShrinking() {
+    return shrinking;
   }
 
   /** Level 0 has one more table. Its lane may be long in looking at it. */
   void noteFlush() {
     calm = false;
+    hasWaited |= givingWay;
   }
 
   /** Whether no job is due in a tree without jobs, or only deep ones if those are ignored. */
@@ -92,7 +103,7 @@ final class Agenda {
   }
 
   boolean waitsForRoom() {
-    return !unfit.isEmpty() || mergeFailed;
+    return waitsForRoom;
   }
 
   /**
@@ -112,9 +123,12 @@ final class Agenda {
               .filter(job -> !(mergeFailed && job.job().reason() == Reason.L0_COUNT))
               .toList();
       calm = Stream.concat(due.stream(), running.stream()).noneMatch(Candidate::isUrgent);
+      givingWay = !hasWaited && mergeShouldGiveWay(due, tree, options);
       Candidate first =
           due.stream()
-              .filter(job -> job.lane() == lane)
+              .filter(
+                  job ->
+                      job.lane() == lane && !(givingWay && job.job().reason() == Reason.L0_COUNT))
               .min(Comparator.comparingInt(this::turn))
               .orElse(null);
       if (first == null) {
@@ -137,13 +151,25 @@ final class Agenda {
     return new Step(null, List.of());
   }
 
-  /** The jobs that it meets, or else those of level 0 if they are too many for one more. */
+  /**
+   * Whether a merge leaves its runs to an urgent long merge, which may find a thread until the next
+   * flush. Merges that follow each other without a pause would never let it begin.
+   */
+  private static boolean mergeShouldGiveWay(
+      List<Candidate> due, Situation tree, CompactionOptions options) {
+    return due.stream().anyMatch(job -> job.lane() == Lane.BACKLOG && job.goesDown())
+        && tree.stayingRuns() + 2 < options.get(EngineOption.L0_STOP_WRITES);
+  }
+
+  /**
+   * The jobs that it meets, or else those that take runs down if they are too many for one more. A
+   * merge of runs may always run beside those.
+   */
   private List<Candidate> inTheWay(Candidate next, CompactionOptions options) {
     List<Candidate> met = running.stream().filter(job -> job.job().meets(next.job())).toList();
-    List<Candidate> ofRuns = running.stream().filter(job -> job.job().level() == 0).toList();
-    boolean full =
-        next.job().level() == 0 && ofRuns.size() >= options.get(EngineOption.MAX_L0_JOBS);
-    return met.isEmpty() && full ? ofRuns : met;
+    List<Candidate> down = running.stream().filter(Candidate::goesDown).toList();
+    boolean full = next.goesDown() && down.size() >= options.get(EngineOption.MAX_L0_JOBS);
+    return met.isEmpty() && full ? down : met;
   }
 
   private int turn(Candidate job) {
@@ -153,7 +179,11 @@ final class Agenda {
   private Start start(Candidate due, Portion portion) {
     Candidate job = new Candidate(portion.compaction(), due.lane(), due.worth());
     running.add(job);
-    makingRoom = running.stream().anyMatch(Candidate::makesRoom);
+    if (job.job().level() == 0) {
+      givingWay = false;
+      hasWaited = false;
+    }
+    noteRunning();
     if (job.isUrgent()) {
       turns.remove(job.job().reason());
       turns.add(job.job().reason());
@@ -166,10 +196,14 @@ final class Agenda {
     return new Start(job, portion, disk.lease(portion.bytes()));
   }
 
+  private void noteRunning() {
+    shrinking = running.stream().anyMatch(job -> job.job().outputLevel() > 0);
+  }
+
   /** The job has ended, in whatever way. */
   void finish(Start job) {
     running.remove(job.candidate());
-    makingRoom = running.stream().anyMatch(Candidate::makesRoom);
+    noteRunning();
     job.lease().close();
     if (job.candidate().goesDown() && job.portion().end() == null) {
       releasePromise();
@@ -183,6 +217,7 @@ final class Agenda {
       unfitIn = levels;
       unfitBytes = bytes;
     }
+    waitsForRoom = true;
     if (job.reason() == Reason.L0_COUNT) {
       mergeFailed = true;
     } else {
@@ -197,6 +232,7 @@ final class Agenda {
             || bytes >= unfitBytes + Math.max(LEAST_GAIN_BYTES, unfitBytes / 4))) {
       unfit.clear();
       mergeFailed = false;
+      waitsForRoom = false;
     }
   }
 

@@ -44,7 +44,7 @@ public final class SpaceBudget {
   /** The part of the budget that holds in a valley. The rest is left for the next peak. */
   private static final double IN_VALLEY = 0.75;
 
-  /** The crowding from which the I/O scheduler's floor rises, and jobs should be urgent. */
+  /** The crowding from which jobs should be urgent. */
   private static final double CROWDED = 0.25;
 
   /** What the budget tells an engine. The heartbeat writes it. */
@@ -53,8 +53,11 @@ public final class SpaceBudget {
     private volatile double runs = Double.POSITIVE_INFINITY;
     private volatile double blobs = Double.POSITIVE_INFINITY;
 
-    private volatile double crowding;
+    private volatile boolean crowded;
     private volatile boolean growing;
+
+    /** Written by {@link WriteRates}. */
+    private volatile double fill;
 
     /** Written by the threads of jobs. */
     private volatile boolean runsWereNew;
@@ -78,16 +81,23 @@ public final class SpaceBudget {
       return Math.max(EAGER_RATIO, blobs);
     }
 
-    /**
-     * How far writes have outrun the compactions that make room for them, from 0 to 1: what eager
-     * jobs would have freed on the node, as a part of that and half of the free space.
-     */
-    double crowding() {
-      return crowding;
+    /** The {@linkplain Outflow fill} of the bytes that it or the node has to work off. */
+    double fill() {
+      return fill;
     }
 
-    boolean isCrowded() {
-      return crowding > CROWDED;
+    void fill(double now) {
+      fill = now;
+    }
+
+    /** Whether jobs that free space are urgent. */
+    boolean isBehind() {
+      return crowded || fill > 0;
+    }
+
+    /** How many times their usual limits runs may hold. */
+    int patience() {
+      return growing ? GROWING_FACTOR : 1;
     }
   }
 
@@ -116,6 +126,23 @@ public final class SpaceBudget {
 
   /** The uncompressed bytes that all offers together may hold. */
   private double allowed;
+
+  // As of the last heartbeat; for any thread.
+  private volatile double crowding;
+  private volatile double crowdedBytes = 1;
+
+  /**
+   * How far writes have outrun the compactions that make room for them, from 0 to 1: what eager
+   * jobs would have freed on the node, as a part of that and half of the free space.
+   */
+  double crowding() {
+    return crowding;
+  }
+
+  /** The bytes of which the crowding is a part. */
+  double crowdedBytes() {
+    return crowdedBytes;
+  }
 
   private static double budget(CompactionOptions options) {
     return options.get(EngineOption.SPACE_OVERHEAD_PERCENT) / 100.0;
@@ -152,11 +179,13 @@ public final class SpaceBudget {
     double overBudget =
         offers.stream().mapToDouble(Offer::freed).sum() - allowed * (valley ? IN_VALLEY : 1);
     long overDisk = offers.stream().mapToLong(Offer::diskBytes).sum() - room.bytes();
-    // A full disk takes only deletes, which must not be braked.
+    // A full disk takes only deletes, which must not be slowed.
     double overdue =
         room.toUnblock() > 0 ? 0 : offers.stream().mapToDouble(Offer::overdueBytes).sum();
+    crowdedBytes = overdue + Math.max(1, room.bytes());
+    crowding = overdue / crowdedBytes;
     for (Offer next : offers) {
-      next.of.crowding = overdue / (overdue + Math.max(1, room.bytes()));
+      next.of.crowded = crowding > CROWDED;
       // The budget is a mean, so a merge should end as far below it as it starts above.
       boolean due =
           overBudget > next.atOnce / 2 || overDisk > 0 || 2 * next.diskBytes > room.bytes();

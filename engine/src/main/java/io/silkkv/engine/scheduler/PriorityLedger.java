@@ -35,7 +35,7 @@ final class PriorityLedger implements TokenLedger {
    */
   private static final int BURST_REQUESTS = 4;
 
-  private static final int BURST_BYTES = BURST_REQUESTS * IoRequest.MAX_BYTES;
+  private static final int BURST_BYTES = BURST_REQUESTS * IoRequest.USUAL_BYTES;
 
   /** Everything that waits for the same bucket. */
   private static final class Queue {
@@ -48,7 +48,7 @@ final class PriorityLedger implements TokenLedger {
     boolean paused;
 
     Queue(long now) {
-      reserved = new TokenBucket(BURST_NANOS, IoRequest.MAX_BYTES, now);
+      reserved = new TokenBucket(BURST_NANOS, IoRequest.USUAL_BYTES, now);
     }
 
     boolean hasCpu() {
@@ -112,6 +112,15 @@ final class PriorityLedger implements TokenLedger {
   /** The requests per second of all internal work together; 0 for no limit. */
   void limitRequests(long perSecond, long now) {
     requests.setRate((double) perSecond, now);
+  }
+
+  /** With smaller requests than usual, idle buckets gather less. */
+  void sizeRequests(int bytes, long now) {
+    int size = Math.min(bytes, IoRequest.USUAL_BYTES);
+    for (TokenBucket bucket : List.of(common, reads, writes)) {
+      bucket.setLeastCapacity((double) BURST_REQUESTS * size, now);
+    }
+    queues.values().forEach(queue -> queue.reserved.setLeastCapacity(size, now));
   }
 
   private long nanosUntilRequest() {
@@ -196,17 +205,20 @@ final class PriorityLedger implements TokenLedger {
         continue;
       }
       IoRequest first = first(queue, now);
+      if (nanosUntilSpare(first) > 0) {
+        continue;
+      }
       int bytes = first.ungranted();
       TokenBucket oneWay = oneWay(first);
       boolean isRead = oneWay == reads;
       boolean mayUse = commonIsFree && (isRead ? readsAreFree : writesAreFree) && queue.runs();
-      boolean enough = common.level() >= bytes && nanosUntilRequest() == 0;
-      boolean enoughOneWay = oneWay.level() >= bytes;
+      boolean enough = common.covers(bytes) && nanosUntilRequest() == 0;
+      boolean enoughOneWay = oneWay.covers(bytes);
       if (mayUse && enough && enoughOneWay) {
         queue.reserved.takeUpTo(bytes);
         return grant(queue, first);
       }
-      if (queue.reserved.level() >= bytes) {
+      if (queue.reserved.covers(bytes)) {
         queue.reserved.take(bytes);
         if (queue.cpu != null) {
           queue.cpu.take((double) -first.cpuNanos());
@@ -226,7 +238,8 @@ final class PriorityLedger implements TokenLedger {
   private boolean grant(Queue queue, IoRequest request) {
     int bytes = request.ungranted();
     common.takeOnCredit(bytes);
-    requests.takeOnCredit(1);
+    // Client reads would queue behind warming that used up the volume's requests.
+    requests.takeOnCredit(request.why() == IoClass.WARM ? 2 : 1);
     oneWay(request).takeOnCredit(bytes);
     queue.waiting.remove(request);
     request.grant(bytes);
@@ -267,7 +280,25 @@ final class PriorityLedger implements TokenLedger {
     if (own.cpu != null) {
       fromCommon = Math.max(fromCommon, own.cpu.nanosUntil(0));
     }
+    fromCommon = Math.max(fromCommon, nanosUntilSpare(request));
     return Math.min(fromReserve, Math.max(fromCommon, nanosUntilRequest()));
+  }
+
+  /**
+   * Class WARM gets only what full buckets would lose, and pauses with deep compactions. A lower
+   * priority is not enough: a compaction needs the tokens that gather while it computes.
+   */
+  private long nanosUntilSpare(IoRequest request) {
+    if (request.why() != IoClass.WARM || !prioritized) {
+      return 0;
+    }
+    if (queue(IoClass.DEEP).paused) {
+      return Long.MAX_VALUE;
+    }
+    double full = Double.MAX_VALUE;
+    return Math.max(
+        Math.max(common.nanosUntil(full), oneWay(request).nanosUntil(full)),
+        requests.ratePerSecond() == 0 ? 0 : requests.nanosUntil(full));
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.api.EngineStats.Backlog;
+import io.silkkv.engine.api.EngineStats.WriteRate;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.compaction.ModelTree.Cell;
 import io.silkkv.engine.io.IoClass;
@@ -13,7 +15,9 @@ import io.silkkv.engine.volume.Space;
 import io.silkkv.engine.volume.TableRoom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.DoubleSummaryStatistics;
@@ -25,18 +29,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.DoubleSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node under the real compaction policy, space budget and I/O scheduler, in virtual time: shards
- * that share memtable memory, a volume and two threads for each lane. It leaves out compression,
- * IOPS, reads and the surveys of garbage.
+ * A node under the real compaction policy, space budget, write rates and I/O scheduler, in virtual
+ * time: shards that share memtable memory, a volume and two threads for each lane. It leaves out
+ * compression, IOPS, reads and the surveys of garbage.
  */
 final class NodeModel {
   private static final long SECOND = 1_000_000_000;
   private static final int LOOKS_PER_SECOND = 10;
   private static final int THREADS = 2;
+  private static final int WRITE_BYTES = 1 << 10;
   private static final List<Lane> LANES = List.of(Lane.L0, Lane.BACKLOG, Lane.DEEP);
 
   /**
@@ -69,8 +76,17 @@ final class NodeModel {
     /** How long a write has waited at most, in seconds. */
     double longestWait;
 
-    /** For how long a shard's writes were braked while no thread worked to relieve any shard. */
-    double secondsUnrelieved;
+    /** For how long a shard with waiting writes has taken none at most, in seconds. */
+    double longestGap;
+
+    /** For how long writes have met the hard stop, of all shards together. */
+    double secondsStopped;
+
+    /** For how long a rate has held writes back, of all shards together. */
+    final Map<Backlog, Double> secondsSlowed = new EnumMap<>(Backlog.class);
+
+    /** The bytes put in each second. */
+    final List<Long> goodput = new ArrayList<>();
 
     /** How often a write found the disk full. */
     long refusedForRoom;
@@ -81,6 +97,13 @@ final class NodeModel {
     double moved() {
       return (double) movedBytes / putBytes;
     }
+
+    /** The bytes put per second, of each ten seconds. */
+    DoubleSummaryStatistics windows() {
+      return IntStream.range(0, goodput.size() / 10)
+          .mapToDouble(i -> goodput.stream().skip(10L * i).limit(10).mapToLong(b -> b).sum() / 10.0)
+          .summaryStatistics();
+    }
   }
 
   private final Setup setup;
@@ -90,6 +113,7 @@ final class NodeModel {
   private final SpaceBudget budget = new SpaceBudget();
   private final NodeWrites writes = new NodeWrites();
   private final TableRoom room;
+  private final WriteRates rates;
   private final List<Shard> shards = new ArrayList<>();
   private final Map<Lane, Set<Shard>> queues = new EnumMap<>(Lane.class);
   private final List<Work> running = new ArrayList<>();
@@ -101,8 +125,8 @@ final class NodeModel {
   private long reserveBytes;
   private long storedBytes;
 
-  /** What clients want to write, and have not written yet. */
-  private double wantedBytes;
+  /** The part of the writes that goes to the first shard. All shards share the rest. */
+  private double hotShare;
 
   private record Work(
       Shard shard, Agenda.Start start, ModelTree.Merged merged, VirtualVolume.Transfer bytes) {
@@ -134,6 +158,7 @@ final class NodeModel {
     this.random = random;
     this.volume = new VirtualVolume(setup.volumeBytesPerSecond);
     this.room = new TableRoom(() -> memoryUsed);
+    this.rates = new WriteRates(setup.memoryBytes, () -> memoryUsed, budget, volume::now);
     room.watch(() -> new Space(diskBytes, freeBytes(), reserveBytes, false));
     LANES.forEach(lane -> queues.put(lane, new LinkedHashSet<>()));
     for (int i = 0; i < setup.shards; i++) {
@@ -145,6 +170,10 @@ final class NodeModel {
   void leaveFree(long bytes, long reserve) {
     diskBytes += bytes - freeBytes();
     reserveBytes = reserve;
+  }
+
+  void heatOneShard(double share) {
+    hotShare = share;
   }
 
   private long freeBytes() {
@@ -170,47 +199,55 @@ final class NodeModel {
       boolean busy =
           !running.isEmpty() || !flushing.isEmpty() || bytesPerSecond > setup.memoryBytes / 100.0;
       int looks = busy ? LOOKS_PER_SECOND : 1;
+      long before = result.putBytes;
       for (int look = 0; look < looks; look++) {
-        write(bytesPerSecond, looks);
+        write(bytesPerSecond, 1.0 / looks);
         work(volume.now() + SECOND / looks);
-        noteRelief(1.0 / looks);
       }
+      result.goodput.add(result.putBytes - before);
       beat();
+    }
+  }
+
+  /** As {@link #run}, but what has waited for half a second is refused. */
+  void offer(long seconds, double bytesPerSecond) {
+    for (long second = 0; second < seconds; second++) {
+      run(1, bytesPerSecond);
+      for (Shard shard : shards) {
+        shard.wantedBytes = Math.min(shard.wantedBytes, shard.share() * bytesPerSecond / 2);
+      }
     }
   }
 
   /** Nothing is written for so long. Only the seconds in which the node has work are played. */
   void rest(long seconds) {
-    wantedBytes = 0;
+    shards.forEach(shard -> shard.wantedBytes = 0);
     volume.runUntil(volume.now() + seconds * SECOND);
     for (int idle = 0; idle < 12; idle = running.isEmpty() && flushing.isEmpty() ? idle + 1 : 0) {
       run(1, 0);
     }
   }
 
-  private void write(double bytesPerSecond, int looks) {
-    wantedBytes += bytesPerSecond / looks;
-    // The log takes at most half of the volume, and so slows clients down.
-    double most = setup.volumeBytesPerSecond / 2.0 / looks;
-    double written = 0;
-    boolean refused = false;
-    while (wantedBytes > 0 && written < most && !refused) {
-      Shard shard = shards.get(random.nextInt(shards.size()));
-      refused = !shard.admits();
-      long bytes = refused ? 0 : shard.write();
-      wantedBytes -= (double) bytes;
-      written += (double) bytes;
+  private void write(double bytesPerSecond, double seconds) {
+    boolean full = reserveBytes > 0 && freeBytes() - memoryUsed <= reserveBytes;
+    result.refusedForRoom += full ? 1 : 0;
+    double[] admitted = new double[shards.size()];
+    for (Shard shard : shards) {
+      shard.wantedBytes += shard.share() * bytesPerSecond * seconds;
+      admitted[shard.number] = full ? 0 : shard.admit(seconds);
     }
-    // A key stands for many writes, which the log sees one by one.
-    volume.log(
-        (long)
-            (wantedBytes > 0
-                ? written
-                : Math.max(
-                    bytesPerSecond / looks,
-                    written - setup.shardBytes / (double) setup.keysPerShard)));
+    // The log takes at most half of the volume, and so slows clients down.
+    double most = setup.volumeBytesPerSecond / 2.0 * seconds;
+    double part = Math.min(1, most / Math.max(1, Arrays.stream(admitted).sum()));
+    for (Shard shard : shards) {
+      long bytes = (long) (part * admitted[shard.number]);
+      shard.write(bytes);
+      shard.noteGap(bytes, seconds);
+      volume.log(bytes);
+    }
     if (bytesPerSecond > 0) {
-      result.longestWait = Math.max(result.longestWait, wantedBytes / bytesPerSecond);
+      double waiting = shards.stream().mapToLong(shard -> (long) shard.wantedBytes).sum();
+      result.longestWait = Math.max(result.longestWait, waiting / bytesPerSecond);
     }
   }
 
@@ -240,10 +277,11 @@ final class NodeModel {
     double limit = (writes.isInValley() ? 0.25 : 0.8) * setup.memoryBytes;
     while (memoryUsed >= limit
         && shards.stream().mapToLong(shard -> shard.activeBytes).sum() >= limit) {
-      shards.stream()
-          .max(Comparator.comparingLong(shard -> shard.activeBytes))
-          .orElseThrow()
-          .rotate();
+      Shard largest = Collections.max(shards, Comparator.comparingLong(shard -> shard.activeBytes));
+      if (largest.waiting.size() >= options.get(EngineOption.MAX_WAITING_MEMTABLES) - 1) {
+        return;
+      }
+      largest.rotate();
     }
   }
 
@@ -260,7 +298,12 @@ final class NodeModel {
         Shard shard =
             lane == Lane.DEEP
                 ? queue.iterator().next()
-                : queue.stream().max(Comparator.comparingInt(Shard::runs)).orElseThrow();
+                : queue.stream()
+                    .max(
+                        Comparator.comparingInt(
+                            each ->
+                                (int) each.picker.arrears().urgency(each.tree.levels(), options)))
+                    .orElseThrow();
         queue.remove(shard);
         start(shard, shard.picker.next(lane, seconds()));
       }
@@ -276,9 +319,18 @@ final class NodeModel {
     if (start != null) {
       ModelTree.Merged merged = shard.tree.merge(start.candidate().job(), start.portion().end());
       IoClass why = start.candidate().isUrgent() ? IoClass.L0 : IoClass.DEEP;
-      running.add(
+      Arrears arrears = shard.picker.arrears();
+      Lane lane = start.candidate().lane();
+      DoubleSupplier urgency =
+          () -> Arrears.urgencyOfJob(lane, arrears.urgency(shard.tree.levels(), options));
+      var work =
           new Work(
-              shard, start, merged, volume.begin(why, merged.readBytes() + merged.writtenBytes())));
+              shard,
+              start,
+              merged,
+              volume.begin(why, merged.readBytes() + merged.writtenBytes(), urgency));
+      running.add(work);
+      arrears.started(start.candidate(), () -> (long) (work.progress() * merged.readEntries()));
       queues.get(start.candidate().lane()).add(shard);
     }
   }
@@ -300,27 +352,9 @@ final class NodeModel {
     storedBytes += shard.tree.diskBytes();
     double written = outputs.stream().mapToLong(TableMetadata::writtenBytes).sum();
     boolean whole = work.bytes.isDone() && end == null && !shard.tree.isMove(job);
-    shard.picker.finish(work.start, whole ? 1 : written / Math.max(1, job.bytes()));
+    shard.picker.finish(
+        work.start, whole ? 1 : written / Math.max(1, job.bytes()), work.merged.origins());
     shard.request();
-  }
-
-  /**
-   * A shard is relieved by a job on its level 0, or waits for a thread that does that for another.
-   */
-  private void noteRelief(double seconds) {
-    List<Work> relieving =
-        running.stream()
-            .filter(work -> work.lane() != Lane.DEEP && work.start.candidate().job().level() == 0)
-            .toList();
-    for (Shard shard : shards) {
-      boolean queued =
-          LANES.stream().anyMatch(lane -> lane != Lane.DEEP && queues.get(lane).contains(shard));
-      if (shard.runs() > options.l0BrakeWrites()
-          && running.stream().noneMatch(work -> work.shard == shard && work.lane() != Lane.DEEP)
-          && !(queued && !relieving.isEmpty())) {
-        result.secondsUnrelieved += seconds;
-      }
-    }
   }
 
   private long seconds() {
@@ -341,6 +375,7 @@ final class NodeModel {
       result.runs.accept(shard.runs());
     }
     budget.allot(room.offer(), writes.isInValley());
+    rates.look();
     result.space.accept(space());
   }
 
@@ -351,6 +386,7 @@ final class NodeModel {
     final ModelLoad load;
     final ModelTree tree;
     final ModelPicker picker;
+    final WriteRates.Account account;
     final Map<Integer, Long> live = new HashMap<>();
     final Deque<Memtable> waiting = new ArrayDeque<>();
     Map<Integer, Cell> active = new TreeMap<>();
@@ -359,13 +395,30 @@ final class NodeModel {
     long waitingBytes;
     long writtenBytes;
     long liveBytes;
+    long flushes;
     long firstWrite;
+
+    /** What clients want to write, and have not written yet. */
+    double wantedBytes;
+
+    /** A key stands for many writes. The next one, and how many of its bytes are written. */
+    Cell next;
+
+    long ofNext;
+
+    /** Since the last whole write, while others have waited. */
+    double gapSeconds;
+
+    long gapBytes;
 
     Shard(int number) {
       this.number = number;
       this.load = new ModelLoad(setup.keys, setup.keysPerShard, setup.shardBytes, random);
       this.tree = new ModelTree(options, load.data());
       this.picker = new ModelPicker(tree, options, room);
+      this.account = picker.account(rates, this::memtables);
+      account.open();
+      this.next = load.next();
       load.data().forEach(this::noteLive);
       storedBytes += tree.diskBytes();
     }
@@ -383,34 +436,60 @@ final class NodeModel {
       return tree.levels().tables(0).size();
     }
 
-    boolean admits() {
-      int brake = options.l0BrakeWrites();
-      double near =
-          Math.max(
-              0, (double) (runs() - brake) / (options.get(EngineOption.L0_STOP_WRITES) - brake));
-      near = Math.max(near, 3 * picker.crowding() - 2);
-      boolean full = reserveBytes > 0 && freeBytes() - memoryUsed <= reserveBytes;
-      result.refusedForRoom += full ? 1 : 0;
-      return memoryUsed < setup.memoryBytes
-          && waiting.size() < options.get(EngineOption.MAX_WAITING_MEMTABLES)
-          && (near == 0 || random.nextDouble() >= near * near)
-          && !full;
+    private WriteRates.Memtables memtables() {
+      return new WriteRates.Memtables(
+          writtenBytes, writtenBytes, activeBytes, waitingBytes, waiting.size(), flushes);
     }
 
-    long write() {
-      Cell cell = load.next();
-      firstWrite = activeBytes == 0 ? seconds() : firstWrite;
-      active.put(cell.key(), cell);
-      long bytes = cell.putBytes();
-      activeBytes += bytes;
+    double share() {
+      return (1 - hotShare) / shards.size() + (number == 0 ? hotShare : 0);
+    }
+
+    /** The bytes that it takes in so many seconds. */
+    double admit(double seconds) {
+      boolean stopped =
+          memoryUsed >= setup.memoryBytes
+              || waiting.size() >= options.get(EngineOption.MAX_WAITING_MEMTABLES)
+              || picker.arrears().runs(tree.levels()) >= options.get(EngineOption.L0_STOP_WRITES);
+      result.secondsStopped += stopped ? seconds : 0;
+      WriteRate rate = account.rate();
+      double allowed = rate.bytesPerSecond() * seconds;
+      if (allowed < wantedBytes) {
+        result.secondsSlowed.merge(rate.limitedBy(), seconds, Double::sum);
+      }
+      return stopped ? 0 : Math.min(allowed, wantedBytes);
+    }
+
+    void noteGap(long bytes, double seconds) {
+      gapSeconds += seconds;
+      gapBytes += bytes;
+      if (gapBytes >= WRITE_BYTES || wantedBytes < WRITE_BYTES) {
+        gapSeconds = 0;
+        gapBytes = 0;
+      }
+      result.longestGap = Math.max(result.longestGap, gapSeconds);
+    }
+
+    void write(long bytes) {
+      wantedBytes -= (double) bytes;
       writtenBytes += bytes;
       memoryUsed += bytes;
       result.putBytes += bytes;
-      result.deletedBytes += cell.kind() == ModelTree.Kind.DELETE ? cell.bytes() : 0;
-      if (activeBytes >= options.get(EngineOption.MEMTABLE_BYTES)) {
-        rotate();
+      for (long left = bytes, step; left > 0; left -= step) {
+        step = Math.min(left, next.putBytes() - ofNext);
+        firstWrite = activeBytes == 0 ? seconds() : firstWrite;
+        activeBytes += step;
+        ofNext += step;
+        if (ofNext == next.putBytes()) {
+          active.put(next.key(), next);
+          result.deletedBytes += next.kind() == ModelTree.Kind.DELETE ? next.bytes() : 0;
+          next = load.next();
+          ofNext = 0;
+          if (activeBytes >= options.get(EngineOption.MEMTABLE_BYTES)) {
+            rotate();
+          }
+        }
       }
-      return bytes;
     }
 
     void rotate() {
@@ -426,7 +505,9 @@ final class NodeModel {
       flushing.add(this);
       flush =
           volume.begin(
-              IoClass.FLUSH, waiting.getFirst().cells.stream().mapToLong(Cell::putBytes).sum());
+              IoClass.FLUSH,
+              waiting.getFirst().cells.stream().mapToLong(Cell::putBytes).sum(),
+              waiting::size);
     }
 
     void endFlush() {
@@ -434,6 +515,7 @@ final class NodeModel {
       flush.end();
       Memtable flushed = waiting.removeFirst();
       waitingBytes -= flushed.bytes;
+      flushes++;
       memoryUsed -= flushed.bytes;
       storedBytes -= tree.diskBytes();
       tree.flush(flushed.cells);
@@ -456,9 +538,7 @@ final class NodeModel {
               writtenBytes,
               waitingBytes,
               Math.max(0, options.get(EngineOption.MEMTABLE_BYTES) - activeBytes),
-              Math.max(
-                  (double) picker.pressingTables() / options.get(EngineOption.L0_STOP_WRITES),
-                  picker.crowding()),
+              picker.arrears().l0Fill(tree.levels(), options),
               0,
               false,
               1);

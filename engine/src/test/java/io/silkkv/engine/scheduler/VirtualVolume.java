@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.DoubleSupplier;
 
 /**
  * A volume under the real controller and ledger, in virtual time. Jobs move their bytes request by
@@ -35,13 +36,13 @@ public final class VirtualVolume {
     private int asked;
     private long movedAt = now;
 
-    private Transfer(IoClass why, long bytes) {
-      job = new IoJob(new IoJob.Description(why, 0, bytes, () -> 1, () -> false), now, 0, null);
+    private Transfer(IoClass why, long bytes, DoubleSupplier urgency) {
+      job = new IoJob(new IoJob.Description(why, 0, bytes, urgency, () -> false), now, 0, null);
       ask();
     }
 
     private void ask() {
-      asked = (int) Math.max(1, Math.min(IoRequest.MAX_BYTES, job.remainingBytes()));
+      asked = (int) Math.max(1, Math.min(IoRequest.USUAL_BYTES, job.remainingBytes()));
       request = new IoRequest(job.description().why(), Direction.WRITE, asked, 0, job, null);
       ledger.add(request, now);
     }
@@ -104,8 +105,8 @@ public final class VirtualVolume {
     logged += bytes;
   }
 
-  public Transfer begin(IoClass why, long bytes) {
-    Transfer transfer = new Transfer(why, bytes);
+  public Transfer begin(IoClass why, long bytes, DoubleSupplier urgency) {
+    Transfer transfer = new Transfer(why, bytes, urgency);
     transfers.add(transfer);
     return transfer;
   }

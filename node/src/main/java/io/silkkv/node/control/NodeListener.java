@@ -2,7 +2,6 @@ package io.silkkv.node.control;
 
 import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.health.LostLeads;
 import io.silkkv.node.health.Successors;
 import io.silkkv.node.health.SyncTimes;
 import io.silkkv.raftsm.FoundingCheck;
@@ -24,13 +23,14 @@ public final class NodeListener implements ReplicaListener {
   private final LongAdder logWrites = new LongAdder();
   private final LongAdder logFsyncs = new LongAdder();
   private final LongAdder logExtensions = new LongAdder();
+  private final LongAdder logZeros = new LongAdder();
   private final SyncTimes syncTimes = new SyncTimes();
   private volatile LongPredicate expected = group -> false;
   private volatile LongPredicate isShard = id -> true;
   private volatile Runnable whenChanged = () -> {};
   private volatile Runnable whenRosterChanged = () -> {};
   private volatile Runnable whenAbdicated = () -> {};
-  private volatile Optional<LostLeads> lostLeads = Optional.empty();
+
   private volatile Optional<Successors> successors = Optional.empty();
 
   /**
@@ -67,11 +67,6 @@ public final class NodeListener implements ReplicaListener {
   /** From now on this is told when a leader gives up because of its disk; must return fast. */
   public void tellAbdications(Runnable listener) {
     whenAbdicated = listener;
-  }
-
-  /** From now on this is told of events and claims. */
-  public void tell(LostLeads leads) {
-    lostLeads = Optional.of(leads);
   }
 
   /** From now on this ranks the successors of a leader in repair. */
@@ -111,6 +106,16 @@ public final class NodeListener implements ReplicaListener {
     logExtensions.add(extended ? 1 : 0);
   }
 
+  @Override
+  public void logPreallocated(long bytes) {
+    logZeros.add(bytes);
+  }
+
+  /** Those of the {@link #logWrites} that were zeros ahead of the entries. */
+  public long logZeros() {
+    return logZeros.sum();
+  }
+
   /** The fsyncs of all Raft logs. */
   public long logFsyncs() {
     return logFsyncs.sum();
@@ -127,14 +132,9 @@ public final class NodeListener implements ReplicaListener {
   }
 
   @Override
-  public void leadClaimed(long group, String peerId, long calls) {
-    lostLeads.ifPresent(leads -> leads.claimed(group, peerId, calls));
-  }
-
-  @Override
   public CompletableFuture<List<String>> chooseSuccessors(long group, List<String> peerIds) {
     return successors
-        .map(by -> by.prepare(group, peerIds, (node, rank) -> true))
+        .map(by -> by.ranked(group, peerIds, (node, rank) -> true))
         .orElse(CompletableFuture.completedFuture(peerIds));
   }
 
@@ -157,6 +157,5 @@ public final class NodeListener implements ReplicaListener {
       case ABDICATED -> whenAbdicated.run();
       default -> {}
     }
-    lostLeads.ifPresent(leads -> leads.note(event));
   }
 }

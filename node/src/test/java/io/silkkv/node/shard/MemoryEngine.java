@@ -13,8 +13,10 @@ import io.silkkv.engine.api.WriteBatch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,7 +29,6 @@ public final class MemoryEngine implements StorageEngine {
 
   public volatile boolean inFiles;
 
-  public volatile boolean stalled;
   public volatile boolean fullOfRanges;
   public volatile @Nullable EngineException readFailure;
 
@@ -39,6 +40,8 @@ public final class MemoryEngine implements StorageEngine {
 
   public final AtomicInteger fileReads = new AtomicInteger();
   public final AtomicInteger openViews = new AtomicInteger();
+
+  public final Set<Slice> warmed = ConcurrentHashMap.newKeySet();
 
   public synchronized long apply(WriteBatch batch) {
     for (WriteBatch.Mutation mutation : batch.mutations()) {
@@ -75,7 +78,7 @@ public final class MemoryEngine implements StorageEngine {
 
   @Override
   public boolean acceptsWrites() {
-    return !stalled;
+    return true;
   }
 
   @Override
@@ -97,6 +100,11 @@ public final class MemoryEngine implements StorageEngine {
     }
     VersionedValue value = live.get(key);
     return value == null ? new Probe.Absent() : new Probe.Found(value);
+  }
+
+  @Override
+  public void warm(List<Slice> keys) {
+    warmed.addAll(keys);
   }
 
   @Override
@@ -159,7 +167,8 @@ public final class MemoryEngine implements StorageEngine {
         0,
         List.of(),
         EngineStats.Reads.NONE,
-        EngineStats.Blobs.NONE);
+        EngineStats.Blobs.NONE,
+        EngineStats.WriteRate.UNLIMITED);
   }
 
   @Override

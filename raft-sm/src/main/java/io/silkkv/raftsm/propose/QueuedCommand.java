@@ -3,6 +3,7 @@ package io.silkkv.raftsm.propose;
 import io.silkkv.raftsm.Backlog;
 import io.silkkv.raftsm.Caller;
 import io.silkkv.raftsm.TimedOutcome;
+import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.ShardCommand;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,21 @@ final class QueuedCommand {
 
   boolean lingers() {
     return command.command().lingers();
+  }
+
+  /** What frees locks or a session, moves a clock or keeps a history going is urgent. */
+  Caller.Rank rank() {
+    Command its = command.command();
+    if (its.finishes() || its.isStamp() || its.watchMillis() > 0 || its.close() != null) {
+      return Caller.Rank.URGENT;
+    }
+    return first == null ? Caller.Rank.ORDINARY : first.rank();
+  }
+
+  /** Whether any of its callers is still worth serving. */
+  boolean hasTime(long nowNanos, Backlog.@Nullable Forecast queue) {
+    Caller known = last.get();
+    return known == null || known.hasTime(nowNanos, queue);
   }
 
   @Nullable Caller caller() {

@@ -5,6 +5,7 @@ import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReleasedShard;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.WriteLanes;
+import io.silkkv.raftsm.WriteRate;
 import io.silkkv.raftsm.command.RosterChange;
 import java.time.Duration;
 import java.util.List;
@@ -55,6 +56,11 @@ public interface Group {
   /** How commands wait for the log here. */
   WriteLanes lanes();
 
+  /** The rate that has held writes to a shard back within the last second, at its leader. */
+  default WriteRate writeRate(long shardId) {
+    return WriteRate.UNLIMITED;
+  }
+
   /**
    * At the leader: completes when all that was committed before is applied; fails with {@link
    * io.silkkv.raftsm.ProposalException}.
@@ -63,20 +69,6 @@ public interface Group {
 
   /** Makes the first of these peers lead that has all shards, is not far behind, and takes over. */
   CompletableFuture<Void> handOver(List<String> peerIds);
-
-  /**
-   * Asks the leader for the lead, which hears of it by {@link
-   * io.silkkv.raftsm.ReplicaListener#leadClaimed}. Returns at once, and the claim may get lost.
-   *
-   * @param calls how many this node has served
-   */
-  void claimLead(long calls);
-
-  /**
-   * As {@link #handOver}, to a peer that has just claimed the lead. Only a whole replica that is
-   * not far behind does that, which saves a question on the client port.
-   */
-  CompletableFuture<Void> grantClaim(String peerId);
 
   /** Peers that can take over the lead now, the best first; empty at a follower. */
   List<String> successors();

@@ -59,8 +59,6 @@ class MonitoringIT {
             ClusterWish.exactly(3, TestPorts.inARow(30), 2),
             "io.device-rate=200MB/s",
             "engine.memtable-bytes=1MiB");
-    // Clients call leaders only, and the figures of calls begin with a node's first one.
-    cluster.admin().map().shards().shards().forEach(shard -> cluster.lead("n1", shard.shardId()));
     work();
   }
 
@@ -73,6 +71,9 @@ class MonitoringIT {
 
   /** Something of everything, so that no figure stays without a value. */
   private static void work() {
+    // The figures of calls begin with a node's first one. Clients call leaders only, and the
+    // cluster may move those at any time.
+    cluster.admin().map().shards().shards().forEach(shard -> cluster.lead("n1", shard.shardId()));
     byte[] value = new byte[VALUE_BYTES];
     Random random = new Random(turn);
     for (int end = turn + CALLS; turn < end; turn++) {

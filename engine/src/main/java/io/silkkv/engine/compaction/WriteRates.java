@@ -3,6 +3,7 @@ package io.silkkv.engine.compaction;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.EngineStats.Backlog;
 import io.silkkv.engine.api.EngineStats.WriteRate;
+import io.silkkv.engine.io.FairShare;
 import io.silkkv.engine.setting.EngineOption;
 import java.util.Arrays;
 import java.util.List;
@@ -37,10 +38,7 @@ public final class WriteRates {
   /** Bytes on disk have no hard stop, and a tree may open beyond its budget. Writes go on there. */
   private static final double MOST_FILL_OF_BYTES = 0.9;
 
-  /** An engine is taken to want so many times what it has taken, at least. */
-  private static final double WANTED = 1.25;
-
-  /** The time over which that is measured. */
+  /** The time over which what an engine takes is measured. */
   private static final double TAKEN_SECONDS = 1;
 
   /**
@@ -149,7 +147,14 @@ public final class WriteRates {
     engines.forEach(engine -> engine.look(elapsed, all));
     double seconds = all.seconds;
 
-    WriteRate node = lower(WriteRate.UNLIMITED, Backlog.MEMORY, byMemory(all, seconds));
+    double band = (1 - MEMORY_FROM) * memoryBytes;
+    double left = (double) (memoryBytes - memoryUsed.getAsLong());
+    ofMemory.note(all.flushed, all.waitingBytes > 0 ? seconds : 0, (double) memoryBytes);
+    // A flush frees nothing before its end, so the rate must not have fallen to nothing by then.
+    double byMemory =
+        Math.min(1, 2 * band / Math.max(1, all.waitingBytes))
+            * ofMemory.rate(Outflow.fill(band - left, 0, band));
+    WriteRate node = lower(WriteRate.UNLIMITED, Backlog.MEMORY, byMemory);
     double free = Math.max(all.dataBytes / 2, all.leastFree);
     double space = fillOfBytes(all.spareBytes, free, BUDGET * free);
     double crowding = fillOfBytes(disk.crowding(), CROWDING_FROM, 1);
@@ -162,25 +167,20 @@ public final class WriteRates {
     // Also between two jobs: on a disk that garbage has filled, none would fit any more.
     node = lower(node, Backlog.DISK, ofDisk.rate(crowding));
 
+    double[] taken = engines.stream().mapToDouble(engine -> engine.taken).toArray();
+    double sum = Math.max(1, Arrays.stream(taken).sum());
     if (node.isLimited()) {
-      double[] taken = engines.stream().mapToDouble(engine -> engine.taken).toArray();
-      node = lower(node, node.limitedBy(), level(taken, (double) node.bytesPerSecond()));
+      double total = (double) node.bytesPerSecond();
+      // What is unused goes to all in proportion, or each would get the whole of it.
+      double growth = Math.max(FairShare.GROWTH, total / sum);
+      node = lower(node, node.limitedBy(), FairShare.level(total, taken, growth));
     }
+    // Each may take the level at once. Together they fill at most half of the rest in one look.
+    double rest = left < band ? left / (2 * LOOK_NANOS / 1e9) : Double.POSITIVE_INFINITY;
     for (Account engine : engines) {
-      engine.settle(node, Math.max(space, crowding));
+      double part = (engine.taken / sum + 1.0 / taken.length) / 2;
+      engine.settle(lower(node, Backlog.MEMORY, part * rest), Math.max(space, crowding));
     }
-  }
-
-  @GuardedBy("lock")
-  private double byMemory(Totals all, double seconds) {
-    ofMemory.note(all.flushed, all.waitingBytes > 0 ? seconds : 0, (double) memoryBytes);
-    double band = (1 - MEMORY_FROM) * memoryBytes;
-    double fill =
-        Outflow.fill((double) memoryUsed.getAsLong(), memoryBytes - band, (double) memoryBytes);
-    // A flush frees nothing before its end, so the rate must not have fallen to nothing by then.
-    double rate = Math.min(1, 2 * band / Math.max(1, all.waitingBytes)) * ofMemory.rate(fill);
-    // A fast volume could fill the rest before the rate is renewed.
-    return fill > 0 ? Math.min(rate, (1 - fill) * band / (2 * LOOK_NANOS / 1e9)) : rate;
   }
 
   private static double fillOfBytes(double held, double from, double limit) {
@@ -191,18 +191,6 @@ public final class WriteRates {
     return rate < (double) known.bytesPerSecond()
         ? new WriteRate(Math.max(LEAST_RATE, (long) rate), cause)
         : known;
-  }
-
-  /** The highest rate that each engine may have, so that all together take no more than a total. */
-  static double level(double[] taken, double total) {
-    Arrays.sort(taken);
-    double wanted = Math.max(WANTED, total / Math.max(1, Arrays.stream(taken).sum()));
-    double left = total;
-    int served = 0;
-    while (served < taken.length - 1 && wanted * taken[served] < left / (taken.length - served)) {
-      left -= wanted * taken[served++];
-    }
-    return left / Math.max(1, taken.length - served);
   }
 
   /** One engine. Its fields are guarded by the lock, but for the rate. */

@@ -1,23 +1,17 @@
 package io.silkkv.raftsm.propose;
 
+import io.silkkv.engine.io.FairShare;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
  * The time between two log entries of a group at which all logs of a node stay within the fsyncs
- * that its volume allows. Groups that need less than an equal share leave the rest to the others
- * (max-min fairness). Followers' logs take their share too; their leaders, on like volumes, come to
- * a like result.
+ * that its volume allows. Groups get a {@link FairShare} of them. Followers' logs take their share
+ * too; their leaders, on like volumes, come to a like result.
  *
  * <p>One thread updates it, and any may read it.
  */
 public final class EntrySpacing {
-  /**
-   * A group is taken to want this multiple of its rate. Otherwise one that is held just below its
-   * share would pass for content.
-   */
-  private static final double GROWTH = 1.25;
-
   /** The longest spacing. It bounds the harm of IOPS that are set too low. */
   private static final long LONGEST_NANOS = 100_000_000;
 
@@ -40,8 +34,8 @@ public final class EntrySpacing {
           (average * SMOOTHING_SECONDS + entries) / (SMOOTHING_SECONDS + seconds));
     }
 
-    double wanted() {
-      return GROWTH * Math.max(rate, average);
+    double taken() {
+      return Math.max(rate, average);
     }
   }
 
@@ -68,21 +62,9 @@ public final class EntrySpacing {
         (group, index) ->
             logs.compute(
                 group, (same, log) -> log == null ? new Log(index, 0, 0) : log.at(index, seconds)));
-    double[] wanted = logs.values().stream().mapToDouble(Log::wanted).sorted().toArray();
+    double[] taken = logs.values().stream().mapToDouble(Log::taken).toArray();
+    double share = FairShare.level((double) syncsPerSecond, taken, FairShare.GROWTH);
     updatedNanos = now;
-    nanos =
-        syncsPerSecond == 0
-            ? 0
-            : (long) Math.min(LONGEST_NANOS, 1e9 / share((double) syncsPerSecond, wanted));
-  }
-
-  private static double share(double budget, double[] ascending) {
-    double left = budget;
-    int sharing = Math.max(1, ascending.length);
-    for (int i = 0; sharing > 1 && ascending[i] < left / sharing; i++) {
-      left -= ascending[i];
-      sharing--;
-    }
-    return left / sharing;
+    nanos = syncsPerSecond == 0 ? 0 : (long) Math.min(LONGEST_NANOS, 1e9 / share);
   }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import org.junit.jupiter.api.Test;
 
-/** The rule and the shares; {@link OverloadModelTest} has them at work. */
-class WriteRatesTest {
+/** The rule alone; {@link OverloadModelTest} has it at work. */
+class OutflowTest {
   @Test
   void backlogSettlesAtWhatIsWorkedOffHoweverFastThatIs() {
     for (double outflow : new double[] {1e5, 3e6, 3e8}) {
@@ -23,18 +23,5 @@ class WriteRatesTest {
       assertThat(rate).isCloseTo(outflow, withinPercentage(1));
       assertThat(held).isCloseTo(6e8, withinPercentage(10));
     }
-  }
-
-  @Test
-  void enginesThatWantLittleGetItAndTheOthersEqualParts() {
-    assertThat(WriteRates.level(new double[] {500, 0, 80, 450}, 1000)).isEqualTo(450);
-    assertThat(WriteRates.level(new double[] {900, 900, 900, 900}, 1000)).isEqualTo(250);
-  }
-
-  @Test
-  void loneWriterHasTheWholeRateAndManyDoNotEachGetWhatIsLeft() {
-    assertThat(WriteRates.level(new double[] {0, 0, 10}, 1000)).isEqualTo(1000);
-    assertThat(WriteRates.level(new double[] {0, 0, 0}, 900)).isEqualTo(900);
-    assertThat(WriteRates.level(new double[] {10, 10, 10, 10}, 1000)).isEqualTo(250);
   }
 }

@@ -3,7 +3,7 @@ package io.silkkv.engine.compaction;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.EngineStats.Backlog;
 import io.silkkv.engine.api.EngineStats.WriteRate;
-import io.silkkv.engine.io.FairShare;
+import io.silkkv.engine.io.MaxMinShare;
 import io.silkkv.engine.setting.EngineOption;
 import java.util.Arrays;
 import java.util.List;
@@ -172,8 +172,8 @@ public final class WriteRates {
     if (node.isLimited()) {
       double total = (double) node.bytesPerSecond();
       // What is unused goes to all in proportion, or each would get the whole of it.
-      double growth = Math.max(FairShare.GROWTH, total / sum);
-      node = lower(node, node.limitedBy(), FairShare.level(total, taken, growth));
+      double growth = Math.max(MaxMinShare.GROWTH, total / sum);
+      node = lower(node, node.limitedBy(), MaxMinShare.level(total, taken, growth));
     }
     // Each may take the level at once. Together they fill at most half of the rest in one look.
     double rest = left < band ? left / (2 * LOOK_NANOS / 1e9) : Double.POSITIVE_INFINITY;

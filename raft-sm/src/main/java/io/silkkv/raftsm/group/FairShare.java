@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.group;
 
+import io.silkkv.engine.io.MaxMinShare;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
@@ -26,12 +27,7 @@ public final class FairShare implements LongSupplier {
 
   /** Takes note of what each user has now. */
   public void update(LongStream uses) {
-    long[] sorted = uses.sorted().toArray();
-    long left = budget;
-    int smaller = 0;
-    while (smaller < sorted.length - 1 && sorted[smaller] <= left / (sorted.length - smaller)) {
-      left -= sorted[smaller++];
-    }
-    limit = Math.max(1, left / Math.max(1, sorted.length - smaller));
+    limit =
+        Math.max(1, (long) MaxMinShare.level((double) budget, uses.asDoubleStream().toArray(), 1));
   }
 }

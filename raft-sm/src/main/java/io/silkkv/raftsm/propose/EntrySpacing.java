@@ -1,13 +1,13 @@
 package io.silkkv.raftsm.propose;
 
-import io.silkkv.engine.io.FairShare;
+import io.silkkv.engine.io.MaxMinShare;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
  * The time between two log entries of a group at which all logs of a node stay within the fsyncs
- * that its volume allows. Groups get a {@link FairShare} of them. Followers' logs take their share
- * too; their leaders, on like volumes, come to a like result.
+ * that its volume allows. Groups get a {@link MaxMinShare} of them. Followers' logs take their
+ * share too; their leaders, on like volumes, come to a like result.
  *
  * <p>One thread updates it, and any may read it.
  */
@@ -63,7 +63,7 @@ public final class EntrySpacing {
             logs.compute(
                 group, (same, log) -> log == null ? new Log(index, 0, 0) : log.at(index, seconds)));
     double[] taken = logs.values().stream().mapToDouble(Log::taken).toArray();
-    double share = FairShare.level((double) syncsPerSecond, taken, FairShare.GROWTH);
+    double share = MaxMinShare.level((double) syncsPerSecond, taken, MaxMinShare.GROWTH);
     updatedNanos = now;
     nanos = syncsPerSecond == 0 ? 0 : (long) Math.min(LONGEST_NANOS, 1e9 / share);
   }

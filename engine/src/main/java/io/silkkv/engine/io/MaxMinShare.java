@@ -3,14 +3,14 @@ package io.silkkv.engine.io;
 import java.util.Arrays;
 
 /** Max-min fairness: those who want less than an equal share leave the rest to the others. */
-public final class FairShare {
+public final class MaxMinShare {
   /**
    * Each is taken to want this multiple of what it takes, at least. Otherwise one that is held just
    * below its share would pass for content.
    */
   public static final double GROWTH = 1.25;
 
-  private FairShare() {}
+  private MaxMinShare() {}
 
   /**
    * The most that each may take, so that all together take no more than a total.

@@ -82,10 +82,10 @@ class ViewsTest extends ViewFixture {
 
   @Test
   void aViewThatBeginsAfterATtlLacksTheKey() {
-
     for (int i = 0; i < 4; i++) {
       call(commit(write(brief("e", 20))));
-      world.run(Duration.ofMillis(21));
+      // The clocks of the coordinator and the leader drift apart while the view opens.
+      world.run(Duration.ofMillis(35));
       if (i % 2 == 0) {
         assertThat(values(read(open(PinnedView.getDefaultInstance()), "e"))).containsExactly("");
       } else {

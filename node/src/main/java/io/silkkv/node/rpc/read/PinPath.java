@@ -30,6 +30,7 @@ import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.StreamReply;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,9 +101,7 @@ public record PinPath(
         holds.holdClock(take.getHold(), shard, leader.clockPauses(), work.now());
       }
     }
-    reads.whenReadable(
-        call,
-        shard,
+    Consumer<ReadSite> read =
         site -> {
           List<Held> inTheWay = locksOn(site.replica(), needed);
           if (inTheWay.isEmpty()) {
@@ -110,7 +109,12 @@ public record PinPath(
           } else if (work.admit(call)) {
             locks.read(inTheWay, call, shard.shardId(), () -> pin(call, site, part, needed));
           }
-        });
+        };
+    if (take.getUnconfirmed()) {
+      reads.whenLeading(call, shard, read);
+    } else {
+      reads.whenReadable(call, shard, read);
+    }
   }
 
   /** In this order, each lock that the state has is either found or among the later changes. */

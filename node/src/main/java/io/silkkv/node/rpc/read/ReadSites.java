@@ -117,6 +117,17 @@ public final class ReadSites {
     whenFresh(call, shard, site -> locks.read(call, shard, site, () -> read.accept(site)));
   }
 
+  /** The same without a barrier, for a read that {@link #whenConfirmed} will prove later. */
+  void whenLeading(PendingCall call, Shard shard, Consumer<ReadSite> read) {
+    Replica leader = leaderHere(shard);
+    if (leader == null) {
+      whenReadable(call, shard, read);
+    } else {
+      ReadSite site = new ReadSite(leader, null);
+      serve(call, shard, site, same -> locks.read(call, shard, site, () -> read.accept(site)));
+    }
+  }
+
   /** Runs the read of a page, which may end before a locked key; see {@link ReadLocks#readPage}. */
   void whenPageReadable(PendingCall call, Shard shard, BiConsumer<ReadSite, Shard> read) {
     whenFresh(

@@ -12,7 +12,6 @@ import io.silkkv.node.rpc.call.Footprint;
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.node.rpc.view.Moment.Pin;
 import io.silkkv.router.Limits;
-import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
@@ -56,27 +55,31 @@ record Pins(PinCalls node, PendingCall whole, Executor loop) {
   }
 
   /**
-   * Pins ranges, each at its leader. Releases them if one fails.
+   * Pins ranges, each at its leader. Releases them if one fails. <b>Only a lone pin is sure to be
+   * current</b>: of several, each needs a {@link #look}.
    *
    * @param needed keys whose present locks are awaited first, and which a hold covers
    */
   CompletableFuture<Moment> take(
       RangeSet<Slice> ranges, RangeSet<Slice> needed, PinRequest.@Nullable Hold hold) {
-    List<Supplier<CompletableFuture<StreamReply>>> calls = new ArrayList<>();
     ShardMap map = map();
+    List<Range<Slice>> pieces = new ArrayList<>();
     for (Range<Slice> range : ranges.asRanges()) {
-      for (Shard shard : Ranges.shards(map, range)) {
-        Range<Slice> piece = range.intersection(Ranges.of(shard));
-        PinRequest.Take.Builder take =
-            PinRequest.Take.newBuilder()
-                .setRange(Ranges.toWire(piece))
-                .addAllNeeded(Ranges.toWire(needed.subRangeSet(piece)));
-        if (hold != null) {
-          take.setHold(hold);
-        }
-        PinRequest.Builder request = PinRequest.newBuilder().setHeader(header()).setTake(take);
-        calls.add(() -> send(StreamCall.newBuilder().setPin(request)));
+      Ranges.shards(map, range).forEach(shard -> pieces.add(range.intersection(Ranges.of(shard))));
+    }
+    List<Supplier<CompletableFuture<StreamReply>>> calls = new ArrayList<>();
+    for (Range<Slice> piece : pieces) {
+      PinRequest.Take.Builder take =
+          PinRequest.Take.newBuilder()
+              .setRange(Ranges.toWire(piece))
+              .addAllNeeded(Ranges.toWire(needed.subRangeSet(piece)));
+      if (hold != null) {
+        take.setHold(hold);
+      } else {
+        take.setUnconfirmed(pieces.size() > 1);
       }
+      PinRequest.Builder request = PinRequest.newBuilder().setHeader(header()).setTake(take);
+      calls.add(() -> send(StreamCall.newBuilder().setPin(request)));
     }
     return all(calls)
         .thenApply(this::taken)

@@ -49,6 +49,9 @@ public final class Contestant {
   /** What the event beside the present load has measured. */
   private final Map<Metric, Double> noted = new EnumMap<>(Metric.class);
 
+  /** Once it has, an open loop without a success is a result, and no fault of the set-up. */
+  private boolean hasServed;
+
   private boolean asksSchedulers = true;
   private @Nullable SilkReplicas replicas;
 
@@ -205,7 +208,8 @@ public final class Contestant {
     }
     ServerFigures used = ServerFigures.read(system.pids()).since(before);
     LoadResult result = answer.load();
-    if (result.rate() == 0 && drive.p99LimitMillis() == 0) {
+    hasServed |= result.rate() > 0;
+    if (result.rate() == 0 && !(hasServed && drive.isOpen()) && drive.p99LimitMillis() == 0) {
       throw new OpsException(
           ExitCode.UNAVAILABLE,
           "no call of " + what + " succeeded: " + String.join("; ", result.firstErrors()));

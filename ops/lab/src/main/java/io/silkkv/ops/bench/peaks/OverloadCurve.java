@@ -99,7 +99,8 @@ public final class OverloadCurve {
     for (String system : systems) {
       for (Step step : of(system)) {
         sheet.row(
-            SystemFacts.title(system),
+            SystemFacts.title(system)
+                + (step.puts().figure(Metric.EXITED).value() > 0 ? ", until a node exited" : ""),
             Cell.number(step.offered()),
             step.cell(step.settled().getAverage()),
             step.cell(step.windows().stream().mapToDouble(x -> x).min().orElseThrow()),

@@ -71,13 +71,14 @@ public record PeakPlan(
     List<PeakStep> warmUp = new ArrayList<>();
     // Peers have been running since before the pre-fill.
     String first = SilkVariants.isSilkKv(name) ? Loads.START : Loads.WARM_UP;
-    peaks.start().ifPresent(start -> warmUp.add(new PeakStep(this, peaks, start, pass + first, 1)));
+    Peaks rate = peaks.isOverload() ? Sweep.steps(peaks).get(0) : peaks;
+    peaks.start().ifPresent(start -> warmUp.add(new PeakStep(this, rate, start, pass + first, 1)));
     peaks
         .warmUp()
         .forEach(
             part ->
                 warmUp.add(
-                    new PeakStep(this, peaks, part, pass + Loads.WARM_UP, warmUp.size() + 1)));
+                    new PeakStep(this, rate, part, pass + Loads.WARM_UP, warmUp.size() + 1)));
     return warmUp;
   }
 

@@ -41,15 +41,16 @@ final class Sweep {
       CallTimes before = writeTimes(cluster);
       Measurement round = new PeakStep(plan, step, step.round(), pass, 1).watch(cluster).round();
       double admitted = 1e6 * writeTimes(cluster).since(before).p99Seconds();
+      int exited = cluster.system().exited().size();
       // A late generator only adds latency, and tries to offer the whole rate all the same.
-      round =
-          round.with(round.load().forgivingLateness()).with(Map.of(Metric.ADMITTED_US, admitted));
-      if (!cluster.system().exited().isEmpty()) {
-        runner.report(round.doubted(List.of("a member has exited")));
+      runner.report(
+          round
+              .with(round.load().forgivingLateness())
+              .with(Map.of(Metric.ADMITTED_US, admitted, Metric.EXITED, (double) exited)));
+      runner.save();
+      if (exited > 0) {
         return;
       }
-      runner.report(round);
-      runner.save();
     }
   }
 

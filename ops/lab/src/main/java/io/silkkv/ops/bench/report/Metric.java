@@ -45,6 +45,8 @@ public enum Metric {
   FOLLOWER_LAG("follower_lag", "follower lag", Unit.COUNT, Better.LESS, Scope.RUN),
   /** Terms that began under the load. */
   LEADER_CHANGES("leader_changes", "leader changes", Unit.COUNT, Better.LESS, Scope.RUN),
+  /** Members whose process had ended when the load did. */
+  EXITED("exited", "exited", Unit.COUNT, Better.LESS, Scope.RUN),
   /** The largest replica's bytes on level 0 at the end of a peak. */
   LEVEL0_BYTES_PEAK("level0_bytes_peak", "level 0, peak", Unit.BYTES, Better.LESS, Scope.RUN),
   /** The same when the load ended. */

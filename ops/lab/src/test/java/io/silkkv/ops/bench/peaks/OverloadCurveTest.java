@@ -32,7 +32,7 @@ class OverloadCurveTest {
         List.of(
             step("silkkv", 400, 200, 10, 100, 120).with(Map.of(Metric.ADMITTED_US, 300e3)),
             step("silkkv", 200, 100, 100, 100, 100),
-            step("etcd", 400, 200, 0, 0, 50));
+            step("etcd", 400, 200, 0, 0, 50).with(Map.of(Metric.EXITED, 1.0)));
 
     Document curve =
         OverloadCurve.of(
@@ -42,7 +42,7 @@ class OverloadCurveTest {
         .containsSubsequence(
             "| SilkKV | 2.0 | 2.0 | 2.0 | 2.0 | 900 | – | 40 | 7 |",
             "| SilkKV | 4.0 | 2.2 | 0.2 | 2.4 | 900 | 300 | 40 | 7 |",
-            "| etcd | 4.0 | 0.5 | 0.0 | 1.0 |",
+            "| etcd, until a node exited | 4.0 | 0.5 | 0.0 | 1.0 |",
             "](overload.svg)");
     assertThat(curve.plots().get(0).svg())
         .contains(">SilkKV<", ">etcd<", "Minutes at 4.0 MB/s")

@@ -199,6 +199,21 @@ class OverloadModelTest {
     assertThat(result.space.getMax()).as("a twentieth of the data, at its budget").isLessThan(1.4);
   }
 
+  /** Each shard alone may hold several times its data. */
+  @Test
+  void manySmallShardsTogetherKeepTheNodesBudget() {
+    var setup =
+        new NodeModel.Setup(
+            options(MIB / 8, 2 * MIB).build(), Keys.UNIFORM, 16, MIB, 100, MIB / 2, 2 * MIB);
+    var node = new NodeModel(setup, seeded.random());
+
+    node.offer(200, MIB);
+
+    Result result = node.takeResult();
+    assertWritesGoOn(result, "small shards");
+    assertThat(result.space.getMax()).isLessThan(2.5);
+  }
+
   @Test
   @Tag("system")
   void thousandShardsGoOnBesideAHotOne() {

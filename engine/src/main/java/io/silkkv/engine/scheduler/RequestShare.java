@@ -7,7 +7,7 @@ package io.silkkv.engine.scheduler;
  */
 final class RequestShare {
   /** The part of the IOPS that the logs keep, however much clients read. */
-  private static final double LEAST_FOR_LOGS = 0.2;
+  private static final double LEAST_FOR_LOGS = 0.1;
 
   /**
    * The part of the IOPS that clients leave, beyond which background work makes large requests.

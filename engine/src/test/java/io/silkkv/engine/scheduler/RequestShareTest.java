@@ -92,7 +92,7 @@ class RequestShareTest {
     run(1_000, 400, true);
     assertThat(control.iops().logSyncs()).isBetween(475L, 490L);
     run(5_000, 400, false);
-    assertThat(control.iops().logSyncs()).isBetween(590L, 600L);
+    assertThat(control.iops().logSyncs()).isBetween(290L, 300L);
   }
 
   @Test
@@ -106,7 +106,7 @@ class RequestShareTest {
     assertThat(control.iops().logSyncs()).isEqualTo(2_550);
 
     run(0, 1_000, false);
-    assertThat(control.iops().logSyncs()).as("in use").isEqualTo(600);
+    assertThat(control.iops().logSyncs()).as("in use").isEqualTo(300);
   }
 
   @Test

@@ -127,20 +127,23 @@ final class Arrears {
     return levels.tables(0).size() - Math.max(0, leaving - 1);
   }
 
-  /** Those without the ones that wait on purpose, which need no floor and block no ingest. */
+  /** Those without the ones that wait on purpose, which block no ingest. */
   int pressingRuns(Levels levels, CompactionOptions options) {
     int trigger = options.l0CompactionTrigger();
     int pressing = Math.max(0, runs(levels) - (options.maxL0Runs() - trigger));
     return agenda.isCalm() ? Math.min(pressing, trigger - 1) : pressing;
   }
 
-  /** See {@link io.silkkv.engine.scheduler.EngineLoad#l0Fill}. */
+  /**
+   * See {@link io.silkkv.engine.scheduler.EngineLoad#l0Fill}. A floor takes bandwidth that clients
+   * are using, so there is none before the write rate begins to make room for it.
+   */
   double l0Fill(Levels levels, CompactionOptions options) {
-    double ofRuns =
-        (double) pressingRuns(levels, options) / options.get(EngineOption.L0_STOP_WRITES);
+    int stop = options.get(EngineOption.L0_STOP_WRITES);
+    double ofRuns = Outflow.fill(runs(levels) + 1, options.l0BrakeWrites(), stop);
+    double fill = Math.max(agenda.isCalm() ? 0 : ofRuns, share.fill());
     // Where the write rate settles, the floor is what that rate needs.
-    double ofBytes = share.fill() > 0 ? (1 + share.fill() / Outflow.SETTLED) / 4 : 0;
-    return Math.max(ofRuns, ofBytes);
+    return fill > 0 ? (1 + fill / Outflow.SETTLED) / 4 : 0;
   }
 
   /** The runs as a multiple of the number that starts a merge. */

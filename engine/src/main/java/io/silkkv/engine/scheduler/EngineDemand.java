@@ -18,7 +18,7 @@ final class EngineDemand {
    */
   private static final double CALM_FILL = 0.25;
 
-  /** From this fill on, writes are slowed, so their rate no longer shows the demand. */
+  /** From this fill on, writes are slowed so far that their rate no longer shows the demand. */
   private static final double BRAKED_FILL = 2.0 / 3;
 
   /** The best compression that floors count on, since the next writes may not shrink. */

@@ -32,7 +32,7 @@ final class JobQueue {
   private static final int LANES = 64;
 
   /** The most jobs for one taking of a lock. */
-  private static final int TURN = 32;
+  private static final int TURN = 128;
 
   /** A worker looks at so many lanes first: in a busy queue, one of them has work for it. */
   private static final int GLANCE = 4;

@@ -30,7 +30,6 @@ public final class NodeListener implements ReplicaListener {
   private volatile Runnable whenChanged = () -> {};
   private volatile Runnable whenRosterChanged = () -> {};
   private volatile Runnable whenAbdicated = () -> {};
-
   private volatile Optional<Successors> successors = Optional.empty();
 
   /**

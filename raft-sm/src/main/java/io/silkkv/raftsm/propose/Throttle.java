@@ -158,7 +158,7 @@ final class Throttle implements AutoCloseable {
     boolean urgent = rank == Rank.URGENT;
     double nanosPerByte = 1e9 / Math.max(rate.bytesPerSecond(), urgent ? LEAST_URGENT_RATE : 1);
     double whole = command.encoded.length * nanosPerByte;
-    double own = Math.min(whole, TURN_NANOS);
+    double own = Math.min(whole, (double) TURN_NANOS);
     double debt = urgent ? 0 : debtBytes * nanosPerByte;
     var turn = new Turn(command, Math.max(1, (long) (own + Math.min(own, debt))), rate);
 

@@ -251,7 +251,6 @@ public final class GetPath {
     } else if (site.tooOld()) {
       tookLong(call, site.replica().shardId());
     } else {
-
       answer(call, values);
     }
   }

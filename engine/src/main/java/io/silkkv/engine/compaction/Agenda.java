@@ -218,6 +218,10 @@ final class Agenda {
       unfitBytes = bytes;
     }
     waitsForRoom = true;
+    if (job.level() == 0 && job.outputLevel() > 0) {
+      // Something else may have taken promised room, and engines would then wait for each other.
+      releasePromise();
+    }
     if (job.reason() == Reason.L0_COUNT) {
       mergeFailed = true;
     } else {

@@ -172,6 +172,11 @@ final class NodeModel {
     reserveBytes = reserve;
   }
 
+  /** The room that jobs keep from each other. */
+  long leasedBytes() {
+    return freeBytes() - memoryUsed - reserveBytes / 2 - room.offer().toFinish();
+  }
+
   void heatOneShard(double share) {
     hotShare = share;
   }

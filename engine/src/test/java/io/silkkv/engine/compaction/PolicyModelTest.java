@@ -235,6 +235,25 @@ class PolicyModelTest {
     assertThat(node.takeResult().leastFreeBytes).isGreaterThanOrEqualTo(16 * MIB);
   }
 
+  /** Each keeps room for its further portions, and together they keep more than is left. */
+  @Test
+  void mergesThatHaveBegunDoNotBlockEachOtherWhenTheDiskFills() {
+    EngineOptions options =
+        TIERED.toBuilder()
+            .set(EngineOption.TARGET_FILE_BYTES, MIB / 4)
+            .set(EngineOption.FLUSH_AGE_SECONDS, 1)
+            .build();
+    NodeModel node = node(options, Keys.GROWING, 12, 4 * MIB, 8 * MIB, 20_000_000);
+    node.run(6, 8_000_000);
+    node.leaveFree(16 * MIB, 8 * MIB);
+    node.run(3, 0);
+    node.leaveFree(4 * MIB, 8 * MIB);
+
+    node.run(30, 0);
+
+    assertThat(node.leasedBytes()).isZero();
+  }
+
   /** The log and the flushes of a burst take four fifths of the volume. */
   @Test
   void longMergesPauseInBurstsAndTheValleysKeepTheBudget() {

@@ -249,6 +249,8 @@ class ReadAheadTest {
                 return new LogTail.Entry(1, log.get((int) index - 1));
               },
               readers);
+      // Or the background might load the index for one replica, and a lookup for the other.
+      var unused = stores.find(SHARD).engine().stored(key(2 * KEYS - 1));
       reads.set(0);
     }
 
@@ -307,7 +309,7 @@ class ReadAheadTest {
 
         @Override
         public void read(long position, ByteBuffer target, IoClass why) throws IOException {
-          reads.incrementAndGet();
+          reads.addAndGet(why == IoClass.WARM ? 0 : 1);
           file.read(position, target, why);
         }
 

@@ -49,15 +49,16 @@ record Args(List<String> words) implements Request {
     return integer(get(index), NO_INTEGER);
   }
 
-  static long integer(String text, String error) {
+  static long integer(CharSequence text, String error) {
     return parse(text).orElseThrow(() -> new Refusal(error));
   }
 
   /** Only the one way in which a number is written: no plus sign, no leading zeros. */
-  static OptionalLong parse(String text) {
-    if (text.length() > LONGEST_NUMBER) {
+  static OptionalLong parse(CharSequence chars) {
+    if (chars.length() > LONGEST_NUMBER) {
       return OptionalLong.empty();
     }
+    String text = chars.toString();
     try {
       long number = Long.parseLong(text);
       return Long.toString(number).equals(text) ? OptionalLong.of(number) : OptionalLong.empty();

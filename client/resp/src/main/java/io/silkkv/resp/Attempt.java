@@ -2,7 +2,7 @@ package io.silkkv.resp;
 
 import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.ErrorReason;
-import io.silkkv.client.KvEntry;
+import io.silkkv.client.KvBatch;
 import io.silkkv.router.Limits;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,11 +25,20 @@ import org.jspecify.annotations.Nullable;
  *       condition that what they saw still holds.
  * </ul>
  *
- * <p>Confined to the event loop, except that scripts are played on another thread.
+ * <p>Confined to the event loop, except that scripts and long plays run on other threads.
  */
 final class Attempt {
   /** What all attempts of one keyspace use. */
   record Context(AsyncKvClient client, Reads reads, Watches watches, Surroundings around) {}
+
+  /**
+   * What a play has yielded.
+   *
+   * @param missing the keys that it needs, and that were not read
+   * @param batch null if keys are missing, or nothing has changed
+   */
+  private record Played(
+      Draft draft, List<Reply> replies, List<String> missing, @Nullable KvBatch batch) {}
 
   private final Context context;
   private final List<Job> jobs;
@@ -40,9 +49,6 @@ final class Attempt {
 
   /** Whether the last read saw its keys at different moments. */
   private boolean readApart;
-
-  /** When the last draft was made. */
-  private long draftedNanos;
 
   /**
    * @param keys those of all jobs
@@ -106,38 +112,43 @@ final class Attempt {
         || jobs.stream().anyMatch(job -> job.keys.stream().filter(read::contains).count() > 1);
   }
 
-  private CompletableFuture<Optional<List<Reply>>> playOn(Map<String, Optional<KvEntry>> read) {
-    if (script != null) {
-      record Played(Draft draft, List<Reply> replies) {}
-      long bytes =
-          read.values().stream()
-              .flatMap(Optional::stream)
-              .mapToLong(entry -> entry.value().length)
-              .sum();
-      return context
-          .around()
-          .scripts()
-          .play(
-              script.connection,
-              bytes,
-              () -> {
-                Draft draft = draft(read);
-                return new Played(draft, play(draft));
-              })
-          .thenCompose(played -> write(played.draft(), played.replies()));
+  private CompletableFuture<Optional<List<Reply>>> playOn(Map<String, Optional<Found>> read) {
+    long bytes = 0;
+    for (Optional<Found> found : read.values()) {
+      bytes += found.isPresent() ? found.get().value().length() : 0;
     }
-    Draft draft = draft(read);
-    List<Reply> replies = play(draft);
-    List<String> missing = read.size() == keys.size() ? List.of() : draft.keysToRead();
-    return missing.isEmpty() ? write(draft, replies) : read(read.isEmpty() ? missing : keys);
+    Surroundings around = context.around();
+    return (script == null
+            ? around.lanes().play(bytes, effort -> play(read, effort))
+            : around
+                .scripts()
+                .play(script.connection, bytes, () -> play(read, new Effort(Lanes.MAX_STEPS))))
+        .thenCompose(
+            played ->
+                played.missing().isEmpty()
+                    ? write(played)
+                    : read(read.isEmpty() ? played.missing() : keys));
   }
 
-  private Draft draft(Map<String, Optional<KvEntry>> read) {
+  /** On any thread. */
+  private Played play(Map<String, Optional<Found>> read, Effort effort) {
     Surroundings around = context.around();
     // In this order, a pause in between makes no key expire early.
     long now = around.clock().millis();
-    draftedNanos = around.nanos();
-    return new Draft(read, now, around.settings().databases().first());
+    long draftedNanos = around.nanos();
+    var draft = new Draft(read, now, around.settings().databases().first(), effort);
+    List<Reply> replies = play(draft);
+    List<String> missing = read.size() == keys.size() ? List.of() : draft.keysToRead();
+    if (!missing.isEmpty()) {
+      return new Played(draft, replies, missing, null);
+    }
+    draft.checkNotRefused();
+    long ageMillis = TimeUnit.NANOSECONDS.toMillis(around.nanos() - draftedNanos);
+    return new Played(
+        draft,
+        replies,
+        missing,
+        draft.hasChanged() ? draft.batch(ageMillis).withoutVersions() : null);
   }
 
   private List<Reply> play(Draft draft) {
@@ -159,35 +170,45 @@ final class Attempt {
     return replies;
   }
 
-  private CompletableFuture<Optional<List<Reply>>> write(Draft draft, List<Reply> replies) {
-    draft.checkNotRefused();
-    List<String> changed = draft.changedKeys();
-    if (changed.isEmpty()) {
+  private CompletableFuture<Optional<List<Reply>>> write(Played played) {
+    if (played.batch() == null) {
       // No commit will confirm that the jobs saw one moment.
-      return readApart ? read(keys, true) : CompletableFuture.completedFuture(Optional.of(replies));
+      return readApart
+          ? read(keys, true)
+          : CompletableFuture.completedFuture(Optional.of(played.replies()));
     }
-    conditional = draft.hasRead();
-    long ageMillis = TimeUnit.NANOSECONDS.toMillis(context.around().nanos() - draftedNanos);
+    conditional = played.draft().hasRead();
     return context
         .client()
-        .commit(draft.batch(ageMillis).withoutVersions())
-        .thenApply(
-            result -> {
-              if (!result.applied()) {
-                return Optional.<List<Reply>>empty();
-              }
-              changed.forEach(context.watches()::changed);
-              if (result.counters().isEmpty()) {
-                return Optional.of(replies);
-              }
-              Draft counted = draft.rewound(result.counters());
-              return Optional.of(jobs.stream().map(job -> job.run(counted)).toList());
-            })
+        .commit(played.batch())
+        .thenCompose(
+            result ->
+                result.applied()
+                    ? written(played, result.counters())
+                    : CompletableFuture.completedFuture(Optional.<List<Reply>>empty()))
         .exceptionallyCompose(
             failure ->
                 Refusal.has(failure, ErrorReason.NOT_A_NUMBER)
                         || Refusal.has(failure, ErrorReason.COUNTER_OVERFLOW)
                     ? read(keys)
                     : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<Optional<List<Reply>>> written(Played played, List<Long> counters) {
+    Draft draft = played.draft();
+    List<String> changed = draft.changedKeys();
+    changed.forEach(context.watches()::changed);
+    context.reads().written(changed, draft.changedBytes());
+    if (counters.isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.of(played.replies()));
+    }
+    return context
+        .around()
+        .lanes()
+        .replay(
+            effort -> {
+              Draft counted = draft.rewound(counters, effort);
+              return Optional.of(jobs.stream().map(job -> job.run(counted)).toList());
+            });
   }
 }

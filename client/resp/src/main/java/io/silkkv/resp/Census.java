@@ -97,7 +97,7 @@ final class Census {
   private CompletableFuture<Boolean> scan(List<KeyRange> ranges, Map<Integer, Count> counts) {
     List<ScanOptions> scans =
         ranges.stream().map(range -> range.scan().keysOnly().pageBytes(PAGE_BYTES)).toList();
-    return ScanReader.read(client, scans, entry -> count(entry, counts));
+    return ScanReader.read(client, around, scans, entry -> count(entry, counts));
   }
 
   private boolean count(KvEntry entry, Map<Integer, Count> counts) {

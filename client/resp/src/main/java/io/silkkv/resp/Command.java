@@ -21,7 +21,7 @@ record Command(String name, int arity, Action action) {
   /** Runs a script. It is bound to the session once, on the event loop, which never fails. */
   record Prepared(BiFunction<Session, Args, OnKeys> bind) implements Action {}
 
-  /** Needs no cluster. Within a transaction it may run several times. */
+  /** Needs no cluster. Within a transaction it may run several times, and on any thread. */
   record Local(BiFunction<Session, Args, Reply> body) implements Action {}
 
   /** Steers a transaction, and so is never queued in one. */

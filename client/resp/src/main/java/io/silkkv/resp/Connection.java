@@ -11,8 +11,10 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +24,10 @@ import org.slf4j.LoggerFactory;
 /**
  * One client's socket. It starts commands as far ahead as its limits allow, and writes their
  * replies in order: each command has a slot that is filled exactly once. While it can start
- * nothing, it does not read. If the client goes away, the commands that have arrived still run.
- * Confined to the gateway's event loop. The socket may belong to one of the {@link SocketLoops}, so
- * its events go through {@link #onLoop}.
+ * nothing, it does not read. After a short turn it lets the other connections have theirs. If the
+ * client goes away, the commands that have arrived still run. Confined to the gateway's event loop.
+ * The socket may belong to one of the {@link SocketLoops}, so its events go through {@link
+ * #onLoop}.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
   /** How long a client may leave the limit of unsent replies reached, and read nothing. */
@@ -39,7 +42,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Generous, because many clients send a whole pipeline before they read. */
   private static final long MAX_UNSENT_BYTES = 64 << 20;
 
+  /** A larger reply is written in pieces of this size. */
   private static final int WRITE_BYTES = 256 << 10;
+
+  /** How long a connection may parse, start and write before the others get the event loop. */
+  static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /** A socket's own thread stops reading when it is this far ahead of the event loop. */
   private static final int MAX_HANDED_BYTES = 16 << 10;
@@ -66,6 +73,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** The last command runs alone. */
   private boolean alone;
+
+  /** Of the first slot's reply, while it is written in pieces. */
+  private @Nullable ReplyWriter pieces;
+
+  private long turnEndNanos;
+
+  /** Its turn is over, and the next has not begun. */
+  private boolean resting;
 
   private int running;
   private long slotBytes;
@@ -233,20 +248,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private void advance() {
-    boolean starved = false;
-    write();
-    while (!starved && mayStart()) {
-      Request request = waiting != null ? waiting : parser.next(input);
-      waiting = null;
-      starved = request == null;
-      if (request != null) {
-        start(request);
-      }
-      if (!mayStart()) {
-        write();
-      }
-    }
-    write();
+    boolean starved = !resting && takeTurn();
     if (unflushed) {
       unflushed = false;
       channel.flush();
@@ -267,8 +269,45 @@ final class Connection extends ChannelInboundHandlerAdapter {
     account();
   }
 
+  /** Returns whether it has ended for want of input. */
+  private boolean takeTurn() {
+    turnEndNanos = around.nanos() + TURN_NANOS;
+    boolean starved = false;
+    write();
+    while (!starved && mayStart()) {
+      Request request = waiting != null ? waiting : parser.next(input);
+      waiting = null;
+      starved = request == null;
+      if (request != null) {
+        long now = around.nanos();
+        start(request, now);
+        restIfDue(now);
+      }
+      if (!mayStart()) {
+        write();
+      }
+    }
+    write();
+    return starved;
+  }
+
+  private void restIfDue(long now) {
+    if (!resting && now - turnEndNanos >= 0) {
+      resting = true;
+      var unused =
+          around
+              .after(Duration.ZERO)
+              .thenRun(
+                  () -> {
+                    resting = false;
+                    wake();
+                  });
+    }
+  }
+
   private boolean mayStart() {
     return !session.over
+        && !resting
         && !isClogged()
         && (slots.isEmpty()
             || (!alone
@@ -282,7 +321,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return unsentBytes >= Math.min(MAX_UNSENT_BYTES, around.settings().bufferBytes() / 4);
   }
 
-  private void start(Request request) {
+  private void start(Request request, long now) {
     if (request instanceof Request.TooLarge large) {
       answer(session.reject(large.error()));
     } else if (request instanceof Request.Malformed malformed) {
@@ -299,7 +338,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       } else if (all.isFull()) {
         answer(session.reject(command, args, "TRYAGAIN the gateway's buffers are full"));
       } else {
-        run(command, args);
+        run(command, args, now);
       }
     }
   }
@@ -309,8 +348,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     session.over = true;
   }
 
-  private void run(@Nullable Command command, Args args) {
-    long start = around.nanos();
+  private void run(@Nullable Command command, Args args, long start) {
     Slot slot = reserve(args.bytes());
     var unused =
         session
@@ -351,22 +389,60 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Whatever changes the protocol runs alone, so the current one is that of all slots. */
   private void write() {
     while (outputEnded && !slots.isEmpty() && slots.element().reply != null) {
+      pieces = null;
       slotBytes -= slots.remove().bytes;
     }
-    while (!slots.isEmpty() && slots.element().reply != null && !isClogged()) {
-      ByteBuf out = channel.alloc().buffer();
-      for (Slot slot = slots.peek();
-          slot != null && slot.reply != null && out.readableBytes() < WRITE_BYTES;
-          slot = slots.peek()) {
-        slot.reply.write(out.ensureWritable((int) slot.bytes), session.resp3);
-        slotBytes -= slots.remove().bytes;
+    for (boolean first = true; mayWrite(); first = false) {
+      if (!first) {
+        restIfDue(around.nanos());
+        if (resting) {
+          return;
+        }
       }
+      ByteBuf out = pieces != null || slots.element().bytes > WRITE_BYTES ? piece() : replies();
       around.metrics().totals.outputBytes += out.readableBytes();
       int bytes = out.capacity();
       unsentBytes += bytes;
       unflushed = true;
       var unused = channel.write(out).addListener(done -> onLoop(() -> sent(bytes, done.cause())));
     }
+  }
+
+  /** A reply that has begun goes on, so that it is soon held only once. */
+  private boolean mayWrite() {
+    return !outputEnded
+        && !slots.isEmpty()
+        && slots.element().reply != null
+        && (pieces != null || !isClogged());
+  }
+
+  private ByteBuf replies() {
+    ByteBuf out = channel.alloc().buffer();
+    for (Slot slot = slots.peek();
+        slot != null && slot.reply != null && out.readableBytes() + slot.bytes <= WRITE_BYTES;
+        slot = slots.peek()) {
+      slot.reply.write(out.ensureWritable((int) slot.bytes), session.resp3);
+      slotBytes -= slots.remove().bytes;
+    }
+    return out;
+  }
+
+  private ByteBuf piece() {
+    Slot slot = slots.element();
+    if (pieces == null) {
+      pieces = new ReplyWriter(Objects.requireNonNull(slot.reply), session.resp3);
+    }
+    ByteBuf out =
+        channel.alloc().buffer((int) Math.min(WRITE_BYTES, slot.bytes + 2L * Reply.ELEMENT_BYTES));
+    boolean ended = pieces.writeTo(out);
+    long written = ended ? slot.bytes : Math.min(slot.bytes, out.readableBytes());
+    slot.bytes -= written;
+    slotBytes -= written;
+    if (ended) {
+      pieces = null;
+      slots.remove();
+    }
+    return out;
   }
 
   private void sent(int bytes, @Nullable Throwable failure) {
@@ -411,6 +487,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     dropInput();
     parser.drop();
     waiting = null;
+    pieces = null;
     slots.stream().filter(slot -> slot.reply != null).forEach(slot -> slotBytes -= slot.bytes);
     slots.clear();
     all.remove(this);

@@ -1,7 +1,11 @@
 package io.silkkv.resp;
 
+import io.silkkv.router.Limits;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,10 +86,16 @@ final class Databases {
       return start + key;
     }
 
-    List<String> stored(List<String> keys) {
-      return keys.size() == 1
-          ? List.of(stored(keys.get(0)))
-          : keys.stream().map(this::stored).toList();
+    /** Distinct. It ends with the first key that exceeds a transaction. */
+    Collection<String> stored(List<String> keys) {
+      if (keys.size() == 1) {
+        return List.of(stored(keys.get(0)));
+      }
+      Set<String> distinct = new LinkedHashSet<>();
+      for (int i = 0; i < keys.size() && distinct.size() <= Limits.TRANSACTION_KEYS; i++) {
+        distinct.add(stored(keys.get(i)));
+      }
+      return distinct;
     }
 
     String key(String stored) {

@@ -1,7 +1,6 @@
 package io.silkkv.resp;
 
 import io.silkkv.client.KvBatch;
-import io.silkkv.client.KvEntry;
 import io.silkkv.resp.Databases.Database;
 import io.silkkv.router.Limits;
 import java.time.Duration;
@@ -45,7 +44,7 @@ final class Draft {
   }
 
   private static final class Slot {
-    final @Nullable KvEntry found;
+    final @Nullable Found found;
     boolean present;
 
     /** Null while absent, and until somebody needs what was found. */
@@ -70,11 +69,10 @@ final class Draft {
     /** What was added to a {@link #counter}. */
     long sum;
 
-    Slot(@Nullable KvEntry found) {
+    Slot(@Nullable Found found) {
       this.found = found;
       this.present = found != null;
-      this.millisLeft =
-          found == null ? FOR_EVER : found.timeLeft().map(Duration::toMillis).orElse(FOR_EVER);
+      this.millisLeft = found == null ? FOR_EVER : found.millisLeft();
     }
 
     Duration lifetime(long ageMillis) {
@@ -86,11 +84,13 @@ final class Draft {
     }
   }
 
-  private final Map<String, Optional<KvEntry>> read;
+  private final Map<String, Optional<Found>> read;
   private final long now;
+  private final Effort effort;
   private final Map<String, Slot> slots = new LinkedHashMap<>();
   private Database database;
   private long changedBytes;
+  private boolean changed;
   private boolean watched;
   private @Nullable Refusal refusal;
 
@@ -98,7 +98,8 @@ final class Draft {
    * @param read the keys that were read; all others seem absent
    * @param now of the wall clock, in milliseconds
    */
-  Draft(Map<String, Optional<KvEntry>> read, long now, Database database) {
+  Draft(Map<String, Optional<Found>> read, long now, Database database, Effort effort) {
+    this.effort = effort;
     this.read = read;
     this.now = now;
     this.database = database;
@@ -114,6 +115,26 @@ final class Draft {
     return now;
   }
 
+  Effort effort() {
+    return effort;
+  }
+
+  /** Copies a value, or a part of one, into a reply. */
+  Reply bulk(@Nullable CharSequence chars) {
+    if (chars == null) {
+      return Reply.NIL;
+    }
+    effort.spend(Effort.ITEM);
+    effort.copy(chars.length());
+    return Reply.bulk(chars.toString());
+  }
+
+  /** Whether the round has got the key's value without fetching it. */
+  boolean isCached(String key) {
+    Found found = slot(database.stored(key)).found;
+    return found != null && found.cached();
+  }
+
   boolean exists(String key) {
     return look(key, Seen.PRESENCE).present;
   }
@@ -121,26 +142,33 @@ final class Draft {
   @Nullable Value get(String key) {
     Slot slot = look(key, Seen.VERSION);
     if (slot.present && slot.value == null) {
-      slot.value = Value.decode(Objects.requireNonNull(slot.found).value());
+      slot.value = Objects.requireNonNull(slot.found).value().decode(effort);
     }
     return slot.value;
   }
 
-  @Nullable String string(String key) {
+  /** Valid until the key changes. */
+  @Nullable CharSequence string(String key) {
+    Text text = text(key);
+    return text == null ? null : text.chars();
+  }
+
+  /** Whoever changes it must {@link #update} the key. */
+  @Nullable Text text(String key) {
     Value value = get(key);
     if (value instanceof Hash) {
       throw Refusal.wrongType();
     }
-    return value instanceof Value.Text string ? string.text() : null;
+    return (Text) value;
   }
 
   /** Empty when the key is absent. Whoever changes it must {@link #update} the key. */
   Hash hash(String key) {
     Value value = get(key);
-    if (value instanceof Value.Text) {
+    if (value instanceof Text) {
       throw Refusal.wrongType();
     }
-    return value instanceof Hash hash ? hash : new Hash();
+    return value instanceof Hash hash ? hash : new Hash(Fields.NONE, effort);
   }
 
   long millisLeft(String key) {
@@ -181,6 +209,7 @@ final class Draft {
       slot.millisLeft = time - now;
       slot.newLifetime = true;
       slot.fixedEnd = !form.isRelative();
+      changed = true;
     }
   }
 
@@ -199,10 +228,10 @@ final class Draft {
     boolean untouched = !slots.containsKey(stored) && !read.containsKey(stored);
     Slot slot = slot(stored);
     boolean counter = untouched || slot.counter;
-    String text = string(key);
+    CharSequence text = string(key);
     long before = text == null ? 0 : Args.integer(text, Args.NO_INTEGER);
     slot.sum = sum(before, delta);
-    update(key, new Value.Text(Long.toString(slot.sum)));
+    update(key, new Text(Long.toString(slot.sum)));
     // With mixed signs, one addition could overflow although their sum does not.
     slot.counter = counter && Long.signum(before) * Long.signum(delta) >= 0;
     return slot.sum;
@@ -246,6 +275,10 @@ final class Draft {
     return keys;
   }
 
+  boolean hasChanged() {
+    return changed;
+  }
+
   List<String> changedKeys() {
     return keys(Slot::isChanged);
   }
@@ -267,6 +300,7 @@ final class Draft {
    * @param ageMillis the time since {@link #now}, which scripts have taken
    */
   KvBatch batch(long ageMillis) {
+    effort.copy(2 * changedBytes);
     KvBatch batch = KvBatch.create();
     slots.forEach(
         (key, slot) -> {
@@ -291,15 +325,16 @@ final class Draft {
    *
    * @param counters the results of the batch's increments
    */
-  Draft rewound(List<Long> counters) {
-    Map<String, Optional<KvEntry>> before = new HashMap<>(read);
+  Draft rewound(List<Long> counters, Effort fresh) {
+    Map<String, Optional<Found>> before = new HashMap<>(read);
+    fresh.spend(Effort.ITEM * slots.size());
     List<String> keys = keys(slot -> slot.counter);
     for (int i = 0; i < keys.size(); i++) {
       String key = keys.get(i);
       byte[] value = Bytes.of(Long.toString(counters.get(i) - slot(key).sum));
-      before.put(key, Optional.of(new KvEntry(Bytes.of(key), value, UNVERSIONED)));
+      before.put(key, Optional.of(new Found(new Stored(value), UNVERSIONED, FOR_EVER, false)));
     }
-    return new Draft(before, now, database);
+    return new Draft(before, now, database, fresh);
   }
 
   private static void condition(KvBatch batch, byte[] key, Slot slot) {
@@ -343,6 +378,7 @@ final class Draft {
     slot.present = value != null;
     slot.value = value;
     slot.newValue = true;
+    changed = true;
     changedBytes -= slot.changedBytes;
     slot.changedBytes = value == null ? 0 : value.bytes();
     changedBytes += slot.changedBytes;
@@ -362,7 +398,12 @@ final class Draft {
   }
 
   private Slot slot(String stored) {
-    return slots.computeIfAbsent(
-        stored, key -> new Slot(read.getOrDefault(key, Optional.empty()).orElse(null)));
+    Slot slot = slots.get(stored);
+    if (slot == null) {
+      effort.spend(4 * Effort.ITEM + stored.length());
+      slot = new Slot(read.getOrDefault(stored, Optional.empty()).orElse(null));
+      slots.put(stored, slot);
+    }
+    return slot;
   }
 }

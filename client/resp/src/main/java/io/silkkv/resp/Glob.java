@@ -1,27 +1,36 @@
 package io.silkkv.resp;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A pattern of {@code KEYS} and {@code MATCH}: {@code *}, {@code ?}, classes like {@code [^a-c]},
- * and a backslash before a literal. Matching takes at most the product of both lengths.
+ * and a backslash before a literal. Matching reads each byte once, and follows all ways through the
+ * pattern together: bit i of its state says that the first i elements have matched. Not
+ * thread-safe.
  */
 final class Glob {
   static final int MAX_BYTES = 1024;
 
   private static final int BYTE_VALUES = 256;
 
-  /** One for each byte to match; null is a star. */
-  private final List<@Nullable BitSet> elements = new ArrayList<>();
+  /** One for each byte to match. */
+  private final List<BitSet> elements = new ArrayList<>();
+
+  /** The states that a star follows, which any byte leaves as they are. */
+  private final long[] stars;
+
+  /** For each byte that has occurred, the states that it can lead to. */
+  private final long[] @Nullable [] targets = new long[BYTE_VALUES][];
 
   Glob(String pattern) {
     if (pattern.length() > MAX_BYTES) {
       throw Refusal.ownLimit("ERR a pattern may have at most " + MAX_BYTES + " bytes");
     }
+    var starred = new BitSet();
     int at = 0;
     while (at < pattern.length()) {
       char next = pattern.charAt(at++);
@@ -33,8 +42,13 @@ final class Glob {
       } else {
         allowed.set(next == '\\' && at < pattern.length() ? pattern.charAt(at++) : next);
       }
-      elements.add(next == '*' ? null : allowed);
+      if (next == '*') {
+        starred.set(elements.size());
+      } else {
+        elements.add(allowed);
+      }
     }
+    stars = Arrays.copyOf(starred.toLongArray(), elements.size() / Long.SIZE + 1);
   }
 
   /** Returns where the pattern goes on. */
@@ -63,7 +77,7 @@ final class Glob {
   String prefix() {
     var prefix = new StringBuilder();
     for (BitSet allowed : elements) {
-      if (allowed == null || allowed.cardinality() != 1) {
+      if (has(stars, prefix.length()) || allowed.cardinality() != 1) {
         break;
       }
       prefix.append((char) allowed.nextSetBit(0));
@@ -71,27 +85,49 @@ final class Glob {
     return prefix.toString();
   }
 
-  boolean matches(String text) {
-    int element = 0;
-    int at = 0;
-    // Only the last star ever needs to take more.
-    int behindStar = -1;
-    int starEnd = 0;
-    while (at < text.length()) {
-      BitSet allowed = element < elements.size() ? elements.get(element) : null;
-      if (allowed != null && allowed.get(text.charAt(at))) {
-        element++;
-        at++;
-      } else if (allowed == null && element < elements.size()) {
-        behindStar = ++element;
-        starEnd = at;
-      } else if (behindStar >= 0) {
-        element = behindStar;
-        at = ++starEnd;
-      } else {
-        return false;
+  /** The most that all matches together take to prepare; see {@link Effort}. */
+  long setupSteps() {
+    return (long) BYTE_VALUES * elements.size();
+  }
+
+  /** The most that one match takes. */
+  long steps(CharSequence text) {
+    return 2L * stars.length * text.length();
+  }
+
+  boolean matches(CharSequence text) {
+    int last = elements.size();
+    boolean endsInStar = has(stars, last);
+    long[] state = new long[stars.length];
+    state[0] = 1;
+    long alive = 1;
+    for (int at = 0; at < text.length() && alive != 0 && !(endsInStar && has(state, last)); at++) {
+      long[] reachable = targets(text.charAt(at));
+      long carry = 0;
+      alive = 0;
+      for (int word = 0; word < state.length; word++) {
+        long before = state[word];
+        state[word] = (((before << 1) | carry) & reachable[word]) | (before & stars[word]);
+        carry = before >>> (Long.SIZE - 1);
+        alive |= state[word];
       }
     }
-    return elements.subList(element, elements.size()).stream().allMatch(Objects::isNull);
+    return has(state, last);
+  }
+
+  private long[] targets(char next) {
+    long[] states = targets[next];
+    if (states == null) {
+      states = new long[stars.length];
+      for (int state = 1; state <= elements.size(); state++) {
+        states[state / Long.SIZE] |= elements.get(state - 1).get(next) ? 1L << state : 0;
+      }
+      targets[next] = states;
+    }
+    return states;
+  }
+
+  private static boolean has(long[] states, int state) {
+    return (states[state / Long.SIZE] & (1L << state)) != 0;
   }
 }

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on hashes. Each checks in Redis' order, so that the same error wins. */
@@ -30,18 +30,24 @@ final class HashCommands {
           writes("hdel", -3, HashCommands::delete),
           writes("hincrby", 4, HashCommands::add),
           writes("hincrbyfloat", 4, HashCommands::addFloat),
-          reads("hget", 3, (keys, args) -> Reply.bulk(field(keys, args))),
+          reads("hget", 3, (keys, args) -> keys.bulk(field(keys, args))),
           reads("hexists", 3, (keys, args) -> Reply.of(field(keys, args) != null)),
           reads(
               "hstrlen",
               3,
               (keys, args) -> Reply.of(Objects.requireNonNullElse(field(keys, args), "").length())),
           reads("hmget", -3, HashCommands::getAll),
-          reads("hgetall", 2, (keys, args) -> Reply.map(pairs(fields(keys, args), field -> true))),
-          reads("hlen", 2, (keys, args) -> Reply.of(fields(keys, args).size())),
-          reads("hkeys", 2, (keys, args) -> Reply.bulks(fields(keys, args).keySet())),
-          reads("hvals", 2, (keys, args) -> Reply.bulks(fields(keys, args).values())),
+          reads("hgetall", 2, (keys, args) -> Reply.map(all(keys, args, true, true))),
+          reads("hlen", 2, (keys, args) -> Reply.of(keys.hash(args.get(1)).size())),
+          reads("hkeys", 2, (keys, args) -> Reply.array(all(keys, args, true, false))),
+          reads("hvals", 2, (keys, args) -> Reply.array(all(keys, args, false, true))),
           reads("hscan", -3, HashCommands::scan));
+
+  /** Up to so many fields, a scan returns all at once, as in Redis. */
+  private static final int FEW_FIELDS = 512;
+
+  /** A whole scan fetches its hash about so often at most. */
+  private static final int MAX_FETCHES = 16;
 
   private HashCommands() {}
 
@@ -69,7 +75,7 @@ final class HashCommands {
     for (String field : args.from(2)) {
       removed += hash.remove(field) ? 1 : 0;
     }
-    if (removed > 0 && hash.fields().isEmpty()) {
+    if (removed > 0 && hash.size() == 0) {
       keys.delete(args.get(1));
     } else if (removed > 0) {
       keys.update(args.get(1), hash);
@@ -86,50 +92,68 @@ final class HashCommands {
   }
 
   private static Reply addFloat(Draft keys, Args args) {
-    LongDouble delta = LongDouble.parse(args.get(3), LongDouble.NO_FLOAT);
+    LongDouble delta = LongDouble.parse(args.get(3), LongDouble.NO_FLOAT, keys.effort());
     if (delta.value() == null) {
       throw new Refusal("ERR value is NaN or Infinity");
     }
-    String sum = LongDouble.parse(number(keys, args), "ERR hash value is not a float").plus(delta);
+    String sum =
+        LongDouble.parse(number(keys, args), "ERR hash value is not a float", keys.effort())
+            .plus(delta);
     put(keys, args.get(1), Map.of(args.get(2), sum));
     return Reply.bulk(sum);
   }
 
   private static Reply getAll(Draft keys, Args args) {
     Hash hash = keys.hash(args.get(1));
-    return Reply.array(args.from(2).stream().map(field -> Reply.bulk(hash.get(field))).toList());
+    return Reply.array(args.from(2), field -> keys.bulk(hash.get(field)));
   }
 
-  /** All fields at once, as Redis does for a small hash: the whole value has been read anyway. */
+  private static List<Reply> all(Draft keys, Args args, boolean fields, boolean values) {
+    List<Reply> found = new ArrayList<>();
+    keys.hash(args.get(1))
+        .forEach(
+            (field, value) -> {
+              if (fields) {
+                found.add(keys.bulk(field));
+              }
+              if (values) {
+                found.add(keys.bulk(value));
+              }
+            });
+    return found;
+  }
+
   private static Reply scan(Draft keys, Args args) {
-    long unused = Scans.cursor(args.get(2));
-    Map<String, String> fields = fields(keys, args);
-    List<Reply> found =
-        fields.isEmpty() ? List.of() : pairs(fields, Scans.Filter.parse(args, 3).glob()::matches);
-    return Reply.array(Reply.bulk("0"), Reply.array(found));
+    long cursor = Scans.cursor(args.get(2));
+    Hash hash = keys.hash(args.get(1));
+    List<Reply> found = new ArrayList<>();
+    long next = 0;
+    if (hash.size() > 0) {
+      Scans.Filter filter = Scans.Filter.parse(args, 3);
+      keys.effort().spend(filter.glob().setupSteps());
+      BiConsumer<CharSequence, CharSequence> matching =
+          (field, value) -> {
+            keys.effort().spend(filter.glob().steps(field));
+            if (filter.glob().matches(field)) {
+              found.add(keys.bulk(field));
+              found.add(keys.bulk(value));
+            }
+          };
+      if (hash.size() <= FEW_FIELDS) {
+        hash.forEach(matching);
+      } else {
+        int least = keys.isCached(args.get(1)) ? 0 : hash.size() / MAX_FETCHES;
+        next = hash.scan(cursor, Math.max(least, filter.count()), matching);
+      }
+    }
+    return Reply.array(Reply.bulk(Long.toString(next)), Reply.array(found));
   }
 
-  private static List<Reply> pairs(Map<String, String> fields, Predicate<String> wanted) {
-    List<Reply> pairs = new ArrayList<>();
-    fields.forEach(
-        (field, value) -> {
-          if (wanted.test(field)) {
-            pairs.add(Reply.bulk(field));
-            pairs.add(Reply.bulk(value));
-          }
-        });
-    return pairs;
-  }
-
-  private static Map<String, String> fields(Draft keys, Args args) {
-    return keys.hash(args.get(1)).fields();
-  }
-
-  private static @Nullable String field(Draft keys, Args args) {
+  private static @Nullable CharSequence field(Draft keys, Args args) {
     return keys.hash(args.get(1)).get(args.get(2));
   }
 
-  private static String number(Draft keys, Args args) {
+  private static CharSequence number(Draft keys, Args args) {
     return Objects.requireNonNullElse(field(keys, args), "0");
   }
 }

@@ -11,48 +11,58 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The reply to {@code INFO}. A figure that the gateway does not know is left out. */
+/** The figures of {@code INFO} at one moment. One that the gateway does not know is left out. */
 final class Info {
-  private Info() {}
+  /** Each begins with its title. */
+  private final List<List<String>> sections;
+
+  private Info(List<List<String>> sections) {
+    this.sections = sections;
+  }
 
   /** Whether the reply has figures of the {@link Census}. */
   static boolean countsKeys(Args args) {
     return includes(ServerCommands.asked(args, 1), "keyspace");
   }
 
-  static Reply reply(Session session, Args args) {
+  static Info of(Session session) {
     Surroundings around = session.around();
     Census.Result census = session.isAdmitted() ? session.keyspace().census().result() : null;
     Duration uptime = Duration.ofNanos(around.nanos() - around.startNanos());
     long heap = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    return new Info(
+        List.of(
+            List.of(
+                "Server",
+                "redis_version:" + ServerCommands.REDIS_VERSION,
+                "server_name:silkkv",
+                "redis_mode:standalone",
+                "process_id:" + ProcessHandle.current().pid(),
+                "uptime_in_seconds:" + uptime.toSeconds(),
+                "uptime_in_days:" + uptime.toDays()),
+            List.of(
+                "Clients",
+                "connected_clients:" + around.metrics().connections(),
+                "maxclients:" + around.settings().maxConnections(),
+                "blocked_clients:0"),
+            List.of(
+                "Memory",
+                "used_memory:" + heap,
+                String.format(Locale.ROOT, "used_memory_human:%.2fM", heap / 1024.0 / 1024),
+                "maxmemory:0",
+                "maxmemory_policy:noeviction"),
+            List.of("Persistence", "loading:0"),
+            stats(around, census),
+            List.of("Replication", "role:master", "connected_slaves:0"),
+            commandStats(around.metrics()),
+            List.of("Cluster", "cluster_enabled:0"),
+            keyspace(census)));
+  }
+
+  Reply reply(Args args) {
     List<String> asked = ServerCommands.asked(args, 1);
     return Reply.verbatim(
-        Stream.of(
-                List.of(
-                    "Server",
-                    "redis_version:" + ServerCommands.REDIS_VERSION,
-                    "server_name:silkkv",
-                    "redis_mode:standalone",
-                    "process_id:" + ProcessHandle.current().pid(),
-                    "uptime_in_seconds:" + uptime.toSeconds(),
-                    "uptime_in_days:" + uptime.toDays()),
-                List.of(
-                    "Clients",
-                    "connected_clients:" + around.metrics().connections(),
-                    "maxclients:" + around.settings().maxConnections(),
-                    "blocked_clients:0"),
-                List.of(
-                    "Memory",
-                    "used_memory:" + heap,
-                    String.format(Locale.ROOT, "used_memory_human:%.2fM", heap / 1024.0 / 1024),
-                    "maxmemory:0",
-                    "maxmemory_policy:noeviction"),
-                List.of("Persistence", "loading:0"),
-                stats(around, census),
-                List.of("Replication", "role:master", "connected_slaves:0"),
-                commandStats(around.metrics()),
-                List.of("Cluster", "cluster_enabled:0"),
-                keyspace(census))
+        sections.stream()
             .filter(lines -> includes(asked, lines.get(0).toLowerCase(Locale.ROOT)))
             .map(lines -> "# " + String.join("\r\n", lines) + "\r\n")
             .collect(Collectors.joining("\r\n")));

@@ -1,10 +1,13 @@
 package io.silkkv.resp;
 
+import io.silkkv.resp.Databases.Database;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** A command or a transaction on its way to the cluster. Confined to the event loop. */
 final class Job {
@@ -24,7 +27,7 @@ final class Job {
   final Object connection;
   final Kind kind;
 
-  /** As stored, and distinct. */
+  /** As stored, and distinct. Of a job that has too many, only enough to show that. */
   final List<String> keys;
 
   /** Of its request. */
@@ -34,6 +37,9 @@ final class Job {
   final CompletableFuture<Reply> reply = new CompletableFuture<>();
 
   private final Function<Draft, Reply> body;
+
+  /** Of a {@link Kind#DELETE}, two jobs that delete the same keys together. */
+  Supplier<List<Job>> halves = List::of;
 
   /** Set by the {@link Pipeline}. */
   long waitingSinceNanos;
@@ -49,9 +55,28 @@ final class Job {
       Function<Draft, Reply> body) {
     this.connection = connection;
     this.kind = kind;
-    this.keys = List.copyOf(keys.size() == 1 ? keys : new LinkedHashSet<>(keys));
+    this.keys =
+        List.copyOf(keys.size() == 1 || keys instanceof Set ? keys : new LinkedHashSet<>(keys));
     this.bytes = bytes;
     this.body = body;
+  }
+
+  /** A {@code DEL} of keys as their client names them. */
+  static Job deleting(Object connection, Database database, List<String> names, long bytes) {
+    var job =
+        new Job(
+            connection,
+            Kind.DELETE,
+            database.stored(names),
+            bytes,
+            draft -> KeyCommands.delete(draft.in(database), names));
+    int half = names.size() / 2;
+    job.halves =
+        () ->
+            List.of(
+                deleting(connection, database, names.subList(0, half), bytes / 2),
+                deleting(connection, database, names.subList(half, names.size()), bytes / 2));
+    return job;
   }
 
   /** Whether the finished job got a definite result. An error such as {@code WRONGTYPE} is one. */
@@ -62,6 +87,7 @@ final class Job {
   }
 
   Reply run(Draft draft) {
+    draft.effort().spend(bytes);
     try {
       return body.apply(draft);
     } catch (Refusal refusal) {

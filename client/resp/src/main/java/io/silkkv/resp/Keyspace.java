@@ -6,7 +6,10 @@ import io.silkkv.client.KvClientBuilder;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
-/** The keys as one client of the cluster sees them. Confined to the event loop, but for closing. */
+/**
+ * The keys as one client of the cluster sees them. Confined to the event loop, but for creating and
+ * closing.
+ */
 final class Keyspace implements AutoCloseable {
   private final KvClient client;
   private final Watches watches = new Watches();
@@ -27,7 +30,7 @@ final class Keyspace implements AutoCloseable {
     var rounds =
         new Rounds(client.async(), watches, new Turns(client.async(), around, random), around);
     queues = new KeyQueues(rounds::run, around.loop(), around::nanos);
-    scans = new Scans(client.async(), new Cursors(random));
+    scans = new Scans(client.async(), new Cursors(random), around);
     census = new Census(client.async(), around);
   }
 

@@ -4,10 +4,11 @@ import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvException;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -26,14 +27,22 @@ final class Logins {
 
   /** A token's client. */
   static final class Entry {
-    final Keyspace keyspace;
     private final String token;
+
+    /** Completes on the event loop. */
+    private final CompletableFuture<Keyspace> opened;
+
     private int users;
     private boolean accepted;
 
-    private Entry(String token, Keyspace keyspace) {
+    private Entry(String token, CompletableFuture<Keyspace> opened) {
       this.token = token;
-      this.keyspace = keyspace;
+      this.opened = opened;
+    }
+
+    /** Only of an entry that {@link Logins#enter} has given. */
+    Keyspace keyspace() {
+      return opened.join();
     }
   }
 
@@ -45,7 +54,7 @@ final class Logins {
   private final Map<String, Entry> byToken = new LinkedHashMap<>(MAX_TOKENS, 1, true);
 
   /** At most {@link #MAX_TOKENS}, while new ones come. */
-  private final Map<Keyspace, CompletableFuture<Void>> closing = new HashMap<>();
+  private final Set<CompletableFuture<Void>> closing = new HashSet<>();
 
   /** Probes the cluster while there is no other client. Created on demand. */
   private @Nullable Keyspace anonymous;
@@ -67,8 +76,8 @@ final class Logins {
     Entry entry = byToken.containsKey(token) ? byToken.get(token) : open(token);
     entry.users++;
     return entry
-        .keyspace
-        .greet()
+        .opened
+        .thenCompose(Keyspace::greet)
         .handle(
             (known, failure) -> {
               if (failure == null) {
@@ -95,9 +104,7 @@ final class Logins {
   CompletableFuture<Void> probe() {
     List<Keyspace> clients =
         Stream.concat(
-                byToken.values().stream()
-                    .filter(entry -> entry.accepted)
-                    .map(entry -> entry.keyspace),
+                byToken.values().stream().filter(entry -> entry.accepted).map(Entry::keyspace),
                 Stream.ofNullable(own))
             .toList();
     if (!clients.isEmpty()) {
@@ -135,48 +142,56 @@ final class Logins {
   CompletableFuture<Void> close() {
     List.copyOf(byToken.values()).forEach(this::retire);
     if (own != null) {
-      close(own);
+      close(CompletableFuture.completedFuture(own));
     }
     if (anonymous != null) {
-      close(anonymous);
+      close(CompletableFuture.completedFuture(anonymous));
     }
-    return CompletableFuture.allOf(closing.values().toArray(CompletableFuture<?>[]::new));
+    return CompletableFuture.allOf(closing.toArray(CompletableFuture<?>[]::new));
   }
 
   private Entry open(String token) {
-    KvClientBuilder builder;
-    try {
-      builder = cluster.get().token(token);
-    } catch (IllegalArgumentException noToken) {
-      throw wrongToken();
-    }
     if (byToken.size() == MAX_TOKENS && closing.size() < MAX_TOKENS) {
       byToken.values().stream()
-          .filter(entry -> entry.users == 0 && entry.keyspace.isIdle())
+          .filter(entry -> entry.users == 0 && entry.keyspace().isIdle())
           .findFirst()
           .ifPresent(this::retire);
     }
     if (byToken.size() == MAX_TOKENS || closing.size() >= MAX_TOKENS) {
       throw new Refusal("TRYAGAIN the gateway serves at most " + MAX_TOKENS + " tokens at a time");
     }
-    var entry = new Entry(token, new Keyspace(builder, around));
+    var entry = new Entry(token, around.lanes().offLoop(() -> connect(token)));
     byToken.put(token, entry);
     return entry;
   }
 
+  /** Reads certificates and starts threads. */
+  private Keyspace connect(String token) {
+    KvClientBuilder builder;
+    try {
+      builder = cluster.get().token(token);
+    } catch (IllegalArgumentException noToken) {
+      throw wrongToken();
+    }
+    return new Keyspace(builder, around);
+  }
+
   private void retire(Entry entry) {
     if (byToken.remove(entry.token, entry)) {
-      close(entry.keyspace);
+      close(entry.opened);
     }
   }
 
-  private void close(Keyspace keyspace) {
-    var closed =
-        CompletableFuture.runAsync(
-            keyspace::close, task -> new Thread(task, "silkkv-resp-close").start());
-    closing.put(keyspace, closed);
-    var unused =
-        closed.whenCompleteAsync((done, failure) -> closing.remove(keyspace), around.loop());
+  private void close(CompletableFuture<Keyspace> opened) {
+    if (opened.isCompletedExceptionally()) {
+      return;
+    }
+    CompletableFuture<Void> closed =
+        opened
+            .thenAcceptAsync(Keyspace::close, task -> new Thread(task, "silkkv-resp-close").start())
+            .exceptionally(neverOpened -> null);
+    closing.add(closed);
+    var unused = closed.thenRunAsync(() -> closing.remove(closed), around.loop());
   }
 
   static Refusal wrongToken() {

@@ -30,11 +30,17 @@ record LongDouble(@Nullable BigDecimal value) {
       Pattern.compile(
           "(?i)([+-]?)0x(?=\\.?\\p{XDigit})(\\p{XDigit}*+)\\.?(\\p{XDigit}*+)(?:p([+-]?\\d{1,5}))?");
 
-  static LongDouble parse(String text, String error) {
+  /** Spends the steps for a sum too. */
+  static LongDouble parse(CharSequence chars, String error, Effort effort) {
+    if (chars.length() >= MAX_TEXT) {
+      throw new Refusal(error);
+    }
+    String text = chars.toString();
+    spend(text.length(), effort);
     if (INFINITY.matcher(text).matches()) {
       return new LongDouble(null);
     }
-    BigDecimal exact = text.length() < MAX_TEXT ? exact(text) : null;
+    BigDecimal exact = exact(text, effort);
     BigDecimal rounded = exact == null ? null : round(exact);
     if (rounded == null) {
       throw new Refusal(error);
@@ -53,9 +59,11 @@ record LongDouble(@Nullable BigDecimal value) {
         .toPlainString();
   }
 
-  private static @Nullable BigDecimal exact(String text) {
+  private static @Nullable BigDecimal exact(String text, Effort effort) {
     if (DECIMAL.matcher(text).matches()) {
-      return new BigDecimal(text);
+      var decimal = new BigDecimal(text);
+      spend(Math.abs(decimal.scale()), effort);
+      return decimal;
     }
     Matcher hex = HEX.matcher(text);
     if (!hex.matches()) {
@@ -63,7 +71,19 @@ record LongDouble(@Nullable BigDecimal value) {
     }
     int exponent = hex.group(4) == null ? 0 : Integer.parseInt(hex.group(4));
     var digits = new BigInteger(hex.group(1) + hex.group(2) + hex.group(3), 16);
-    return shift(new BigDecimal(digits), exponent - 4 * hex.group(3).length());
+    int bits = exponent - 4 * hex.group(3).length();
+    if (digits.signum() == 0) {
+      return BigDecimal.ZERO;
+    } else if (bits > MAX_EXPONENT || bits + digits.bitLength() < MIN_EXPONENT - 1) {
+      return null;
+    }
+    spend(Math.abs(bits), effort);
+    return shift(new BigDecimal(digits), bits);
+  }
+
+  /** Exact arithmetic takes the square of the digits. */
+  private static void spend(long digits, Effort effort) {
+    effort.spend(4 * Effort.ITEM + digits * digits / 8);
   }
 
   /** Null when out of range. */

@@ -12,12 +12,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Reads the stored keys of a round. Each result has an entry for every key that was asked for.
- * Confined to the event loop.
+ * Reads the stored keys of a round. Each result has an entry for every key that was asked for. Of a
+ * value in the {@link ValueCache}, it reads only the version. Confined to the event loop.
  */
 final class Reads {
   /** Of the values that one round holds. */
@@ -26,29 +30,43 @@ final class Reads {
   /** So many of the largest values fit into a round. */
   private static final int BATCH_KEYS = 16;
 
+  /** What a round should have on its way at a time: other connections' replies queue behind it. */
+  private static final long WAVE_BYTES = 4 << 20;
+
+  /** For so long after a large value, a round expects more of them. */
+  private static final long WARY_NANOS = TimeUnit.MINUTES.toNanos(10);
+
   private final AsyncKvClient client;
+  private final ValueCache cache;
+
+  /** Stands for this object in the cache, which must not keep a closed client alive. */
+  private final Object reader = new Object();
+
   private final LongSupplier nanos;
 
   /** Reads in pieces run one after another, which bounds their memory. */
   private CompletableFuture<?> lastInPieces = CompletableFuture.completedFuture(null);
 
-  Reads(AsyncKvClient client, LongSupplier nanos) {
+  private long waryUntilNanos;
+
+  Reads(AsyncKvClient client, ValueCache cache, LongSupplier nanos) {
     this.client = client;
+    this.cache = cache;
     this.nanos = nanos;
+    this.waryUntilNanos = nanos.getAsLong();
+  }
+
+  /** Notes a write of this gateway, and the size of its values. */
+  void written(List<String> keys, long bytes) {
+    keys.forEach(key -> cache.forget(reader, key));
+    if (bytes >= (long) ValueCache.LARGE_BYTES * keys.size()) {
+      waryUntilNanos = nanos.getAsLong() + WARY_NANOS;
+    }
   }
 
   /** Reads each key at a moment of its own. */
-  CompletableFuture<Map<String, Optional<KvEntry>>> each(List<String> keys) {
-    if (keys.size() == 1) {
-      return client.get(Bytes.of(keys.get(0))).thenApply(entry -> Map.of(keys.get(0), entry));
-    }
-    // A batch get would hold all values before their size is known.
-    var values = new Values();
-    return CompletableFuture.allOf(
-            keys.stream()
-                .map(key -> client.get(Bytes.of(key)).thenAccept(entry -> values.put(key, entry)))
-                .toArray(CompletableFuture<?>[]::new))
-        .thenApply(all -> values.byKey);
+  CompletableFuture<Map<String, Optional<Found>>> each(List<String> keys) {
+    return withCache(keys, this::fetchEach);
   }
 
   /**
@@ -57,37 +75,160 @@ final class Reads {
    * in between: to rule out that it came and went, a snapshot takes locks in the Raft log, which a
    * cache cannot afford for each miss.
    */
-  CompletableFuture<Map<String, Optional<KvEntry>>> together(List<String> keys, long deadline) {
-    // Sorted, a batch spans few shards.
-    List<String> sorted = keys.stream().sorted().toList();
-    return inBatches(sorted)
-        .thenApply(first -> sorted.stream().map(first::get).mapToLong(Values::version).toArray())
-        .thenCompose(
-            versions ->
-                inBatches(sorted)
-                    .thenCompose(
-                        second ->
-                            second.have(sorted, versions)
-                                ? CompletableFuture.completedFuture(second.byKey)
-                                : snapshot(keys, deadline)));
+  CompletableFuture<Map<String, Optional<Found>>> together(List<String> keys, long deadline) {
+    return withCache(keys, wanted -> fetchTwice(wanted, deadline));
   }
 
-  private CompletableFuture<Values> inBatches(List<String> keys) {
+  /** Reads all keys as of one moment. */
+  CompletableFuture<Map<String, Optional<Found>>> snapshot(List<String> keys, long deadline) {
+    return withCache(keys, wanted -> fetchSnapshot(wanted, deadline));
+  }
+
+  /**
+   * Fetches the keys that are not cached, and then asks for the versions of the others. A key that
+   * still has its cached version has had it all the time, so also at the moment of the fetch.
+   */
+  private CompletableFuture<Map<String, Optional<Found>>> withCache(
+      List<String> keys,
+      Function<List<String>, CompletableFuture<Map<String, Optional<Found>>>> fetch) {
+    Map<String, Found> cached = new HashMap<>();
+    for (int i = 0; i < keys.size() && cached.size() < Fold.MAX_KEYS; i++) {
+      Found found = cache.get(reader, keys.get(i));
+      if (found != null) {
+        cached.put(keys.get(i), found);
+      }
+    }
+    if (cached.isEmpty()) {
+      return fetch.apply(keys);
+    }
+    List<String> rest = keys.stream().filter(key -> !cached.containsKey(key)).toList();
     var values = new Values();
+    return (rest.isEmpty()
+            ? CompletableFuture.<Void>completedFuture(null)
+            : fetch.apply(rest).thenAccept(fetched -> fetched.forEach(values::put)))
+        .thenCompose(
+            fetched ->
+                CompletableFuture.allOf(
+                    cached.entrySet().stream()
+                        .map(copy -> confirm(copy.getKey(), copy.getValue(), values))
+                        .toArray(CompletableFuture<?>[]::new)))
+        .thenCompose(
+            asked ->
+                values.byKey.size() == keys.size()
+                    ? CompletableFuture.completedFuture(values.byKey)
+                    : fetch.apply(keys));
+  }
+
+  /** Adds a cached value if the key still has it. A scan checks rights and TTLs as a get does. */
+  private CompletableFuture<Void> confirm(String key, Found copy, Values values) {
+    return client
+        .page(new KeyRange(key, key + '\0').scan().keysOnly(), 1)
+        .handle(
+            (page, failure) -> {
+              if (failure != null && Refusal.has(failure, ErrorReason.DEADLINE_EXCEEDED)) {
+                throw new CompletionException(Refusal.cause(failure));
+              }
+              // After any other failure, the fetch works or gives the error that a get has.
+              List<KvEntry> entries = failure == null ? page.entries() : List.of();
+              if (!entries.isEmpty() && entries.get(0).version() == copy.version()) {
+                values.put(key, Optional.of(Found.of(entries.get(0), copy.value(), true)));
+              } else {
+                cache.forget(reader, key);
+              }
+              return null;
+            });
+  }
+
+  private Optional<Found> fetched(String key, Optional<KvEntry> entry) {
+    Optional<Found> found = entry.map(Found::of);
+    if (Values.size(found) >= ValueCache.LARGE_BYTES) {
+      cache.offer(reader, key, found.orElseThrow());
+      waryUntilNanos = nanos.getAsLong() + WARY_NANOS;
+    }
+    return found;
+  }
+
+  private void fetched(List<String> keys, List<Optional<KvEntry>> entries, Values values) {
+    for (int i = 0; i < keys.size(); i++) {
+      values.put(keys.get(i), fetched(keys.get(i), entries.get(i)));
+    }
+  }
+
+  private CompletableFuture<Map<String, Optional<Found>>> fetchEach(List<String> keys) {
+    if (keys.size() == 1) {
+      String key = keys.get(0);
+      return client.get(Bytes.of(key)).thenApply(entry -> Map.of(key, fetched(key, entry)));
+    }
+    // A batch get would hold all values before their size is known.
+    return inWaves(keys, firstWave(keys), this::oneByOne, new Values())
+        .thenApply(values -> values.byKey);
+  }
+
+  private CompletableFuture<Map<String, Optional<Found>>> fetchTwice(
+      List<String> keys, long deadline) {
+    if (keys.size() == 1) {
+      return fetchEach(keys);
+    }
+    // Sorted, a batch spans few shards.
+    List<String> sorted = keys.stream().sorted().toList();
+    return inWaves(sorted, firstWave(sorted), this::inBatches, new Values())
+        .thenCompose(
+            first -> {
+              long[] versions =
+                  sorted.stream().map(first::get).mapToLong(Values::version).toArray();
+              return inWaves(sorted, first.nextWave(), this::inBatches, new Values())
+                  .thenCompose(
+                      second ->
+                          second.have(sorted, versions)
+                              ? CompletableFuture.completedFuture(second.byKey)
+                              : fetchSnapshot(keys, deadline));
+            });
+  }
+
+  /** Where all values are small, a further wave would only add a round trip. */
+  private int firstWave(List<String> keys) {
+    return nanos.getAsLong() - waryUntilNanos < 0 ? BATCH_KEYS : keys.size();
+  }
+
+  /** Reads {@code count} keys at once, and then as many as the values so far suggest. */
+  private CompletableFuture<Values> inWaves(
+      List<String> keys,
+      int count,
+      BiFunction<List<String>, Values, CompletableFuture<Void>> wave,
+      Values values) {
+    if (count >= keys.size()) {
+      return wave.apply(keys, values).thenApply(all -> values);
+    }
+    return wave.apply(keys.subList(0, count), values)
+        .thenCompose(
+            some -> inWaves(keys.subList(count, keys.size()), values.nextWave(), wave, values));
+  }
+
+  private CompletableFuture<Void> oneByOne(List<String> keys, Values values) {
+    return CompletableFuture.allOf(
+        keys.stream()
+            .map(
+                key ->
+                    client
+                        .get(Bytes.of(key))
+                        .thenAccept(entry -> values.put(key, fetched(key, entry))))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Void> inBatches(List<String> keys, Values values) {
     List<CompletableFuture<Void>> batches = new ArrayList<>();
     for (int from = 0; from < keys.size(); from += BATCH_KEYS) {
       List<String> batch = keys.subList(from, Math.min(from + BATCH_KEYS, keys.size()));
       batches.add(
           client
               .batchGet(batch.stream().map(Bytes::of).toList())
-              .thenAccept(entries -> values.putAll(batch, entries)));
+              .thenAccept(entries -> fetched(batch, entries, values)));
     }
-    return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new))
-        .thenApply(all -> values);
+    return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Reads all keys as of one moment. */
-  CompletableFuture<Map<String, Optional<KvEntry>>> snapshot(List<String> keys, long deadline) {
+  private CompletableFuture<Map<String, Optional<Found>>> fetchSnapshot(
+      List<String> keys, long deadline) {
     return inOneCall(keys)
         .thenApply(values -> values.byKey)
         .exceptionallyCompose(
@@ -107,16 +248,16 @@ final class Reads {
         .thenApply(
             entries -> {
               var values = new Values();
-              values.putAll(keys, entries);
+              fetched(keys, entries, values);
               return values;
             });
   }
 
   private static final class Values {
-    final Map<String, Optional<KvEntry>> byKey = new HashMap<>();
+    final Map<String, Optional<Found>> byKey = new HashMap<>();
     long bytes;
 
-    void put(String key, Optional<KvEntry> entry) {
+    void put(String key, Optional<Found> entry) {
       bytes += size(entry) - size(get(key));
       if (bytes > MAX_BYTES) {
         throw Refusal.tooMuchToRead(MAX_BYTES);
@@ -124,10 +265,9 @@ final class Reads {
       byKey.put(key, entry);
     }
 
-    void putAll(List<String> keys, List<Optional<KvEntry>> entries) {
-      for (int i = 0; i < keys.size(); i++) {
-        put(keys.get(i), entries.get(i));
-      }
+    /** How many keys like these fill a wave. */
+    int nextWave() {
+      return (int) Math.max(1, WAVE_BYTES / Math.max(1, bytes / byKey.size()));
     }
 
     /** Whether the keys are known to have these versions. */
@@ -137,16 +277,16 @@ final class Reads {
               i -> versions[i] != Draft.UNVERSIONED && versions[i] == version(get(keys.get(i))));
     }
 
-    Optional<KvEntry> get(String key) {
+    Optional<Found> get(String key) {
       return byKey.getOrDefault(key, Optional.empty());
     }
 
-    static long size(Optional<KvEntry> entry) {
-      return entry.map(found -> found.value().length).orElse(0);
+    static long size(Optional<Found> entry) {
+      return entry.map(found -> found.value().length()).orElse(0);
     }
 
-    static long version(Optional<KvEntry> entry) {
-      return entry.map(KvEntry::version).orElse(Draft.ABSENT);
+    static long version(Optional<Found> entry) {
+      return entry.map(Found::version).orElse(Draft.ABSENT);
     }
   }
 
@@ -170,15 +310,15 @@ final class Reads {
       this.pieceKeys = Math.max(1, keys.size() / 2);
     }
 
-    CompletableFuture<Map<String, Optional<KvEntry>>> read() {
+    CompletableFuture<Map<String, Optional<Found>>> read() {
       return pass(keys).thenCompose(done -> confirm());
     }
 
-    private CompletableFuture<Map<String, Optional<KvEntry>>> confirm() {
+    private CompletableFuture<Map<String, Optional<Found>>> confirm() {
       Set<String> between = new HashSet<>();
       long room = Limits.REPLY_BYTES * 3L / 4;
       for (String key : keys) {
-        Optional<KvEntry> entry = values.get(key);
+        Optional<Found> entry = values.get(key);
         if (entry.isEmpty() || (changing.contains(key) && Values.size(entry) <= room)) {
           between.add(key);
           room -= Values.size(entry);
@@ -222,7 +362,7 @@ final class Reads {
           .thenCompose(this::pass);
     }
 
-    private void compare(String key, Optional<KvEntry> entry) {
+    private void compare(String key, Optional<Found> entry) {
       if (Values.version(entry) == Draft.UNVERSIONED) {
         throw Refusal.tooMuchToRead(Limits.REPLY_BYTES);
       } else if (values.byKey.containsKey(key)

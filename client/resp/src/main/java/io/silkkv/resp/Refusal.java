@@ -21,7 +21,9 @@ final class Refusal extends RuntimeException {
     /** The command would work with fewer keys. */
     TOO_LARGE,
     /** See {@link #ownLimit}. */
-    OWN_LIMIT
+    OWN_LIMIT,
+    /** The command would work later. */
+    BUSY
   }
 
   private final Kind kind;
@@ -100,6 +102,16 @@ final class Refusal extends RuntimeException {
             + " bytes: split it");
   }
 
+  static Refusal tooMuchWork() {
+    return new Refusal(
+        "ERR the command or transaction would compute for several seconds: split it");
+  }
+
+  static Refusal busy() {
+    return new Refusal(
+        "TRYAGAIN too many long commands are waiting, and this one was not run", Kind.BUSY);
+  }
+
   static Refusal noDatabase() {
     return new Refusal("ERR the last SELECT was refused: select a database that exists, such as 0");
   }
@@ -108,6 +120,12 @@ final class Refusal extends RuntimeException {
   static boolean isTooLarge(Throwable failure) {
     return (cause(failure) instanceof Refusal refusal && refusal.kind == Kind.TOO_LARGE)
         || has(failure, ErrorReason.BATCH_TOO_LARGE);
+  }
+
+  /** Whether the gateway or the cluster had no room for a round, which may pass. */
+  static boolean isOverload(Throwable failure) {
+    return (cause(failure) instanceof Refusal refusal && refusal.kind == Kind.BUSY)
+        || has(failure, ErrorReason.OVERLOADED);
   }
 
   /** Whether the cluster has changed nothing, for this reason. */

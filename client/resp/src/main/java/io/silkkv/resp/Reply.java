@@ -1,8 +1,10 @@
 package io.silkkv.resp;
 
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An answer, which can be written in RESP2 and in RESP3. Texts are {@link Bytes}. */
@@ -49,6 +51,17 @@ sealed interface Reply {
 
   static Reply array(Reply... elements) {
     return array(List.of(elements));
+  }
+
+  /** Stops once the array exceeds {@link #MAX_BYTES}, which fails its round. */
+  static Reply array(List<String> words, Function<String, Reply> answer) {
+    List<Reply> elements = new ArrayList<>(words.size());
+    long size = ELEMENT_BYTES;
+    for (int i = 0; i < words.size() && size <= MAX_BYTES; i++) {
+      elements.add(answer.apply(words.get(i)));
+      size += elements.get(i).size();
+    }
+    return new Aggregate('*', elements, size);
   }
 
   static Reply bulks(Collection<String> texts) {
@@ -133,30 +146,46 @@ sealed interface Reply {
 
     @Override
     public void write(ByteBuf out, boolean resp3) {
+      rest(out, writeHead(out, resp3));
+    }
+
+    /** Returns what must follow, without its line end. */
+    String writeHead(ByteBuf out, boolean resp3) {
       boolean verbatim = resp3 && !format.isEmpty();
       String body = verbatim ? format + text : text;
       line(out, verbatim ? '=' : '$', Integer.toString(body.length()));
-      rest(out, body);
+      return body;
     }
   }
 
   /** An array, a map or a set; RESP2 has only arrays. */
-  record Aggregate(char type, List<Reply> elements) implements Reply {
+  record Aggregate(char type, List<Reply> elements, long size) implements Reply {
+    Aggregate(char type, List<Reply> elements) {
+      this(type, elements, sizeOf(elements));
+    }
+
+    private static long sizeOf(List<Reply> elements) {
+      long size = ELEMENT_BYTES;
+      for (Reply element : elements) {
+        size += element.size();
+      }
+      return size;
+    }
+
     @Override
     public boolean isError() {
       return false;
     }
 
     @Override
-    public long size() {
-      return ELEMENT_BYTES + elements.stream().mapToLong(Reply::size).sum();
+    public void write(ByteBuf out, boolean resp3) {
+      writeHead(out, resp3);
+      elements.forEach(element -> element.write(out, resp3));
     }
 
-    @Override
-    public void write(ByteBuf out, boolean resp3) {
+    void writeHead(ByteBuf out, boolean resp3) {
       int count = resp3 && type == '%' ? elements.size() / 2 : elements.size();
       line(out, resp3 ? type : '*', Integer.toString(count));
-      elements.forEach(element -> element.write(out, resp3));
     }
   }
 }

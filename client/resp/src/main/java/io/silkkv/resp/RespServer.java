@@ -75,7 +75,8 @@ public final class RespServer implements AutoCloseable {
   /**
    * Settings for a new gateway.
    *
-   * @param cluster gives a new builder, with endpoints and credentials, each time it is called
+   * @param cluster gives a new builder, with endpoints and credentials, each time it is called, on
+   *     any thread
    */
   public static RespServerBuilder builder(Supplier<KvClientBuilder> cluster) {
     return new RespServerBuilder(cluster);
@@ -171,6 +172,7 @@ public final class RespServer implements AutoCloseable {
         .thenComposeAsync(drained -> logins.close(), loop)
         .join();
     around.scripts().close();
+    around.lanes().close();
     stop(sockets);
     stop(loop);
   }

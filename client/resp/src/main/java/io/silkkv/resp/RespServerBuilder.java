@@ -108,7 +108,8 @@ public final class RespServerBuilder {
 
   /**
    * Most bytes of requests and replies that all connections hold together; default a quarter of the
-   * heap, at least 8 MiB. Beyond it the connection that holds most is closed.
+   * heap, at least 8 MiB. Beyond it the connection that holds most is closed. The cache of large
+   * values takes up to half as much again.
    */
   public RespServerBuilder bufferBytes(long bytes) {
     if (bytes < MIN_BUFFER_BYTES) {

@@ -3,7 +3,6 @@ package io.silkkv.resp;
 import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvException;
-import io.silkkv.resp.Databases.Database;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +42,9 @@ final class Rounds {
   private long nextWarningNanos;
 
   Rounds(AsyncKvClient client, Watches watches, Turns turns, Surroundings around) {
-    this.context = new Attempt.Context(client, new Reads(client, around::nanos), watches, around);
+    this.context =
+        new Attempt.Context(
+            client, new Reads(client, around.values(), around::nanos), watches, around);
     this.turns = turns;
     this.around = around;
     this.nextWarningNanos = around.nanos();
@@ -122,7 +123,7 @@ final class Rounds {
 
   private CompletableFuture<Void> recover(List<Job> jobs, long deadline, Throwable failure) {
     boolean inTime = around.nanos() - deadline < 0;
-    if (inTime && Refusal.has(failure, ErrorReason.OVERLOADED)) {
+    if (inTime && Refusal.isOverload(failure)) {
       return around.after(OVERLOAD_PAUSE).thenCompose(over -> run(jobs, deadline, 0));
     }
     boolean refused =
@@ -153,32 +154,21 @@ final class Rounds {
     if (around.nanos() - nextWarningNanos >= 0) {
       nextWarningNanos = around.nanos() + WARNING_PAUSE.toNanos();
       LOG.warn(
-          "A DEL or UNLINK of {} keys exceeds the limits of a transaction, and is not atomic. Use --atomic-deletes to refuse such commands",
+          "A DEL or UNLINK of at least {} keys exceeds the limits of a transaction, and is not atomic. Use --atomic-deletes to refuse such commands",
           whole.keys.size());
     }
     around.metrics().splitDelete();
-    int half = whole.keys.size() / 2;
-    return delete(whole, 0, half)
+    List<Job> halves = whole.halves.get();
+    return delete(halves.get(0))
         .thenCompose(
             first ->
                 first.isError()
                     ? CompletableFuture.completedFuture(first)
-                    : delete(whole, half, whole.keys.size())
-                        .thenApply(second -> total(first, second)))
+                    : delete(halves.get(1)).thenApply(second -> total(first, second)))
         .thenAccept(whole.reply::complete);
   }
 
-  private CompletableFuture<Reply> delete(Job whole, int from, int to) {
-    List<String> keys = whole.keys.subList(from, to);
-    Database database = around.settings().databases().of(keys.get(0));
-    List<String> names = keys.stream().map(database::key).toList();
-    Job piece =
-        new Job(
-            whole.connection,
-            whole.kind,
-            keys,
-            0,
-            draft -> KeyCommands.delete(draft.in(database), names));
+  private CompletableFuture<Reply> delete(Job piece) {
     return run(List.of(piece)).thenCompose(done -> piece.reply);
   }
 

@@ -3,17 +3,30 @@ package io.silkkv.resp;
 import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.ScanOptions;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** Hands the entries of scans to a visitor, on the event loop. */
+/**
+ * Hands the entries of scans to a visitor, on the event loop. It takes them in portions, because a
+ * node may deliver pages faster than the visitor gets through them.
+ */
 final class ScanReader implements Flow.Subscriber<KvEntry> {
+  /** Of the keys, each counted like a word. */
+  static final int PORTION_BYTES = 64 << 10;
+
   private final CompletableFuture<Boolean> done = new CompletableFuture<>();
   private final Predicate<KvEntry> visitor;
+  private final Surroundings around;
+  private Flow.@Nullable Subscription subscription;
+  private long portionBytes;
 
-  private ScanReader(Predicate<KvEntry> visitor) {
+  ScanReader(Surroundings around, Predicate<KvEntry> visitor) {
+    this.around = around;
     this.visitor = visitor;
   }
 
@@ -23,27 +36,41 @@ final class ScanReader implements Flow.Subscriber<KvEntry> {
    * @return whether the visitor has accepted all entries
    */
   static CompletableFuture<Boolean> read(
-      AsyncKvClient client, List<ScanOptions> scans, Predicate<KvEntry> visitor) {
+      AsyncKvClient client,
+      Surroundings around,
+      List<ScanOptions> scans,
+      Predicate<KvEntry> visitor) {
     if (scans.isEmpty()) {
       return CompletableFuture.completedFuture(true);
     }
-    var reader = new ScanReader(visitor);
+    var reader = new ScanReader(around, visitor);
     client.scan(scans.get(0)).subscribe(reader);
     return reader.done.thenCompose(
-        more -> more ? read(client, scans.subList(1, scans.size()), visitor) : reader.done);
+        more -> more ? read(client, around, scans.subList(1, scans.size()), visitor) : reader.done);
   }
 
   @Override
   public void onSubscribe(Flow.Subscription subscription) {
     var unused = done.whenComplete((whole, failure) -> subscription.cancel());
-    subscription.request(Long.MAX_VALUE);
+    this.subscription = subscription;
+    requestNext();
   }
 
   @Override
   public void onNext(KvEntry entry) {
-    if (!done.isDone() && !visitor.test(entry)) {
+    portionBytes += Args.WORD_BYTES + (long) entry.key().length;
+    if (done.isDone() || !visitor.test(entry)) {
       done.complete(false);
+    } else if (portionBytes < PORTION_BYTES) {
+      requestNext();
+    } else {
+      portionBytes = 0;
+      var unused = around.after(Duration.ZERO).thenRun(this::requestNext);
     }
+  }
+
+  private void requestNext() {
+    Objects.requireNonNull(subscription).request(1);
   }
 
   @Override

@@ -67,8 +67,10 @@ final class Scans {
 
   private final AsyncKvClient client;
   private final Cursors cursors;
+  private final Surroundings around;
 
-  Scans(AsyncKvClient client, Cursors cursors) {
+  Scans(AsyncKvClient client, Cursors cursors, Surroundings around) {
+    this.around = around;
     this.client = client;
     this.cursors = cursors;
   }
@@ -161,7 +163,7 @@ final class Scans {
               .map(range -> filter.type() == null ? range.scan().keysOnly() : range.scan())
               .map(scan -> left == Long.MAX_VALUE ? scan : scan.limit(left + 1))
               .toList();
-      return ScanReader.read(client, scans, this::add)
+      return ScanReader.read(client, around, scans, this::add)
           .thenApply(
               whole -> {
                 if (bytes > Reply.MAX_BYTES) {
@@ -176,7 +178,8 @@ final class Scans {
       if (left-- == 0) {
         next = key;
       } else if (filter.glob().matches(key)
-          && (filter.type() == null || filter.type().equals(Value.typeOf(entry.value())))) {
+          && (filter.type() == null
+              || filter.type().equals(new Stored(entry.value()).isHash() ? "hash" : "string"))) {
         keys.add(Reply.bulk(key));
         bytes += Reply.ELEMENT_BYTES + (long) key.length();
       }

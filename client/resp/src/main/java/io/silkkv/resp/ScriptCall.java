@@ -29,7 +29,10 @@ final class ScriptCall {
   private final Session session;
   private final boolean resp3;
   private final List<String> keys;
-  private final Set<String> declared;
+
+  /** Of {@link #keys}. Filled on the script's thread, because they may be many. */
+  private final Set<String> declared = new HashSet<>();
+
   private final List<String> arguments;
   private final CompletableFuture<Optional<Script>> lookup;
   private boolean readOnly;
@@ -51,7 +54,7 @@ final class ScriptCall {
     this.session = session;
     this.resp3 = session.resp3;
     this.keys = args.from(FIRST_KEY).subList(0, (int) count);
-    this.declared = new HashSet<>(keys);
+
     this.arguments = args.from(FIRST_KEY + keys.size());
     this.readOnly = args.name().endsWith("_ro");
     this.lookup = finder.apply(args.get(1));
@@ -66,6 +69,7 @@ final class ScriptCall {
             .join()
             .orElseThrow(() -> new Refusal("NOSCRIPT No matching script. Please use EVAL."));
     readOnly |= script.readOnly();
+    declared.addAll(keys);
     ScriptWorker worker = Scripts.worker();
     worker.checkRound();
     Scripts scripts = session.around().scripts();
@@ -116,7 +120,7 @@ final class ScriptCall {
   private Reply execute(Draft draft, Args args) {
     Command command = Commands.find(args);
     if (command == null) {
-      throw session.around().scripts().onLoop(() -> unsupported(args));
+      throw session.around().onLoop(() -> unsupported(args));
     } else if (!command.accepts(args)) {
       throw new Refusal("ERR Wrong number of args calling Redis command from script");
     } else if (command.action() instanceof Command.OnKeys data) {

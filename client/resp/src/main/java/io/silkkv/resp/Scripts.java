@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
@@ -126,6 +125,8 @@ final class Scripts implements AutoCloseable {
       return round.get();
     } catch (ScriptAborted aborted) {
       throw new Refusal(String.valueOf(aborted.getMessage()));
+    } catch (Effort.Spent tooLong) {
+      throw Refusal.tooMuchWork();
     } finally {
       PLAYING.remove();
       if (worker.hasProcess()) {
@@ -133,15 +134,6 @@ final class Scripts implements AutoCloseable {
       } else {
         idle.addLast(worker);
       }
-    }
-  }
-
-  /** Lets a part of a round use state that is confined to the event loop. */
-  <T> T onLoop(Supplier<T> part) {
-    try {
-      return loop.inEventLoop() ? part.get() : CompletableFuture.supplyAsync(part, loop).join();
-    } catch (CompletionException failure) {
-      throw failure.getCause() instanceof Refusal refusal ? refusal : failure;
     }
   }
 

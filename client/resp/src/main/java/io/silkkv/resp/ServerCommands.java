@@ -18,18 +18,16 @@ final class ServerCommands {
   static final List<Command> ALL =
       List.of(
           local("time", 1, (session, args) -> time(session.around().clock().instant())),
-          local("info", -1, Info::reply),
+          local("info", -1, (session, args) -> Info.of(session).reply(args)),
           local("config|get", -3, ServerCommands::config),
-          local("command", -1, (session, args) -> describeAll()),
-          local("command|count", 2, (session, args) -> Reply.of(topNames().size())),
-          local(
-              "command|list",
-              2,
-              (session, args) -> Reply.bulks(Commands.all().stream().map(Command::name).toList())),
+          local("command", -1, (session, args) -> Catalog.DESCRIBED),
+          local("command|count", 2, (session, args) -> Reply.of(Catalog.COUNT)),
+          local("command|list", 2, (session, args) -> Catalog.NAMES),
           local(
               "command|info",
               -2,
-              (session, args) -> args.size() == 2 ? describeAll() : describe(args)),
+              (session, args) ->
+                  args.size() == 2 ? Catalog.DESCRIBED : Catalog.describe(asked(args, 2))),
           local("command|docs", -2, (session, args) -> Reply.map(List.of())));
 
   /** Names or patterns of one command. */
@@ -84,51 +82,5 @@ final class ServerCommands {
       throw new Refusal("ERR ask for at most " + MAX_ASKED + " names at a time");
     }
     return IntStream.range(from, args.size()).mapToObj(args::option).toList();
-  }
-
-  private static List<String> topNames() {
-    return Commands.all().stream()
-        .map(command -> command.name().replaceFirst("\\|.*", ""))
-        .distinct()
-        .toList();
-  }
-
-  private static Reply describeAll() {
-    return Reply.array(topNames().stream().map(ServerCommands::describe).toList());
-  }
-
-  private static Reply describe(Args args) {
-    return Reply.array(asked(args, 2).stream().map(ServerCommands::describe).toList());
-  }
-
-  /** Name, arity, flags, first key, last key, step, categories, tips, key specs, subcommands. */
-  private static Reply describe(String name) {
-    Command command = Commands.named(name);
-    String parent = name + "|";
-    List<Reply> subcommands =
-        Commands.all().stream()
-            .map(Command::name)
-            .filter(other -> other.startsWith(parent))
-            .map(ServerCommands::describe)
-            .toList();
-    if (command == null && subcommands.isEmpty()) {
-      return Reply.NIL;
-    }
-    Command.OnKeys data =
-        command != null && command.action() instanceof Command.OnKeys keys ? keys : null;
-    Reply none = Reply.set(List.of());
-    return Reply.array(
-        Reply.bulk(name),
-        Reply.of(command == null ? -2 : command.arity()),
-        data == null
-            ? none
-            : Reply.set(List.of(Reply.status(data.kind() == Job.Kind.READ ? "readonly" : "write"))),
-        Reply.of(data != null),
-        Reply.of(data == null ? 0 : data.keys().last()),
-        Reply.of(data == null ? 0 : data.keys().step()),
-        none,
-        none,
-        none,
-        Reply.array(subcommands));
   }
 }

@@ -14,6 +14,9 @@ final class Session {
   private static final Reply QUEUED = Reply.status("QUEUED");
   private static final Set<String> OPEN_TO_ALL = Set.of("auth", "hello", "quit", "reset");
 
+  /** Of a command that runs alone, which reads its options on the event loop. */
+  private static final int MAX_ALONE_WORDS = 1024;
+
   final long id;
   boolean resp3;
   @Nullable String name;
@@ -56,7 +59,7 @@ final class Session {
   }
 
   Keyspace keyspace() {
-    return login != null ? login.keyspace : Objects.requireNonNull(logins.own(), "a login");
+    return login != null ? login.keyspace() : Objects.requireNonNull(logins.own(), "a login");
   }
 
   Database database() {
@@ -164,11 +167,17 @@ final class Session {
     } else if (action instanceof Command.Control control) {
       return control.body().apply(this, args);
     }
+    if (args.size() > MAX_ALONE_WORDS) {
+      throw new Refusal("ERR this command may have at most " + MAX_ALONE_WORDS + " words");
+    }
     return ((Command.Alone) action).body().apply(this, args);
   }
 
   private CompletableFuture<Reply> submit(Job.Kind kind, Command.OnKeys data, Args args) {
     Database selected = database();
+    if (kind == Job.Kind.DELETE) {
+      return submit(Job.deleting(this, selected, data.keys().of(args), args.bytes()));
+    }
     return submit(
         new Job(
             this,

@@ -15,7 +15,7 @@ import java.util.Set;
 final class StringCommands {
   static final List<Command> ALL =
       List.of(
-          reads("get", 2, (keys, args) -> Reply.bulk(keys.string(args.get(1)))),
+          reads("get", 2, (keys, args) -> keys.bulk(keys.string(args.get(1)))),
           reads("strlen", 2, (keys, args) -> Reply.of(orEmpty(keys, args).length())),
           reads("getrange", 4, StringCommands::getRange),
           onKeys("mget", -2, Job.Kind.READ, Command.Keys.ALL, StringCommands::getAll),
@@ -29,7 +29,9 @@ final class StringCommands {
           onKeys("mset", -3, Job.Kind.WRITE, Command.Keys.PAIRS, StringCommands::setAll),
           onKeys("msetnx", -3, Job.Kind.WRITE, Command.Keys.PAIRS, StringCommands::setAllIfAbsent),
           writes(
-              "append", 3, (keys, args) -> update(keys, args, orEmpty(keys, args) + args.get(2))),
+              "append",
+              3,
+              (keys, args) -> write(keys, args, orEmpty(keys, args).length(), args.get(2))),
           writes("setrange", 4, StringCommands::setRange),
           writes("incr", 2, (keys, args) -> Reply.of(keys.add(args.get(1), 1))),
           writes("decr", 2, (keys, args) -> Reply.of(keys.add(args.get(1), -1))),
@@ -91,11 +93,11 @@ final class StringCommands {
     String key = args.get(1);
     var options = new Options(args, 3, SET_FLAGS);
     OptionalLong time = options.time(args, keys.now());
-    Reply reply = options.get ? Reply.bulk(keys.string(key)) : Reply.OK;
+    Reply reply = options.get ? keys.bulk(keys.string(key)) : Reply.OK;
     if (!options.condition.isEmpty() && keys.exists(key) != options.condition.equals("xx")) {
       return options.get ? reply : Reply.NIL;
     }
-    Value value = new Value.Text(args.get(2));
+    Value value = new Text(args.get(2));
     if (options.lifetime.equals("keepttl")) {
       keys.update(key, value);
     } else {
@@ -107,46 +109,41 @@ final class StringCommands {
 
   private static Reply setFor(Draft keys, Args args, Expiry form) {
     long time = form.positiveTime(args, 2, keys.now());
-    keys.put(args.get(1), new Value.Text(args.get(3)), time - keys.now());
+    keys.put(args.get(1), new Text(args.get(3)), time - keys.now());
     return Reply.OK;
   }
 
   private static Reply getAndSet(Draft keys, Args args) {
-    String old = keys.string(args.get(1));
-    keys.put(args.get(1), new Value.Text(args.get(2)), Draft.FOR_EVER);
-    return Reply.bulk(old);
+    CharSequence old = keys.string(args.get(1));
+    keys.put(args.get(1), new Text(args.get(2)), Draft.FOR_EVER);
+    return keys.bulk(old);
   }
 
   private static Reply getAndDelete(Draft keys, Args args) {
-    String old = keys.string(args.get(1));
+    CharSequence old = keys.string(args.get(1));
     if (old != null) {
       keys.delete(args.get(1));
     }
-    return Reply.bulk(old);
+    return keys.bulk(old);
   }
 
   private static Reply getAndExpire(Draft keys, Args args) {
     String key = args.get(1);
     var options = new Options(args, 2, Set.of("persist"));
-    String value = keys.string(key);
+    CharSequence value = keys.string(key);
     if (value != null) {
       options.time(args, keys.now()).ifPresent(end -> keys.expireAt(key, end, options.form()));
       if (options.lifetime.equals("persist")) {
         keys.persist(key);
       }
     }
-    return Reply.bulk(value);
+    return keys.bulk(value);
   }
 
   private static Reply getAll(Draft keys, Args args) {
     return Reply.array(
-        args.from(1).stream()
-            .map(
-                key ->
-                    keys.get(key) instanceof Value.Text string
-                        ? Reply.bulk(string.text())
-                        : Reply.NIL)
-            .toList());
+        args.from(1),
+        key -> keys.get(key) instanceof Text string ? keys.bulk(string.chars()) : Reply.NIL);
   }
 
   private static Reply setAll(Draft keys, Args args) {
@@ -169,7 +166,7 @@ final class StringCommands {
     }
     Map<String, Value> pairs = new LinkedHashMap<>();
     for (int i = 1; i < args.size(); i += 2) {
-      pairs.put(args.get(i), new Value.Text(args.get(i + 1)));
+      pairs.put(args.get(i), new Text(args.get(i + 1)));
     }
     return pairs;
   }
@@ -177,11 +174,11 @@ final class StringCommands {
   private static Reply getRange(Draft keys, Args args) {
     long start = args.integer(2);
     long end = args.integer(3);
-    String text = orEmpty(keys, args);
+    CharSequence text = orEmpty(keys, args);
     long first = Math.max(0, start < 0 ? start + text.length() : start);
     long last = Math.min(text.length() - 1L, Math.max(0, end < 0 ? end + text.length() : end));
     boolean empty = first > last || (start < 0 && end < start);
-    return Reply.bulk(empty ? "" : text.substring((int) first, (int) last + 1));
+    return keys.bulk(empty ? "" : text.subSequence((int) first, (int) last + 1));
   }
 
   private static Reply setRange(Draft keys, Args args) {
@@ -189,16 +186,10 @@ final class StringCommands {
     if (offset < 0) {
       throw new Refusal("ERR offset is out of range");
     }
-    String old = orEmpty(keys, args);
     String part = args.get(3);
-    if (part.isEmpty()) {
-      return Reply.of(old.length());
-    }
-    Value.Text.checkLength(offset);
-    var text = new StringBuilder(old);
-    text.setLength(Math.max(old.length(), (int) offset));
-    return update(
-        keys, args, text.replace((int) offset, (int) offset + part.length(), part).toString());
+    return part.isEmpty()
+        ? Reply.of(orEmpty(keys, args).length())
+        : write(keys, args, offset, part);
   }
 
   private static Reply subtract(Draft keys, Args args) {
@@ -210,20 +201,22 @@ final class StringCommands {
   }
 
   private static Reply addFloat(Draft keys, Args args) {
-    String old = Objects.requireNonNullElse(keys.string(args.get(1)), "0");
+    CharSequence old = Objects.requireNonNullElse(keys.string(args.get(1)), "0");
     String sum =
-        LongDouble.parse(old, LongDouble.NO_FLOAT)
-            .plus(LongDouble.parse(args.get(2), LongDouble.NO_FLOAT));
-    keys.update(args.get(1), new Value.Text(sum));
+        LongDouble.parse(old, LongDouble.NO_FLOAT, keys.effort())
+            .plus(LongDouble.parse(args.get(2), LongDouble.NO_FLOAT, keys.effort()));
+    keys.update(args.get(1), new Text(sum));
     return Reply.bulk(sum);
   }
 
-  private static Reply update(Draft keys, Args args, String text) {
-    keys.update(args.get(1), new Value.Text(text));
-    return Reply.of(text.length());
+  private static Reply write(Draft keys, Args args, long offset, String part) {
+    Text text = Objects.requireNonNullElseGet(keys.text(args.get(1)), () -> new Text(""));
+    text.write(offset, part, keys.effort());
+    keys.update(args.get(1), text);
+    return Reply.of(text.bytes());
   }
 
-  private static String orEmpty(Draft keys, Args args) {
+  private static CharSequence orEmpty(Draft keys, Args args) {
     return Objects.requireNonNullElse(keys.string(args.get(1)), "");
   }
 }

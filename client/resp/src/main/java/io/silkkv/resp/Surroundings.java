@@ -4,7 +4,9 @@ import io.netty.channel.EventLoop;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * What all parts of one gateway share.
@@ -19,9 +21,19 @@ record Surroundings(
     Clock clock,
     RespMetrics metrics,
     Scripts scripts,
+    Lanes lanes,
+    ValueCache values,
     long startNanos) {
   Surroundings(Settings settings, EventLoop loop, Clock clock, RespMetrics metrics) {
-    this(settings, loop, clock, metrics, new Scripts(loop), loop.ticker().nanoTime());
+    this(
+        settings,
+        loop,
+        clock,
+        metrics,
+        new Scripts(loop),
+        new Lanes(loop),
+        new ValueCache(settings.bufferBytes() / 2),
+        loop.ticker().nanoTime());
   }
 
   /** Monotonic. */
@@ -29,7 +41,19 @@ record Surroundings(
     return loop.ticker().nanoTime();
   }
 
-  /** Completes on the loop. */
+  /** Lets a play on any thread use state that is confined to the event loop. */
+  <T> T onLoop(Supplier<T> part) {
+    try {
+      return loop.inEventLoop() ? part.get() : CompletableFuture.supplyAsync(part, loop).join();
+    } catch (CompletionException failure) {
+      throw failure.getCause() instanceof RuntimeException cause ? cause : failure;
+    }
+  }
+
+  /**
+   * Completes on the loop. Even after no pause, the sockets have had their turn by then, which a
+   * plain task does not wait for.
+   */
   CompletableFuture<Void> after(Duration pause) {
     var over = new CompletableFuture<Void>();
     var unused = loop.schedule(() -> over.complete(null), pause.toNanos(), TimeUnit.NANOSECONDS);

@@ -3,6 +3,7 @@ package io.silkkv.resp;
 import io.silkkv.resp.Databases.Database;
 import io.silkkv.router.Limits;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -13,10 +14,15 @@ import org.jspecify.annotations.Nullable;
 final class Transaction {
   static final int MAX_COMMANDS = 3 * Limits.TRANSACTION_KEYS;
 
+  /** For a command without keys, whose words may be patterns. */
+  private static final int LOCAL_STEPS_PER_BYTE = 32;
+
   private record Queued(Command command, Args args, @Nullable Database database) {}
 
   private final List<Queued> queued = new ArrayList<>();
+  private final Set<String> keys = new LinkedHashSet<>();
   private long bytes;
+  private long keyBytes;
   private boolean failed;
 
   /** Of the next command; null after a {@code SELECT} that is refused. */
@@ -35,7 +41,7 @@ final class Transaction {
   }
 
   long heldBytes() {
-    return bytes;
+    return bytes + keyBytes;
   }
 
   void add(Command command, Args args) {
@@ -52,24 +58,40 @@ final class Transaction {
               + RequestParser.MAX_REQUEST_BYTES
               + " bytes: split it");
     }
+    if (command.action() instanceof Command.OnKeys data) {
+      addKeys(data.keys().of(args));
+    } else if (command.action() instanceof Command.Prepared) {
+      addKeys(Command.Keys.COUNTED.of(args));
+    }
     queued.add(new Queued(command, args, database));
     bytes += args.bytes();
+  }
+
+  private void addKeys(List<String> names) {
+    for (String key : Objects.requireNonNull(database).stored(names)) {
+      keyBytes += keys.add(key) ? key.length() : 0;
+    }
+    if (keys.size() > Limits.TRANSACTION_KEYS) {
+      throw Refusal.tooManyKeys();
+    }
   }
 
   /** A command could not be queued, so none will run. */
   void fail() {
     failed = true;
     queued.clear();
+    keys.clear();
     bytes = 0;
+    keyBytes = 0;
   }
 
   Job job(Session session, Watches.@Nullable Watch watch) {
     if (failed) {
       throw new Refusal("EXECABORT Transaction discarded because of previous errors.");
     }
-    List<String> keys = new ArrayList<>(watch == null ? Set.of() : watch.keys());
+    keys.addAll(watch == null ? Set.of() : watch.keys());
     List<Function<Draft, Reply>> bodies = new ArrayList<>();
-    Scripts scripts = session.around().scripts();
+    Info info = null;
     Job.Kind kind = Job.Kind.WRITE;
     for (Queued next : queued) {
       Command.Action action = next.command().action();
@@ -79,10 +101,15 @@ final class Transaction {
       }
       if (action instanceof Command.OnKeys data) {
         Database selected = Objects.requireNonNull(next.database());
-        keys.addAll(selected.stored(data.keys().of(next.args())));
+
         bodies.add(draft -> data.body().apply(draft.in(selected), next.args()));
+      } else if (next.command().name().equals("info")) {
+        // The figures belong to the event loop, and the play may not run there.
+        Info figures = info == null ? Info.of(session) : info;
+        info = figures;
+        bodies.add(local(next.args(), figures::reply));
       } else if (action instanceof Command.Local local) {
-        bodies.add(draft -> scripts.onLoop(() -> local.body().apply(session, next.args())));
+        bodies.add(local(next.args(), args -> local.body().apply(session, args)));
       }
     }
     return new Job(
@@ -91,9 +118,18 @@ final class Transaction {
         keys,
         bytes,
         draft ->
-            watch == null || scripts.onLoop(() -> watch.holds(draft))
+            watch == null || session.around().onLoop(() -> watch.holds(draft))
                 ? play(bodies, draft)
                 : Reply.NIL_ARRAY);
+  }
+
+  private static Function<Draft, Reply> local(Args args, Function<Args, Reply> body) {
+    return draft -> {
+      draft.effort().spend(LOCAL_STEPS_PER_BYTE * args.bytes());
+      Reply reply = body.apply(args);
+      draft.effort().spend(reply.size());
+      return reply;
+    };
   }
 
   private static Reply play(List<Function<Draft, Reply>> bodies, Draft draft) {

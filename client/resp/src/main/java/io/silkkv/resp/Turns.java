@@ -205,7 +205,8 @@ final class Turns {
     KeyRange recent = KeyRange.ofPrefix(directory).from(directory + (second() - WINDOW_SECONDS));
     List<KvEntry> found = new ArrayList<>();
     var unused =
-        ScanReader.read(client, List.of(recent.scan().limit(MAX_POLLED_TICKETS)), found::add)
+        ScanReader.read(
+                client, around, List.of(recent.scan().limit(MAX_POLLED_TICKETS)), found::add)
             .whenCompleteAsync(
                 (whole, failure) -> {
                   polling = false;

@@ -1,10 +1,10 @@
 package io.silkkv.resp;
 
 import io.silkkv.router.Limits;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -37,7 +37,7 @@ final class Watches {
     }
 
     /** The job that reads the versions of more stored keys. */
-    Job add(Object connection, List<String> more) {
+    Job add(Object connection, Collection<String> more) {
       Set<String> added = new LinkedHashSet<>(more);
       added.removeAll(keys);
       if (keys.size() + added.size() > Limits.TRANSACTION_KEYS) {

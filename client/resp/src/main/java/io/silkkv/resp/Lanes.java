@@ -1,0 +1,118 @@
+package io.silkkv.resp;
+
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps short work from waiting for long work. A play begins on the event loop. Whenever its {@link
+ * Effort} is spent, it begins again in the next lane, which allows 64 times as much. So it waits
+ * only for plays of about its own size, and its false starts cost little.
+ *
+ * <p>A lane serves in order, and a connection has one round at a time, so connections take turns.
+ * No thread starts before it is needed. Confined to the event loop, where all results arrive.
+ */
+final class Lanes implements AutoCloseable {
+  /** About a millisecond. */
+  static final long LOOP_STEPS = 1L << 20;
+
+  /** About a tenth of a second. */
+  static final long MIDDLE_STEPS = 1L << 26;
+
+  /** Some seconds. */
+  static final long MAX_STEPS = 1L << 32;
+
+  /** A lane takes no more plays while those in it hold more values than this. */
+  static final long MAX_HELD_BYTES = 32 << 20;
+
+  private final EventLoop loop;
+
+  // Few threads, because each play may build a reply of the largest size.
+  private final Lane last = new Lane("silkkv-resp-long", 1, MAX_STEPS, null);
+  private final Lane middle = new Lane("silkkv-resp-middle", 2, MIDDLE_STEPS, last);
+
+  Lanes(EventLoop loop) {
+    this.loop = loop;
+  }
+
+  /**
+   * Fails with a {@link Refusal} if the play is too long, or has to wait too long.
+   *
+   * @param bytes of the values that it holds while it waits
+   * @param play runs several times, and the last run counts
+   */
+  <T> CompletableFuture<T> play(long bytes, Function<Effort, T> play) {
+    return start(bytes, true, play);
+  }
+
+  /** Plays a round whose write is applied, and which therefore is never refused. */
+  <T> CompletableFuture<T> replay(Function<Effort, T> play) {
+    return start(0, false, play);
+  }
+
+  /** Runs a task that may take some milliseconds, or read a file. */
+  <T> CompletableFuture<T> offLoop(Supplier<T> task) {
+    return CompletableFuture.supplyAsync(task, middle.threads)
+        .whenCompleteAsync((result, failure) -> {}, loop);
+  }
+
+  private <T> CompletableFuture<T> start(long bytes, boolean refusable, Function<Effort, T> play) {
+    try {
+      return CompletableFuture.completedFuture(play.apply(new Effort(LOOP_STEPS)));
+    } catch (Effort.Spent tooLong) {
+      return middle.play(bytes, refusable, play);
+    }
+  }
+
+  @Override
+  public void close() {
+    middle.threads.shutdownNow();
+    last.threads.shutdownNow();
+  }
+
+  private final class Lane {
+    /** Its queue is bounded by {@link KeyQueues} and {@link Logins}. */
+    final ExecutorService threads;
+
+    private final long steps;
+    private final @Nullable Lane next;
+    private long heldBytes;
+
+    Lane(String name, int width, long steps, @Nullable Lane next) {
+      this.threads = Executors.newFixedThreadPool(width, new DefaultThreadFactory(name, true));
+      this.steps = steps;
+      this.next = next;
+    }
+
+    <T> CompletableFuture<T> play(long bytes, boolean refusable, Function<Effort, T> play) {
+      if (bytes > 0 && heldBytes > MAX_HELD_BYTES) {
+        return CompletableFuture.failedFuture(Refusal.busy());
+      }
+      heldBytes += bytes;
+      long deadline = loop.ticker().nanoTime() + Rounds.PATIENCE_NANOS;
+      return CompletableFuture.supplyAsync(
+              () -> {
+                if (refusable && loop.ticker().nanoTime() - deadline > 0) {
+                  throw Refusal.busy();
+                }
+                return play.apply(new Effort(refusable || next != null ? steps : Long.MAX_VALUE));
+              },
+              threads)
+          .whenCompleteAsync((result, failure) -> heldBytes -= bytes, loop)
+          .exceptionallyCompose(
+              failure -> {
+                if (!(Refusal.cause(failure) instanceof Effort.Spent)) {
+                  return CompletableFuture.failedFuture(failure);
+                } else if (next == null) {
+                  throw Refusal.tooMuchWork();
+                }
+                return next.play(bytes, refusable, play);
+              });
+    }
+  }
+}

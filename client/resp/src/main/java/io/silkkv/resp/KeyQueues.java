@@ -22,8 +22,21 @@ import org.jspecify.annotations.Nullable;
  * be beside other gateways. They are bounded by {@link Connections}. Confined to the event loop.
  */
 final class KeyQueues {
-  /** No round starts while those in flight may have this many calls to the cluster. */
+  /** No round starts while those of its {@link Gate} may have this many calls to the cluster. */
   static final int MAX_CALLS = 2048;
+
+  /** A batch that names more keys is wide. */
+  private static final int NARROW_KEYS = 64;
+
+  /** A few wide rounds use up all calls of their gate, so the narrow ones have another. */
+  private static final class Gate {
+    final Deque<Batch> ready = new ArrayDeque<>();
+    int calls;
+
+    boolean isIdle() {
+      return ready.isEmpty() && calls == 0;
+    }
+  }
 
   private static final class Batch {
     final List<Job> jobs;
@@ -54,8 +67,8 @@ final class KeyQueues {
   private final Executor loop;
   private final LongSupplier nanos;
   private final Map<String, Batch> lastInQueue = new HashMap<>();
-  private final Deque<Batch> ready = new ArrayDeque<>();
-  private int calls;
+  private final Gate narrow = new Gate();
+  private final Gate wide = new Gate();
   private boolean scheduled;
 
   /**
@@ -82,18 +95,26 @@ final class KeyQueues {
       }
     }
     if (batch.isReady()) {
-      ready.add(batch);
+      gateOf(batch).ready.add(batch);
       schedule();
     }
   }
 
   boolean isIdle() {
-    return lastInQueue.isEmpty() && ready.isEmpty() && calls == 0;
+    return lastInQueue.isEmpty() && narrow.isIdle() && wide.isIdle();
+  }
+
+  private Gate gateOf(Batch batch) {
+    int keys = 0;
+    for (Job job : batch.jobs) {
+      keys += job.keys.size();
+    }
+    return keys > NARROW_KEYS ? wide : narrow;
   }
 
   /** Not at once: other batches may join the round. */
   private void schedule() {
-    if (!scheduled && !ready.isEmpty()) {
+    if (!scheduled && !(narrow.ready.isEmpty() && wide.ready.isEmpty())) {
       scheduled = true;
       loop.execute(this::startReady);
     }
@@ -101,14 +122,21 @@ final class KeyQueues {
 
   private void startReady() {
     long now = nanos.getAsLong();
-    while (calls < MAX_CALLS && !ready.isEmpty()) {
-      Batch first = ready.remove();
-      if (first.isReady()) {
-        first.leader = first;
-        start(first.behind.isEmpty() ? List.of(first) : gather(first), now);
-      }
+    boolean started = true;
+    while (started) {
+      started = startNext(narrow, now) || startNext(wide, now);
     }
     scheduled = false;
+  }
+
+  /** Returns whether a batch has passed the gate. */
+  private boolean startNext(Gate gate, long now) {
+    Batch first = gate.calls < MAX_CALLS ? gate.ready.poll() : null;
+    if (first != null && first.isReady()) {
+      first.leader = first;
+      start(first.behind.isEmpty() ? List.of(first) : gather(first), gate, now);
+    }
+    return first != null;
   }
 
   /**
@@ -138,7 +166,7 @@ final class KeyQueues {
     return round;
   }
 
-  private void start(List<Batch> round, long now) {
+  private void start(List<Batch> round, Gate gate, long now) {
     List<Job> jobs = new ArrayList<>(round.size());
     for (Batch batch : round) {
       for (Job job : batch.jobs) {
@@ -154,13 +182,13 @@ final class KeyQueues {
       return;
     }
     int weight = Math.min(Fold.keysOf(jobs).size(), Fold.MAX_KEYS);
-    calls += weight;
+    gate.calls += weight;
     var unused =
         rounds
             .apply(jobs)
             .whenComplete(
                 (done, failure) -> {
-                  calls -= weight;
+                  gate.calls -= weight;
                   round.forEach(this::leave);
                   schedule();
                 });
@@ -171,7 +199,7 @@ final class KeyQueues {
     for (Batch next : batch.behind) {
       next.ahead.remove(batch);
       if (next.isReady()) {
-        ready.add(next);
+        gateOf(next).ready.add(next);
       }
     }
     batch.ended.run();

@@ -23,7 +23,7 @@ final class Keyspace implements AutoCloseable {
         cluster
             .callbackExecutor(around.loop())
             .waitForRoom(false)
-            .maxInFlightCalls(2 * KeyQueues.MAX_CALLS)
+            .maxInFlightCalls(3 * KeyQueues.MAX_CALLS)
             .build();
     this.around = around;
     var random = new SplittableRandom();

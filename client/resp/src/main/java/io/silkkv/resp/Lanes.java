@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,12 +54,6 @@ final class Lanes implements AutoCloseable {
     return start(0, false, play);
   }
 
-  /** Runs a task that may take some milliseconds, or read a file. */
-  <T> CompletableFuture<T> offLoop(Supplier<T> task) {
-    return CompletableFuture.supplyAsync(task, middle.threads)
-        .whenCompleteAsync((result, failure) -> {}, loop);
-  }
-
   private <T> CompletableFuture<T> start(long bytes, boolean refusable, Function<Effort, T> play) {
     try {
       return CompletableFuture.completedFuture(play.apply(new Effort(LOOP_STEPS)));
@@ -76,7 +69,7 @@ final class Lanes implements AutoCloseable {
   }
 
   private final class Lane {
-    /** Its queue is bounded by {@link KeyQueues} and {@link Logins}. */
+    /** Its queue is bounded by {@link KeyQueues}. */
     final ExecutorService threads;
 
     private final long steps;

@@ -1,5 +1,6 @@
 package io.silkkv.resp;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvException;
@@ -11,6 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,10 @@ final class Logins {
 
   /** At most {@link #MAX_TOKENS}, while new ones come. */
   private final Set<CompletableFuture<Void>> closing = new HashSet<>();
+
+  /** Its queue is bounded by {@link #byToken}. */
+  private final ExecutorService connecting =
+      Executors.newSingleThreadExecutor(new DefaultThreadFactory("silkkv-resp-login", true));
 
   /** Probes the cluster while there is no other client. Created on demand. */
   private @Nullable Keyspace anonymous;
@@ -140,6 +147,7 @@ final class Logins {
 
   /** Ends when all clients are closed. */
   CompletableFuture<Void> close() {
+    connecting.shutdown();
     List.copyOf(byToken.values()).forEach(this::retire);
     if (own != null) {
       close(CompletableFuture.completedFuture(own));
@@ -160,7 +168,11 @@ final class Logins {
     if (byToken.size() == MAX_TOKENS || closing.size() >= MAX_TOKENS) {
       throw new Refusal("TRYAGAIN the gateway serves at most " + MAX_TOKENS + " tokens at a time");
     }
-    var entry = new Entry(token, around.lanes().offLoop(() -> connect(token)));
+    var entry =
+        new Entry(
+            token,
+            CompletableFuture.supplyAsync(() -> connect(token), connecting)
+                .whenCompleteAsync((keyspace, failure) -> {}, around.loop()));
     byToken.put(token, entry);
     return entry;
   }

@@ -1,7 +1,7 @@
 package io.silkkv.resp;
 
 import io.netty.buffer.ByteBuf;
-import java.nio.ByteBuffer;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -16,7 +16,7 @@ final class ReplyWriter {
   private final Deque<Iterator<Reply>> open = new ArrayDeque<>();
 
   /** The rest of a bulk string that has begun. */
-  private @Nullable ByteBuffer body;
+  private @Nullable ByteBuf body;
 
   ReplyWriter(Reply reply, boolean resp3) {
     this.resp3 = resp3;
@@ -43,17 +43,15 @@ final class ReplyWriter {
       aggregate.writeHead(out, resp3);
       open.push(aggregate.elements().iterator());
     } else if (!fits && reply instanceof Reply.Bulk bulk) {
-      body = ByteBuffer.wrap(Bytes.of(bulk.writeHead(out, resp3)));
+      body = Unpooled.wrappedBuffer(Bytes.of(bulk.writeHead(out, resp3)));
     } else {
       reply.write(out, resp3);
     }
   }
 
-  private void writeBody(ByteBuffer rest, ByteBuf out) {
-    int count = Math.min(rest.remaining(), out.writableBytes() - 2);
-    out.writeBytes(rest.array(), rest.position(), count);
-    rest.position(rest.position() + count);
-    if (!rest.hasRemaining()) {
+  private void writeBody(ByteBuf rest, ByteBuf out) {
+    out.writeBytes(rest, Math.min(rest.readableBytes(), out.writableBytes() - 2));
+    if (!rest.isReadable()) {
       out.writeByte('\r').writeByte('\n');
       body = null;
     }

@@ -49,7 +49,7 @@ final class ValueCache {
     var name = new Name(reader, key);
     Entry known = entries.get(name);
     boolean again = known != null && known.version() == found.version();
-    if (found.version() == Draft.UNVERSIONED || (again && known.value() != null)) {
+    if (found.version() == Draft.UNVERSIONED || (again && get(reader, key) != null)) {
       return;
     }
     long weight = ENTRY_BYTES + key.length() + (again ? found.value().heapBytes() : 0);

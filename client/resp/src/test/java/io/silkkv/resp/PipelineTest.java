@@ -111,6 +111,19 @@ class PipelineTest {
   }
 
   @Test
+  void aRoundOfFewKeysPassesThoseOfMany() {
+    String[] many = IntStream.range(0, Fold.MAX_KEYS).mapToObj(i -> "k" + i).toArray(String[]::new);
+    int room = KeyQueues.MAX_CALLS / Fold.MAX_KEYS;
+    IntStream.rangeClosed(0, room).forEach(i -> send(connect(), Job.Kind.READ, many));
+    assertThat(rounds()).hasSize(room);
+
+    send(connect(), Job.Kind.READ, "one");
+
+    assertThat(rounds()).hasSize(room + 1);
+    assertThat(running.get(room).jobs().get(0).keys).containsExactly("one");
+  }
+
+  @Test
   void onlyTheJobsThatWaitedTooLongAreRefused() {
     Pipeline connection = connect();
     IntStream.rangeClosed(0, Fold.MAX_KEYS).forEach(i -> send(connection, Job.Kind.WRITE, "k" + i));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.concurrent.Ticker;
@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,37 +65,37 @@ class TurnTakingTest {
   /** Returns the most bytes of replies that the loop has written without a pause. */
   private int exchange(String commands, String replies) {
     var received = new StringBuilder();
-    // Whatever reaches the embedded channel makes it run all its tasks.
+    var most = new AtomicInteger();
+    // Outside such a handler, each write makes the embedded channel run all its tasks.
     var socket =
-        new ChannelOutboundHandlerAdapter() {
+        new ChannelDuplexHandler() {
+          @Override
+          public void channelRead(ChannelHandlerContext context, Object bytes) {
+            context.fireChannelRead(bytes);
+            most.set(received.length());
+            for (int turn = 0; turn < 10_000 && received.length() < replies.length(); turn++) {
+              int before = received.length();
+              channel.runPendingTasks();
+              most.accumulateAndGet(received.length() - before, Math::max);
+            }
+          }
+
           @Override
           public void write(ChannelHandlerContext context, Object bytes, ChannelPromise read) {
             received.append(((ByteBuf) bytes).toString(StandardCharsets.US_ASCII));
             ((ByteBuf) bytes).release();
             read.trySuccess();
           }
-
-          @Override
-          public void flush(ChannelHandlerContext context) {}
-
-          @Override
-          public void read(ChannelHandlerContext context) {}
         };
     channel
         .pipeline()
         .addLast(
             socket,
             new Connection(channel, new Session(1, logins, around), new Connections(around)))
-        .fireChannelActive()
-        .fireChannelRead(Unpooled.copiedBuffer(commands, StandardCharsets.US_ASCII));
-    int most = received.length();
-    for (int turn = 0; turn < 10_000 && received.length() < replies.length(); turn++) {
-      int before = received.length();
-      channel.runPendingTasks();
-      most = Math.max(most, received.length() - before);
-    }
+        .fireChannelActive();
+    channel.writeInbound(Unpooled.copiedBuffer(commands, StandardCharsets.US_ASCII));
     assertThat(replies.contentEquals(received)).isTrue();
-    return most;
+    return most.get();
   }
 
   @Test

@@ -281,7 +281,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
       if (request != null) {
         long now = around.nanos();
         start(request, now);
-        restIfDue(now);
+        // While commands run, the slots end the turn. A pause would only split their fold.
+        if (running == 0) {
+          restIfDue(now);
+        }
       }
       if (!mayStart()) {
         write();

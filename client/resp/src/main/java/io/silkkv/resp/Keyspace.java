@@ -6,7 +6,10 @@ import io.silkkv.client.KvClientBuilder;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
-/** The keys as one client of the cluster sees them. Confined to the event loop, but for closing. */
+/**
+ * The keys as one client of the cluster sees them. Confined to the event loop, but for creating and
+ * closing.
+ */
 final class Keyspace implements AutoCloseable {
   private final KvClient client;
   private final Watches watches = new Watches();
@@ -20,14 +23,14 @@ final class Keyspace implements AutoCloseable {
         cluster
             .callbackExecutor(around.loop())
             .waitForRoom(false)
-            .maxInFlightCalls(2 * KeyQueues.MAX_CALLS)
+            .maxInFlightCalls(3 * KeyQueues.MAX_CALLS)
             .build();
     this.around = around;
     var random = new SplittableRandom();
     var rounds =
         new Rounds(client.async(), watches, new Turns(client.async(), around, random), around);
     queues = new KeyQueues(rounds::run, around.loop(), around::nanos);
-    scans = new Scans(client.async(), new Cursors(random));
+    scans = new Scans(client.async(), new Cursors(random), around);
     census = new Census(client.async(), around);
   }
 

@@ -148,9 +148,9 @@ public final class AdminHttp implements AutoCloseable {
             "sun.net.httpserver.maxIdleConnections", "8",
             "sun.net.httpserver.idleInterval", "10",
             "sun.net.httpserver.maxReqTime", "5",
-            "sun.net.httpserver.maxRspTime", "30",
-            "sun.net.httpserver.maxReqHeaderSize", "16384")
+            "sun.net.httpserver.maxRspTime", "30")
         .forEach(System.getProperties()::putIfAbsent);
+    HeaderLimit.limitReading();
     AdminHttp http =
         new AdminHttp(
             tls.mode() == TlsMode.REQUIRE
@@ -262,18 +262,21 @@ public final class AdminHttp implements AutoCloseable {
 
   private void serve(String path, Function<URI, Reply> handler) {
     routes.add(path);
-    server.createContext(
-        path,
-        exchange -> {
-          try (exchange) {
-            Reply reply = answer(exchange, path, handler);
-            if (reply instanceof Answer answer) {
-              reply(exchange, answer);
-            } else if (reply instanceof Metrics metrics) {
-              stream(exchange, metrics.scrape());
-            }
-          }
-        });
+    server
+        .createContext(
+            path,
+            exchange -> {
+              try (exchange) {
+                Reply reply = answer(exchange, path, handler);
+                if (reply instanceof Answer answer) {
+                  reply(exchange, answer);
+                } else if (reply instanceof Metrics metrics) {
+                  stream(exchange, metrics.scrape());
+                }
+              }
+            })
+        .getFilters()
+        .add(new HeaderLimit());
   }
 
   /** Of {@code name[]=a&name[]=b}, as Prometheus' own libraries take it. */

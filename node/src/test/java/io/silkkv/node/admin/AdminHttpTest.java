@@ -88,6 +88,30 @@ class AdminHttpTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "0, 1, 15000, 200",
+    "0, 1, 20000, 431",
+    "0, 1, 100000, 431",
+    "0, 300, 1, 200",
+    "0, 1000, 1, 431",
+    "20000, 0, 0, 414"
+  })
+  void aRequestWithALargeHeadIsToldTheLimit(int query, int headers, int bytes, int code)
+      throws IOException {
+    StringBuilder request = new StringBuilder("GET /livez?" + "q".repeat(query) + " HTTP/1.0\r\n");
+    for (int i = 0; i < headers; i++) {
+      request.append("H" + i + ": " + "x".repeat(bytes) + "\r\n");
+    }
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), http.address().getPort())) {
+      socket.getOutputStream().write((request + "\r\n").getBytes(StandardCharsets.US_ASCII));
+      assertThat(socket.getInputStream())
+          .asString(StandardCharsets.US_ASCII)
+          .startsWith("HTTP/1.1 " + code)
+          .contains(code == 200 ? "ok" : "16 KiB");
+    }
+  }
+
   @Test
   void aNodeThatLagsIsLiveButNotReadyAndSaysWhy() throws Exception {
     health.set(new Health(null, List.of(new Health.Check("shard 2", false, "5 entries behind"))));

@@ -1,6 +1,7 @@
 package io.silkkv.ops.server;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
@@ -8,6 +9,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.micrometer.KvMetrics;
+import io.silkkv.node.admin.HeaderLimit;
 import io.silkkv.node.output.StandardStreams;
 import io.silkkv.resp.RespServer;
 import io.silkkv.resp.RespServerBuilder;
@@ -41,10 +43,15 @@ final class MetricsPage implements AutoCloseable {
             "sun.net.httpserver.maxRspTime",
             "5")
         .forEach(System.getProperties()::putIfAbsent);
+    HeaderLimit.limitReading();
     server = HttpServer.create(address, 0);
-    server.createContext("/metrics", exchange -> answer(exchange, 200, registry.scrape()));
-    server.createContext("/readyz", this::answerReadiness);
+    serve("/metrics", exchange -> answer(exchange, 200, registry.scrape()));
+    serve("/readyz", this::answerReadiness);
     server.start();
+  }
+
+  private void serve(String path, HttpHandler page) {
+    server.createContext(path, page).getFilters().add(new HeaderLimit());
   }
 
   void reportReadinessOf(RespServer started) {

@@ -10,6 +10,7 @@ import io.silkkv.ops.certs.CertificateDirectory;
 import io.silkkv.ops.certs.Holder;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -199,6 +200,17 @@ class RespIT {
                   .lines()
                   .map(line -> line.split("[{ ]", -1)[0]))
           .containsAll(Files.readAllLines(Checkout.file("ops/api/resp-metrics.txt")));
+    }
+  }
+
+  @Test
+  void largeHeadersAreRefused() throws IOException {
+    for (String page : List.of("/metrics", "/readyz")) {
+      var request =
+          (HttpURLConnection)
+              URI.create("http://127.0.0.1:" + metrics + page).toURL().openConnection();
+      request.setRequestProperty("Cookie", "x".repeat(20_000));
+      assertThat(request.getResponseCode()).isEqualTo(431);
     }
   }
 

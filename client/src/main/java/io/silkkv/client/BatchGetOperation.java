@@ -1,6 +1,7 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.Limits;
 import io.silkkv.router.Plural;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
@@ -14,25 +15,38 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The newest values of several keys, in their order. Keys of several shards, or very many, are
- * asked for by parts, which are batch gets themselves.
+ * asked for by parts, which are batch gets themselves. Keys beyond what a node takes in one request
+ * are asked for in rounds, one after the other, so that a call of any size has a bounded load in
+ * flight.
  */
 final class BatchGetOperation extends Operation<List<Optional<KvEntry>>> {
   /** Keys of one message: keeps replies of usual values well below the message limit. */
   static final int KEYS_PER_CALL = 256;
+
+  private static final int ROUND_BYTES = Limits.DEFAULT.batchBytes();
 
   private final List<ByteString> keys;
   private final @Nullable BatchGetOperation parent;
   private final List<Optional<KvEntry>> merged;
   private boolean inOneShard = true;
   private int openParts;
+
+  /** Where the next round begins; 0 for a call of one round. */
+  private int nextRound;
+
   private @Nullable Throwable partFailure;
 
-  BatchGetOperation(List<ByteString> keys, long deadlineNanos, int weight) {
-    this(keys, deadlineNanos, weight, null);
+  static BatchGetOperation of(List<ByteString> keys, long deadlineNanos) {
+    long bytes = 0;
+    for (ByteString key : keys) {
+      bytes += key.size();
+    }
+    return new BatchGetOperation(keys, deadlineNanos, (int) Math.min(bytes, ROUND_BYTES), null);
   }
 
   private BatchGetOperation(
@@ -90,6 +104,9 @@ final class BatchGetOperation extends Operation<List<Optional<KvEntry>>> {
 
   @Override
   @Nullable List<Operation<List<Optional<KvEntry>>>> split(ShardMap map) {
+    if (!isOneRound()) {
+      return round();
+    }
     List<Routing.KeyGroup> groups = Routing.groupByShard(map, keys);
     if (groups.size() == 1 && keys.size() <= KEYS_PER_CALL) {
       return null;
@@ -102,6 +119,37 @@ final class BatchGetOperation extends Operation<List<Optional<KvEntry>>> {
       }
     }
     return parts(parts);
+  }
+
+  /** Whether a node takes all keys in one request. */
+  boolean isOneRound() {
+    return endOfRound(0) == keys.size();
+  }
+
+  private int endOfRound(int start) {
+    int bytes = 0;
+    for (int i = start; i < keys.size(); i++) {
+      bytes += Limits.ITEM_BYTES + keys.get(i).size();
+      if (bytes > ROUND_BYTES) {
+        return i;
+      }
+    }
+    return keys.size();
+  }
+
+  private List<Operation<List<Optional<KvEntry>>>> round() {
+    int start = nextRound;
+    nextRound = endOfRound(start);
+    return parts(List.of(IntStream.range(start, nextRound).boxed().toList()));
+  }
+
+  private boolean hasMoreRounds() {
+    return nextRound > 0 && nextRound < keys.size();
+  }
+
+  @Override
+  @Nullable List<Operation<List<Optional<KvEntry>>>> furtherParts() {
+    return openParts == 0 && hasMoreRounds() && !isObsolete() ? round() : null;
   }
 
   @Override
@@ -128,7 +176,7 @@ final class BatchGetOperation extends Operation<List<Optional<KvEntry>>> {
     if (failure != null) {
       return () -> future().completeExceptionally(failure);
     }
-    return openParts > 0 ? null : () -> future().complete(merged);
+    return openParts > 0 || hasMoreRounds() ? null : () -> future().complete(merged);
   }
 
   private List<Operation<List<Optional<KvEntry>>>> parts(List<List<Integer>> positionsOfParts) {

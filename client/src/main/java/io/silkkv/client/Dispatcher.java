@@ -504,6 +504,8 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     Runnable parentCompletion = parent == null ? null : parent.partEnded();
     if (parent != null && parentCompletion != null) {
       finish(parent, parentCompletion);
+    } else if (parent != null) {
+      var unused = startParts(parent.furtherParts());
     }
   }
 

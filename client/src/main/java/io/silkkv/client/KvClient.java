@@ -88,7 +88,7 @@ public final class KvClient implements AutoCloseable {
     return get(key.bytes());
   }
 
-  /** The newest values of several keys, one for each, in their order. */
+  /** The newest values of any number of keys, one for each, in their order. */
   public List<Optional<KvEntry>> batchGet(List<byte[]> keys) {
     return keys.isEmpty()
         ? Requests.noEntries()
@@ -273,8 +273,9 @@ public final class KvClient implements AutoCloseable {
   }
 
   /**
-   * The values of up to 10,000 keys as of one moment during the call, one for each, in their order.
-   * The read mode does not apply.
+   * The values of several keys as of one moment during the call, one for each, in their order. It
+   * takes up to 10,000 keys of 2,112 KiB in all, with 4 MiB of values; {@link #read} has no such
+   * limits. The read mode does not apply.
    */
   public List<Optional<KvEntry>> snapshotGet(List<byte[]> keys) {
     return keys.isEmpty()

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.silkkv.client.ScanPageOperation.Page;
 import io.silkkv.client.ScanPageOperation.Range;
+import io.silkkv.router.Limits;
 import io.silkkv.v1.PinnedView;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +75,9 @@ public final class KvView implements Reads {
       return Requests.noEntries();
     }
     var read = Requests.batchGet(keys, run.deadline());
+    if (!fitsOneCall(keys, read)) {
+      return joined(batchGet(half(keys, true)), batchGet(half(keys, false)));
+    }
     try {
       return run.call(ByteString.copyFrom(keys.get(0)), view -> read);
     } catch (KvException.InvalidRequest refused) {
@@ -96,6 +100,13 @@ public final class KvView implements Reads {
     } catch (KvException.InvalidRequest refused) {
       return CompletableFuture.failedFuture(refused);
     }
+    if (!fitsOneCall(copies, read)) {
+      // One after the other: together they might not fit the client's bytes in flight.
+      return batchGetAsync(half(copies, true))
+          .thenCompose(
+              first ->
+                  batchGetAsync(half(copies, false)).thenApply(second -> joined(first, second)));
+    }
     return run.callAsync(ByteString.copyFrom(copies.get(0)), view -> read)
         .exceptionallyCompose(
             failure ->
@@ -103,6 +114,10 @@ public final class KvView implements Reads {
                     ? batchGetAsync(half(copies, true))
                         .thenCombine(batchGetAsync(half(copies, false)), KvView::joined)
                     : CompletableFuture.failedFuture(failure));
+  }
+
+  private static boolean fitsOneCall(List<byte[]> keys, BatchGetOperation read) {
+    return keys.size() <= Limits.TRANSACTION_KEYS && read.isOneRound();
   }
 
   private static boolean fitsInHalves(List<byte[]> keys, Throwable failure) {

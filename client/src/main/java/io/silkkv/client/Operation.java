@@ -109,6 +109,11 @@ abstract class Operation<T> {
     return null;
   }
 
+  /** Parts that could not start before the one that has ended; null for none. */
+  @Nullable List<Operation<T>> furtherParts() {
+    return null;
+  }
+
   /** The node that has what the call needs, whoever leads; null when there is no such node. */
   @Nullable String wantedNode() {
     return null;

@@ -33,24 +33,10 @@ final class Requests {
 
   static BatchGetOperation batchGet(List<byte[]> keys, long deadlineNanos) {
     List<ByteString> copies = new ArrayList<>(keys.size());
-    long bytes = 0;
     for (int i = 0; i < keys.size(); i++) {
       copies.add(checkedKey("keys[" + i + "]", keys.get(i)));
-      bytes += keys.get(i).length;
     }
-    // A batch get is cut into messages of any size; only what it keeps in memory is bounded.
-    if (bytes > LIMITS.batchBytes()) {
-      throw new KvException.InvalidRequest(
-          ErrorReason.BATCH_TOO_LARGE,
-          "the keys of a batch get have "
-              + bytes
-              + " bytes, the limit is "
-              + LIMITS.batchBytes()
-              + " bytes: split it into smaller ones",
-          "keys",
-          false);
-    }
-    return new BatchGetOperation(List.copyOf(copies), deadlineNanos, (int) bytes);
+    return BatchGetOperation.of(copies, deadlineNanos);
   }
 
   static WriteOperation<Long> put(byte[] key, byte[] value, long deadlineNanos) {

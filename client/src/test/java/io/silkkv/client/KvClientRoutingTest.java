@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
 import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -170,6 +172,31 @@ class KvClientRoutingTest {
       assertThat(found.get(i - 10).orElseThrow().valueText()).isEqualTo("v" + i);
     }
     assertThat(client.callsInFlight()).isZero();
+  }
+
+  /** Its keys are more than the client may have in flight, and than a node takes at once. */
+  @Test
+  void aBatchGetOfAnySizeIsAnswered() {
+    List<byte[]> keys = new ArrayList<>();
+    for (int i = 0; i < 800; i++) {
+      String key = (i % 2 == 0 ? "a" : "z") + i + "k".repeat(16_000);
+      cluster.put(key, "v" + i);
+      keys.add(bytes(key));
+    }
+    cluster.script(
+        (node, call) ->
+            Limits.DEFAULT.check(call.getBatchGet()) == null
+                ? null
+                : FakeCluster.error(KvErrors.refused(Reason.INVALID_ARGUMENT, "too large")));
+
+    try (KvClient small =
+        cluster.client().maxInFlightBytes(8 << 20).deadline(Duration.ofMinutes(2)).build()) {
+      for (var found : List.of(small.batchGet(keys), small.async().batchGet(keys).join())) {
+        assertThat(found.stream().map(entry -> entry.orElseThrow().valueText()))
+            .containsExactlyElementsOf(IntStream.range(0, 800).mapToObj(i -> "v" + i).toList());
+      }
+      assertThat(small.callsInFlight()).isZero();
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
 import io.silkkv.v1.BatchGetResponse;
 import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.OpenViewResponse;
@@ -14,6 +15,8 @@ import io.silkkv.v1.ReleaseViewResponse;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -65,12 +68,16 @@ class KvViewTest {
     if (failure != null) {
       return reply.setError(KvErrors.refused(failure, "as scripted"));
     }
+    return values(keys, view);
+  }
+
+  private static StreamReply.Builder values(int keys, long view) {
     BatchGetResponse.Builder values = BatchGetResponse.newBuilder();
     for (int i = 0; i < keys; i++) {
       values.addValues(
           GetResponse.newBuilder().setFound(true).setValue(ByteString.copyFromUtf8("" + view)));
     }
-    return reply.setBatchGet(values);
+    return StreamReply.newBuilder().setBatchGet(values);
   }
 
   @Test
@@ -99,6 +106,25 @@ class KvViewTest {
 
     assertThat(found.join()).hasSize(5).allMatch(e -> e.orElseThrow().valueText().equals("2"));
     Awaitility.await().until(() -> released.equals(List.of(2L)));
+  }
+
+  @Test
+  void aViewReadsMoreKeysThanAMessageHolds() {
+    List<byte[]> keys = Collections.nCopies(600, new byte[Limits.MAX_KEY_BYTES]);
+    cluster.script(
+        (node, call) ->
+            !call.hasBatchGet()
+                ? answer(node.id(), call)
+                : Limits.DEFAULT.check(call.getBatchGet()) != null
+                    ? FakeCluster.error(KvErrors.refused(Reason.INVALID_ARGUMENT, "too large"))
+                    : values(call.getBatchGet().getKeysCount(), 1));
+    KvClient patient = client.withDeadline(Duration.ofMinutes(2));
+
+    assertThat(patient.<Integer>read(view -> view.batchGet(keys).size())).isEqualTo(600);
+    assertThat(patient.async().read(view -> view.batchGetAsync(keys)).join()).hasSize(600);
+    assertThatThrownBy(() -> client.snapshotGet(keys))
+        .hasMessageContaining("the limit is 2162688 bytes")
+        .hasMessageContaining("in a view");
   }
 
   @Test

@@ -86,6 +86,9 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   /** Soft size of the values of one batch get's reply; a larger one is BATCH_TOO_LARGE. */
   public static final int REPLY_BYTES = 4 << 20;
 
+  private static final String SMALLER_BATCHES = "split it into smaller batches";
+  private static final String READ_IN_A_VIEW = "read them in a view, in several requests";
+
   private static ByteString behindAllKeys() {
     byte[] last = new byte[MAX_KEY_BYTES + 1];
     Arrays.fill(last, (byte) 0xff);
@@ -143,6 +146,10 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
 
   /** Checks the keys of a batch get; no key at all is fine. */
   public @Nullable ErrorDetail check(BatchGetRequest request) {
+    return checkKeys(request, SMALLER_BATCHES);
+  }
+
+  private @Nullable ErrorDetail checkKeys(BatchGetRequest request, String remedy) {
     long bytes = 0;
     for (int i = 0; i < request.getKeysCount(); i++) {
       ErrorDetail fault = checkKey("keys[" + i + "]", request.getKeys(i));
@@ -151,7 +158,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
       }
       bytes += request.getKeys(i).size();
     }
-    return checkBatch("keys", bytes, batchBytes);
+    return checkBatch("keys", bytes, batchBytes, remedy);
   }
 
   /** Checks a batch: its session, and the form and the sizes of conditions and mutations. */
@@ -169,7 +176,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
     ErrorDetail fault = checkItems(request);
     if (fault == null) {
       int limit = batchBytes < MAX_VALUE_BYTES ? batchBytes : TRANSACTION_BYTES;
-      fault = checkBatch("mutations", bytes(request), limit);
+      fault = checkBatch("mutations", bytes(request), limit, SMALLER_BATCHES);
     }
     return fault != null || items <= TRANSACTION_RANGES ? fault : checkRangeReads(request);
   }
@@ -199,7 +206,8 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
         ? null
         : checkKeyCount(
             "conditions",
-            conditions.stream().filter(each -> !each.hasNoneNewer()).map(Condition::getKey));
+            conditions.stream().filter(each -> !each.hasNoneNewer()).map(Condition::getKey),
+            "split it");
   }
 
   private static ErrorDetail tooMany(String field, long count, String what, int limit) {
@@ -217,11 +225,12 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
 
   /** Checks a snapshot get; no key at all is fine. */
   public @Nullable ErrorDetail checkSnapshot(BatchGetRequest request) {
-    ErrorDetail fault = checkKeyCount("keys", request.getKeysList().stream());
-    return fault != null ? fault : check(request);
+    ErrorDetail fault = checkKeyCount("keys", request.getKeysList().stream(), READ_IN_A_VIEW);
+    return fault != null ? fault : checkKeys(request, READ_IN_A_VIEW);
   }
 
-  private static @Nullable ErrorDetail checkKeyCount(String field, Stream<ByteString> keys) {
+  private static @Nullable ErrorDetail checkKeyCount(
+      String field, Stream<ByteString> keys, String remedy) {
     return keys.distinct().skip(TRANSACTION_KEYS).findAny().isEmpty()
         ? null
         : KvErrors.badField(
@@ -230,7 +239,8 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
             field
                 + " names more than the "
                 + TRANSACTION_KEYS
-                + " keys that a transaction may read: split it");
+                + " keys that a transaction may read: "
+                + remedy);
   }
 
   private @Nullable ErrorDetail checkItems(WriteRequest request) {
@@ -382,9 +392,10 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
     return null;
   }
 
-  private static @Nullable ErrorDetail checkBatch(String field, long bytes, int limit) {
+  private static @Nullable ErrorDetail checkBatch(
+      String field, long bytes, int limit, String remedy) {
     if (bytes > limit) {
-      return tooLarge(Reason.BATCH_TOO_LARGE, field, bytes, limit, "split it into smaller batches");
+      return tooLarge(Reason.BATCH_TOO_LARGE, field, bytes, limit, remedy);
     }
     return null;
   }

@@ -1,12 +1,10 @@
 package io.silkkv.node.config;
 
+import com.google.common.base.Ascii;
 import io.silkkv.engine.setting.Values;
-import java.io.ByteArrayInputStream;
+import io.silkkv.router.Plural;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,10 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.ReaderException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * Gathers raw values per setting: file first, then environment, then {@code --set}; a later source
@@ -51,7 +45,11 @@ final class ConfigSource {
   static final Pattern SERVICE_LINK =
       Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT_.*|PORT|PORT_\\d+_(TCP|UDP|SCTP).*)");
 
-  private static final int FILE_BYTES_MAX = 3 << 20;
+  /** Each is compared with all settings, for a suggestion. */
+  private static final int UNKNOWN_KEYS_NAMED = 20;
+
+  /** Longer than any setting. */
+  private static final int KEY_CHARS_SHOWN = 100;
 
   /** Edit distance up to which an unknown variable is taken for a typo. */
   private static final int TYPO_DISTANCE = 2;
@@ -63,25 +61,24 @@ final class ConfigSource {
 
   private final List<String> violations;
   private final List<String> warnings;
+  private int unknownKeys;
 
   ConfigSource(List<String> violations, List<String> warnings) {
     this.violations = violations;
     this.warnings = warnings;
   }
 
-  /** Takes UTF-8, and UTF-16 or UTF-32 with a byte order mark. */
   void readFile(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
-      if (bytes.length > FILE_BYTES_MAX) {
-        violations.add(file + " is larger than 3MiB; is it the configuration file?");
-        return;
-      }
-      Object root =
-          new Load(LoadSettings.builder().setLabel(file.toString()).build())
-              .loadFromInputStream(new ByteArrayInputStream(bytes));
-      if (root instanceof Map<?, ?> map) {
+    try {
+      if (YamlFile.read(file) instanceof Map<?, ?> map) {
         flatten(file, "", map);
+        if (unknownKeys > UNKNOWN_KEYS_NAMED) {
+          violations.add(
+              file
+                  + " has "
+                  + Plural.of(unknownKeys - UNKNOWN_KEYS_NAMED, "more unknown setting")
+                  + "; is it the configuration file?");
+        }
       } else {
         violations.add(file + " holds no settings; it must be a YAML map, e.g. 'node: {id: n1}'");
       }
@@ -91,21 +88,20 @@ final class ConfigSource {
       violations.add("this user has no permission to read configuration file " + file);
     } catch (IOException e) {
       violations.add("cannot read configuration file " + file + ": " + e.getMessage());
-    } catch (YamlEngineException e) {
-      violations.add(
-          e instanceof ReaderException || e.getCause() instanceof CharacterCodingException
-              ? file + " is not plain UTF-8 text; save it as UTF-8"
-              : file + " is not valid YAML: " + e.getMessage());
+    } catch (IllegalArgumentException e) {
+      violations.add("cannot use configuration file " + file + ": " + e.getMessage());
     }
   }
 
   private void flatten(Path file, String prefix, Map<?, ?> map) {
     map.forEach(
         (name, value) -> {
-          String key = prefix + name;
-          if (!Setting.CATALOG.knows(key) && value instanceof Map<?, ?> section) {
+          String key = Ascii.truncate(prefix + name, KEY_CHARS_SHOWN, "...");
+          boolean known = Setting.CATALOG.knows(key);
+          if (!known && value instanceof Map<?, ?> section) {
             flatten(file, key + ".", section);
-          } else if (value != null || !isSection(key)) {
+          } else if ((value != null || !isSection(key))
+              && (known || ++unknownKeys <= UNKNOWN_KEYS_NAMED)) {
             put(key, value == null ? "" : value, file.toString());
           }
         });

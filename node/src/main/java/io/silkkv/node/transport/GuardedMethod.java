@@ -9,6 +9,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.ErrorDetail;
@@ -17,6 +18,7 @@ import io.silkkv.v1.StreamRequest;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A gRPC method whose requests pass a {@link RequestDecoder}. A call whose request is refused ends
@@ -86,6 +88,11 @@ final class GuardedMethod<Q, R> implements ServerCallHandler<Q, R> {
       if (refused) {
         return;
       }
+      Status unreadable = inbound.unreadable();
+      if (unreadable != null) {
+        end(unreadable, new Metadata());
+        return;
+      }
       // Kv is served on the connection's event loop.
       ErrorDetail noPlace = kv ? inbound.connection().checkPlace(request) : null;
       ErrorDetail noMemory = inbound.refusal();
@@ -100,9 +107,13 @@ final class GuardedMethod<Q, R> implements ServerCallHandler<Q, R> {
     }
 
     private void refuse(ErrorDetail refusal) {
-      refused = true;
       StatusRuntimeException error = KvErrors.toStatus(refusal);
-      call.close(error.getStatus(), error.getTrailers());
+      end(error.getStatus(), error.getTrailers());
+    }
+
+    private void end(Status status, @Nullable Metadata trailers) {
+      refused = true;
+      call.close(status, trailers);
     }
 
     @Override

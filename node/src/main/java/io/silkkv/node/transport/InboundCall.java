@@ -3,6 +3,7 @@ package io.silkkv.node.transport;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.MemoryPool;
@@ -88,6 +89,9 @@ public final class InboundCall {
 
   /** Confined to the serving thread. */
   private @Nullable ErrorDetail refusal;
+
+  /** The same. */
+  private @Nullable Status unreadable;
 
   InboundCall(Connection connection) {
     this.connection = connection;
@@ -231,6 +235,16 @@ public final class InboundCall {
   /** Another message is about to be decoded. */
   void beginDecoding() {
     refusal = null;
+  }
+
+  /** The latest message cannot be decoded with any amount of memory. */
+  void failDecoding(Status why) {
+    unreadable = why;
+  }
+
+  /** How the call must end after such a message; null while there was none. */
+  @Nullable Status unreadable() {
+    return unreadable;
   }
 
   /** The oldest message goes to the service, which reserves what it keeps of it. */

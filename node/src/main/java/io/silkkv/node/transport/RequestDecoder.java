@@ -11,6 +11,7 @@ import com.google.protobuf.WireFormat;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamRequest;
@@ -72,11 +73,17 @@ final class RequestDecoder<T extends Message> implements MethodDescriptor.Marsha
       }
       return parse(bytes, message.readNBytes(bytes, 0, size));
     } catch (IOException e) {
-      throw Status.INTERNAL
-          .withDescription("the request is no valid protobuf message")
-          .withCause(e)
-          .asRuntimeException();
+      return unreadable(
+          Status.INTERNAL.withDescription("the request is no valid protobuf message"));
+    } catch (StatusRuntimeException tooLarge) {
+      return unreadable(tooLarge.getStatus());
     }
+  }
+
+  /** Whatever is thrown here, gRPC would tell the client only UNKNOWN. */
+  private T unreadable(Status why) {
+    InboundCall.current().failDecoding(why);
+    return empty;
   }
 
   private T parse(byte[] bytes, int size) throws IOException {

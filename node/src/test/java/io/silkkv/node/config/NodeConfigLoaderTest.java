@@ -2,6 +2,7 @@ package io.silkkv.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.IoPolicy;
@@ -18,11 +19,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeConfigLoaderTest {
@@ -429,6 +433,54 @@ class NodeConfigLoaderTest {
     assertThatThrownBy(this::load).hasMessageContaining("'7401' is not host:port");
     Files.delete(file);
     assertThatThrownBy(this::load).hasMessageContaining("does not exist");
+  }
+
+  static Stream<Arguments> yamlBeyondItsLimits() {
+    StringBuilder doubling = new StringBuilder("a0: &a0 [x, y]\n");
+    StringBuilder stacked = new StringBuilder("a0: &a0 [x]\n");
+    for (int i = 1; i <= 20; i++) {
+      doubling.append("a%d: &a%1$d [*a%d, *a%2$d]\n".formatted(i, i - 1));
+      stacked.append("a%d: &a%1$d [[*a%d]]\n".formatted(i, i - 1));
+    }
+    return Stream.of(
+        arguments("node: &n\n  more: *n\n", "line 2: *n is inside its own anchor"),
+        arguments("node: &n [*n]", "line 1: *n is inside its own anchor"),
+        arguments(doubling, "larger than 3MiB once its aliases are written out"),
+        arguments(
+            "a: &a " + "x".repeat(100_000) + "\nb: [" + "*a, ".repeat(40) + "]",
+            "line 2: it is larger than 3MiB once its aliases are written out"),
+        arguments("node: " + "[".repeat(20_000), "line 1: it is nested more than 32 deep"),
+        arguments(stacked, "line 17: it is nested more than 32 deep"),
+        arguments("#".repeat(4 << 20), "larger than 3MiB"));
+  }
+
+  @ParameterizedTest(name = "{1}")
+  @MethodSource
+  void yamlBeyondItsLimits(CharSequence yaml, String message) throws IOException {
+    Files.writeString(file, yaml);
+    assertThatThrownBy(this::load)
+        .hasMessageContaining(file.toString())
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void anchorsWork() throws IOException {
+    Files.writeString(file, GOOD + "raft: {pipeline-entries: &few 2}\nviews: {max: *few}\n");
+    assertThat(load().get(Setting.VIEWS_MAX)).isEqualTo(2);
+  }
+
+  @Test
+  void aFileOfAnotherProgramGetsAShortAnswer() throws IOException {
+    StringBuilder other = new StringBuilder("? " + "long".repeat(1000) + "\n: 1\n");
+    for (int i = 0; i < 300; i++) {
+      other.append("name" + i + ": 1\n");
+    }
+    Files.writeString(file, other);
+    assertThatThrownBy(this::load)
+        .hasMessageContaining("'name0'")
+        .hasMessageNotContaining("long".repeat(50))
+        .hasMessageNotContaining("'name50'")
+        .hasMessageContaining("281 more unknown settings");
   }
 
   @Test

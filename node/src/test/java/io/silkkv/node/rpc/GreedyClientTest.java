@@ -26,6 +26,8 @@ import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.GetRequest;
+import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Reason;
@@ -34,6 +36,8 @@ import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.StreamRequest;
 import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -148,6 +152,62 @@ class GreedyClientTest {
 
     stream.send(Collections.nCopies(1_000_000, StreamCall.getDefaultInstance()));
     assertThat(stream.next()).as("the end of the stream").isEmpty();
+  }
+
+  @Test
+  void aPackedMessageIsRefusedAtTheLimitOfAMessage() throws Exception {
+    ByteString zeros = ByteString.copyFrom(new byte[Limits.MESSAGE_BYTES + 1]);
+    GetRequest get = GetRequest.newBuilder().setKey(zeros).build();
+    StreamRequest calls = message(StreamCall.newBuilder().setGet(get).build(), 1);
+
+    for (Status end :
+        List.of(
+            endOfPacked(KvGrpc.getGetMethod(), get),
+            endOfPacked(KvGrpc.getStreamMethod(), calls))) {
+      assertThat(end.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+      assertThat(end.getDescription()).contains("exceeds maximum size " + Limits.MESSAGE_BYTES);
+    }
+    assertThat(node.kv().get(get("a")).getFound()).isTrue();
+  }
+
+  @Test
+  void aMessageThatIsNoProtobufIsToldSo() throws Exception {
+    MethodDescriptor<GetRequest, GetResponse> get = KvGrpc.getGetMethod();
+    var garbage =
+        new MethodDescriptor.Marshaller<GetRequest>() {
+          @Override
+          public InputStream stream(GetRequest request) {
+            return new ByteArrayInputStream(new byte[] {-1, -1});
+          }
+
+          @Override
+          public GetRequest parse(InputStream message) {
+            return get.parseRequest(message);
+          }
+        };
+
+    Status end = endOfPacked(get.toBuilder().setRequestMarshaller(garbage).build(), get("a"));
+
+    assertThat(end.getCode()).isEqualTo(Status.Code.INTERNAL);
+    assertThat(end.getDescription()).contains("no valid protobuf");
+  }
+
+  private <Q, R> Status endOfPacked(MethodDescriptor<Q, R> method, Q request) throws Exception {
+    CompletableFuture<Status> end = new CompletableFuture<>();
+    ClientCall<Q, R> call =
+        connect("test").newCall(method, CallOptions.DEFAULT.withCompression("gzip"));
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            end.complete(status);
+          }
+        },
+        new Metadata());
+    call.request(1);
+    call.sendMessage(request);
+    call.halfClose();
+    return end.get();
   }
 
   @Test

@@ -1,13 +1,17 @@
 package io.silkkv.ops.base;
 
+import com.google.common.io.ByteStreams;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Option;
 
 /** The question before a step that cannot be undone, and the option that answers it. */
 public final class Confirmation {
+  private static final int ANSWER_BYTES = 1 << 10;
+
   @Option(
       names = {"-y", "--yes"},
       description = "Do not ask for confirmation.")
@@ -31,9 +35,9 @@ public final class Confirmation {
     console.err().print(question + " [y/N] ");
     console.err().flush();
     try {
+      InputStream line = ByteStreams.limit(console.in(), ANSWER_BYTES);
       String answer =
-          new BufferedReader(new InputStreamReader(console.in(), StandardCharsets.UTF_8))
-              .readLine();
+          new BufferedReader(new InputStreamReader(line, StandardCharsets.UTF_8)).readLine();
       if (!console.terminals().in()) {
         console.err().println();
       }

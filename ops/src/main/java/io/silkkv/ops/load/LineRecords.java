@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
  * LoadReader#LINE_BYTES_MAX}. Not thread-safe.
  */
 final class LineRecords implements RecordSource {
+  static final String TOO_LONG = "longer than " + LoadReader.LINE_BYTES_MAX + " bytes";
+
+  /** Of a line that is passed over. What has no end so far is no file of lines. */
+  private static final int PASSED_BYTES_MAX = 256 << 20;
+
   private static final byte DOS_END_OF_FILE = 0x1A;
 
   /** What a line says; null when it is no record. */
@@ -38,6 +43,9 @@ final class LineRecords implements RecordSource {
   private int end;
   private long number;
 
+  /** Whether the latest line was left at the limit, before its end. */
+  private boolean withinLine;
+
   /**
    * @param stripMarks false where a byte order mark at the start of a line may be part of a key
    */
@@ -53,11 +61,15 @@ final class LineRecords implements RecordSource {
 
   @Override
   public @Nullable KeyValue next() throws IOException, UnreadableLineException {
+    if (withinLine) {
+      passRestOfLine();
+    }
     while (position < end || fill()) {
       boolean ended = readLine();
       number++;
       if (line.size() > LoadReader.LINE_BYTES_MAX) {
-        throw new UnreadableLineException("longer than " + LoadReader.LINE_BYTES_MAX + " bytes");
+        withinLine = !ended;
+        throw new UnreadableLineException(TOO_LONG);
       }
       byte[] bytes = withoutCr(line.toByteArray());
       if (stripMarks) {
@@ -76,14 +88,11 @@ final class LineRecords implements RecordSource {
     return number;
   }
 
-  /**
-   * Goes to the next line, and tells if it had an end. Of one that is too long, one byte more is
-   * kept than is allowed.
-   */
+  /** Reads a line until it ends or exceeds the limit, and tells if it had an end. */
   private boolean readLine() throws IOException {
     line.reset();
     boolean ended = false;
-    while (!ended && (position < end || fill())) {
+    while (!ended && line.size() <= LoadReader.LINE_BYTES_MAX && (position < end || fill())) {
       int from = position;
       position = nextLineEnd();
       line.write(
@@ -92,6 +101,23 @@ final class LineRecords implements RecordSource {
       position += ended ? 1 : 0;
     }
     return ended;
+  }
+
+  private void passRestOfLine() throws IOException {
+    for (long passed = line.size(); withinLine && fill(); passed += end) {
+      if (passed > PASSED_BYTES_MAX) {
+        throw new IOException(
+            "line "
+                + number
+                + " has no end within "
+                + (PASSED_BYTES_MAX >> 20)
+                + " MiB; is it the right file?");
+      }
+      position = nextLineEnd();
+      withinLine = position == end;
+    }
+    position += withinLine ? 0 : 1;
+    withinLine = false;
   }
 
   private int nextLineEnd() {

@@ -148,10 +148,23 @@ final class LoadFileOptions {
     readThrough(Files.newInputStream(file), dialect);
   }
 
-  private static void readThrough(InputStream in, Dialect dialect) throws IOException {
+  /**
+   * A single bad line is left to the load, which can pass over it or go on from it. But the end of
+   * one that is too long is sought only if the load will need it.
+   */
+  private void readThrough(InputStream in, Dialect dialect) throws IOException {
     try (LoadReader reader = new LoadReader(in, dialect, note -> {})) {
-      while (reader.next() != null) {
-        // A single bad line is left to the load, which can pass over it or go on from it.
+      for (LoadLine line = reader.next(); line != null; line = reader.next()) {
+        if (line instanceof LoadLine.Unreadable bad
+            && bad.reason().equals(LineRecords.TOO_LONG)
+            && !skipUnreadable()) {
+          throw new IOException(
+              "line "
+                  + bad.number()
+                  + " is "
+                  + bad.reason()
+                  + "; mend it, or pass over it with --on-error skip");
+        }
       }
     }
   }

@@ -80,14 +80,18 @@ record PlainText(InputStream bytes, String head, boolean marked) {
 
   /** The rest after so many lines, which end with LF, CRLF or CR. This text is used up. */
   PlainText skipLines(int count) throws IOException {
-    int left = count;
-    while (left > 0) {
+    int skipped = 0;
+    int length = 0;
+    while (skipped < count) {
       int next = bytes.read();
       if (next < 0) {
         break;
       }
       if (next == '\n' || (next == '\r' && !peek(bytes, 1).equals("\n"))) {
-        left--;
+        skipped++;
+        length = 0;
+      } else if (++length > LoadReader.LINE_BYTES_MAX) {
+        throw new IOException("line " + (skipped + 1) + " is " + LineRecords.TOO_LONG);
       }
     }
     return new PlainText(bytes, peek(bytes, HEAD_BYTES), marked);
@@ -113,12 +117,20 @@ record PlainText(InputStream bytes, String head, boolean marked) {
   /** Not the JDK's stream, which takes damage in the header of a later member for the end. */
   private static InputStream gunzip(InputStream packed) throws IOException {
     String damaged = "its gzip data is damaged or cut off; copy or pack it again";
+    // The library keeps the name and the comment of a header, whatever their length.
+    MeteredStream meter = new MeteredStream(packed);
+    meter.allow(LoadReader.LINE_BYTES_MAX);
     try {
       var gzip =
-          GzipCompressorInputStream.builder()
-              .setInputStream(packed)
-              .setDecompressConcatenated(true);
-      return explaining(gzip.get(), IOException.class, damaged);
+          GzipCompressorInputStream.builder().setInputStream(meter).setDecompressConcatenated(true);
+      InputStream unpacked =
+          new ProxyInputStream(gzip.get()) {
+            @Override
+            protected void beforeRead(int wanted) {
+              meter.allow(LoadReader.LINE_BYTES_MAX);
+            }
+          };
+      return explaining(unpacked, IOException.class, damaged);
     } catch (IOException e) {
       throw new IOException(damaged, e);
     }

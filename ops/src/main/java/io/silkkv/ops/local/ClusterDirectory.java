@@ -1,6 +1,7 @@
 package io.silkkv.ops.local;
 
 import io.silkkv.node.boot.Volume;
+import io.silkkv.node.config.YamlFile;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.ops.base.AtomicFiles;
 import io.silkkv.ops.base.ExitCode;
@@ -26,9 +27,6 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * The files of a local cluster; the only place that knows their names.
@@ -141,10 +139,7 @@ public final class ClusterDirectory implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      Object yaml =
-          new Load(LoadSettings.builder().setLabel(file.toString()).build())
-              .loadFromString(Files.readString(file));
-      if (!(yaml instanceof Map<?, ?> map)) {
+      if (!(YamlFile.read(file) instanceof Map<?, ?> map)) {
         throw new IllegalArgumentException("it holds no map");
       }
       if (!(map.get("format") instanceof Integer format
@@ -168,7 +163,7 @@ public final class ClusterDirectory implements AutoCloseable {
               map.containsKey("groups") ? number(map, "groups") : 0,
               Boolean.TRUE.equals(map.get("tls")));
       return Optional.of(new Stored(spec, Boolean.TRUE.equals(map.get("founded"))));
-    } catch (IllegalArgumentException | YamlEngineException e) {
+    } catch (IllegalArgumentException e) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
           "cannot use " + file + ": " + e.getMessage() + ". Mend it, or name another --dir",

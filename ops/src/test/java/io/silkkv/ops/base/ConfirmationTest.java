@@ -1,9 +1,11 @@
 package io.silkkv.ops.base;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -13,15 +15,13 @@ import picocli.CommandLine;
 
 class ConfirmationTest {
   private static void answer(String input, String... arguments) {
+    answer(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), arguments);
+  }
+
+  private static void answer(InputStream input, String... arguments) {
     PrintStream out = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
     Console console =
-        new Console(
-            new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
-            out,
-            out,
-            new Console.Terminals(false, false, false),
-            () -> 0,
-            Map.of());
+        new Console(input, out, out, new Console.Terminals(false, false, false), () -> 0, Map.of());
     CommandLine.populateCommand(new Confirmation(), arguments).ask(console, "Delete?");
   }
 
@@ -33,5 +33,12 @@ class ConfirmationTest {
     for (String input : List.of("", "\n", "n\n", "yesterday\n")) {
       assertThatThrownBy(() -> answer(input)).hasMessageContaining("nothing was changed");
     }
+  }
+
+  @Test
+  void aLongLineIsANoAndIsNotReadToItsEnd() {
+    var zeros = new ByteArrayInputStream(new byte[1 << 20]);
+    assertThatThrownBy(() -> answer(zeros)).hasMessageContaining("nothing was changed");
+    assertThat(zeros.available()).isGreaterThan(1 << 19);
   }
 }

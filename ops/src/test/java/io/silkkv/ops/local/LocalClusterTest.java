@@ -224,6 +224,10 @@ class LocalClusterTest {
         .isInstanceOf(OpsException.class)
         .hasMessageContaining("cannot use " + root.resolve("cluster.yaml"))
         .hasMessageContaining("its format is 3, this release knows 1");
+    Files.writeString(root.resolve("cluster.yaml"), "format: " + "[".repeat(20_000));
+    assertThatThrownBy(() -> open(wish(3, null, null), good()))
+        .isInstanceOf(OpsException.class)
+        .hasMessageContaining("nested more than 32 deep");
   }
 
   @Test

@@ -287,6 +287,22 @@
           <name>!no-release</name>
         </property>
       </activation>
+      <dependencies>
+        <!-- Has the SDK built first, for the archive, and keeps its classes off the class path. -->
+        <dependency>
+          <groupId>io.silkkv</groupId>
+          <artifactId>silkkv-sdk</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>

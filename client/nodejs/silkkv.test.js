@@ -1,4 +1,4 @@
-// ENDPOINTS=HOST:PORT,... node --test
+// ENDPOINTS=HOST:PORT,... PROTOS=DIRECTORY-OF-ALL-PROTO-FILES node --test
 // For a new cluster with one shard, which these tests split and merge.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -7,23 +7,29 @@ import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import grpc from '@grpc/grpc-js';
-import { SilkKv, bytes, v1 } from './silkkv.js';
+import protoLoader from '@grpc/proto-loader';
+import { Batch, SilkKv, bytes } from './silkkv.js';
 
 const SHARD = 2;
 const endpoints = process.env.ENDPOINTS.split(',');
 const patient = { deadlineMillis: 120_000 };
 const kv = new SilkKv(endpoints, patient);
-const admins = endpoints.map((endpoint) => new v1.Admin(endpoint, grpc.credentials.createInsecure()));
+const { Admin } = grpc.loadPackageDefinition(
+  protoLoader.loadSync('silkkv/v1/admin.proto', { includeDirs: [process.env.PROTOS], longs: String })).silkkv.v1;
+const admins = endpoints.map((endpoint) => new Admin(endpoint, grpc.credentials.createInsecure()));
 after(() => [kv, ...admins].forEach((client) => client.close()));
 
-/** A client that begins at the first node, through a link that can swallow all answers. */
+/** A client that begins at the first node, through a link that can swallow all answers, or break. */
 async function behindALink(t) {
   const [host, port] = endpoints[0].split(':');
-  const link = { silent: false };
+  const link = { silent: false, bytesLeft: Infinity };
   const server = net.createServer((client) => {
     const node = net.connect(port, host);
     client.on('error', () => {}).pipe(node);
-    node.on('error', () => {}).on('data', (answer) => link.silent || client.write(answer));
+    node.on('error', () => {}).on('data', (answer) => {
+      if ((link.bytesLeft -= answer.length) < 0) client.destroy();
+      else if (!link.silent) client.write(answer);
+    });
     t.after(() => [client, node].forEach((socket) => socket.destroy()));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -54,6 +60,12 @@ async function take(watch, count) {
   }
 }
 
+async function keysOf(scan) {
+  const keys = [];
+  for await (const { key } of scan) keys.push(`${key}`);
+  return keys;
+}
+
 test('a write whose answer is lost applies once', async (t) => {
   const { client, link } = await behindALink(t);
   const increment = { mutations: [{ increment: { key: bytes('counter'), delta: 1 } }] };
@@ -65,6 +77,9 @@ test('a write whose answer is lost applies once', async (t) => {
 
 test('a refusal is not retried', async () => {
   await assert.rejects(kv.put('k'.repeat(20_000), ''), { code: grpc.status.INVALID_ARGUMENT });
+  await assert.rejects(kv.commit(new Batch().deletePrefix('')), { code: grpc.status.INVALID_ARGUMENT });
+  const tireless = new SilkKv(endpoints, { deadlineMillis: Infinity });
+  await assert.rejects(tireless.put('k', Buffer.alloc(9 << 20)).finally(() => tireless.close()), /8388608/);
   const foreign = { key: bytes('k'), clusterId: Buffer.alloc(16), positions: [{ shardId: SHARD }] };
   await assert.rejects(kv.watch(foreign).next(), { reason: 'INVALID_ARGUMENT' });
 });
@@ -99,6 +114,61 @@ test('a watch passes a split, a silent node and a merge, and resumes from its cu
   const resumed = kv.watch(cursor);
   await delivers(resumed, missed);
   await resumed.return();
+});
+
+test('keys expire, count and are deleted', async () => {
+  const hour = 3_600_000;
+  const version = await kv.put('t', 'v');
+  assert.deepEqual(await kv.entry('t'), { key: bytes('t'), value: bytes('v'), version });
+  await kv.put('t', 'v', hour);
+  assert.ok((await kv.entry('t')).ttlMillis > 0);
+  assert.equal(await kv.touch('t', 1), true);
+  while (await kv.get('t')) await sleep(20);
+  assert.equal(await kv.touch('t', hour), false);
+
+  assert.equal(await kv.increment('n', 2n ** 62n, hour), 2n ** 62n);
+  assert.equal(await kv.increment('n', -1), 2n ** 62n - 1n);
+  assert.ok((await kv.entry('n')).ttlMillis > 0);
+  await assert.rejects(kv.increment('n', 2n ** 64n), RangeError);
+  await kv.delete('n');
+  assert.equal(await kv.increment('n'), 1n);
+  await kv.transact(['n'], () => [null]);
+  assert.equal(await kv.get('n'), undefined);
+});
+
+test('a commit applies all or nothing, across shards', async () => {
+  let shards;
+  do ({ shards } = (await change('GetShardMap', {})).map);
+  while (shards.length > 1);
+  await change('SplitShard', { shardId: shards[0].shardId, at: bytes('s/5') });
+  const { versions: [version] } = await kv.commit(new Batch().put('c/1', 'a'));
+  const batch = (value) =>
+    new Batch().ifVersion('c/1', version).ifAbsent('x').ifValue('c/1', value).deletePrefix('c/').put('x', 'b').increment('y', 7);
+
+  assert.deepEqual(await kv.commit(batch('other')), { applied: false, failedCondition: 2, versions: [], counters: [] });
+  assert.equal(await kv.get('x'), undefined);
+  const { applied, versions, counters } = await kv.commit(batch('a'));
+  assert.deepEqual([applied, versions[1], counters], [true, (await kv.entry('x')).version, [7n]]);
+  assert.equal(await kv.get('c/1'), undefined);
+});
+
+test('a scan stays in its range, and passes a broken link', async (t) => {
+  const keys = Array.from({ length: 10 }, (_, i) => `s/${i}`);
+  for (const key of ['s', ...keys, 's0']) await kv.put(key, 'v'.repeat(300_000));
+  const scan = (options) => keysOf(kv.scan({ prefix: 's/', keysOnly: true, ...options }));
+
+  assert.deepEqual(await scan({ start: 's/3', end: 'z', limit: 4 }), keys.slice(3, 7));
+  assert.deepEqual(await scan({ after: 's/7' }), ['s/8', 's/9']);
+  assert.deepEqual(await scan({ after: 's/2', reverse: true }), ['s/1', 's/0']);
+  assert.deepEqual(await scan({ after: '', reverse: true }), []);
+  await assert.rejects(scan({ prefx: 's/' }), /no option prefx/);
+  for (const reverse of [false, true]) {
+    const { client, link } = await behindALink(t);
+    link.bytesLeft = 1_000_000;
+    assert.deepEqual(
+      await keysOf(client.scan({ prefix: 's/', reverse, limit: 9 })),
+      reverse ? keys.slice(1).reverse() : keys.slice(0, 9));
+  }
 });
 
 test('concurrent transactions lose no update', async () => {

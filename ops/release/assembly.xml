@@ -76,6 +76,17 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>../client/sdk/target/silkkv-sdk-${project.version}.jar</source>
+      <outputDirectory>share/java</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../client/sdk/target/release.pom</source>
+      <outputDirectory>share/java</outputDirectory>
+      <destName>silkkv-sdk-${project.version}.pom</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../LICENSE</source>
       <fileMode>0644</fileMode>
     </file>

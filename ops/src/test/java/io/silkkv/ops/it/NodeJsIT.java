@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Node.js example of the release archive, against a cluster. */
+/** A copy of the Node.js client of the release archive, against a cluster. */
 @Tag("system")
 @Needs(Tool.NODE_JS)
 class NodeJsIT {
@@ -18,6 +18,7 @@ class NodeJsIT {
   void itPassesItsTestsAndRunsAsTheManualShows(@TempDir Path dir) throws Exception {
     Path installed = ReleaseArchive.unpack(dir.resolve("my programs"));
     Path example = installed.resolve("share/nodejs");
+    Path shop = dir.resolve("shop");
     assertThat(example.resolve("package-lock.json")).content().doesNotContain("\"resolved\"");
     assertThat(example.resolve("example.js"))
         .content()
@@ -31,19 +32,23 @@ class NodeJsIT {
               .filter(line -> line.startsWith("$ "))
               .map(line -> line.substring(2).replace("client/nodejs", "share/nodejs"))
               .map(line -> line.replace("127.0.0.1:7400", endpoints))
+.map(line -> line.replace("~/shop", "'" + shop + "'"))
               .collect(Collectors.joining("\n"));
 
       assertThat(Programs.output(installed, "bash", "-ec", script))
           .isEqualTo(shown.replaceAll("(?m)^\\$ .*\n", ""));
+      String imports = "import { SilkKv } from 'silkkv'; console.log(SilkKv.name)";
+      assertThat(Programs.output(shop, "node", "--input-type=module", "-e", imports)).isEqualTo("SilkKv\n");
       assertThat(
               Programs.output(
-                  example,
+                  shop.resolve("silkkv"),
                   "env",
                   "ENDPOINTS=" + endpoints,
+                  "PROTOS=" + installed.resolve("share/proto"),
                   "node",
                   "--test-reporter=tap",
                   "silkkv.test.js"))
-          .contains("# pass 4");
+          .contains("# pass 7");
     }
   }
 }

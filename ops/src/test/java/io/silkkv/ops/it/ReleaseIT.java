@@ -1,4 +1,5 @@
 package io.silkkv.ops.it;
+import org.assertj.core.api.ThrowingConsumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -107,18 +108,35 @@ class ReleaseIT {
   }
 
   @Test
-  void itServesAPut() throws Exception {
-    assertServes(List.of());
+  void itServesAPutThatItsSdkReads() throws Exception {
+    assertServes(List.of(), this::assertTheSdkReads);
   }
 
   @Test
   @Needs(Tool.ROOT)
   void itServesAUserWhoMayNotWriteToIt() throws Exception {
     Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxrwxrwx"));
-    assertServes(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
+    assertServes(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"), port -> {});
   }
 
-  private void assertServes(List<String> asUser) throws Exception {
+  private void assertTheSdkReads(int port) throws Exception {
+    Files.writeString(
+        installed.resolve("Hello.java"),
+        """
+        class Hello {
+          public static void main(String[] args) {
+            try (var client = io.silkkv.client.KvClient.builder().endpoint("127.0.0.1:%d").build()) {
+              var patient = client.withDeadline(java.time.Duration.ofMinutes(1));
+              System.out.println("in " + patient.get("city").orElseThrow().valueText());
+            }
+          }
+        }
+        """.formatted(port));
+    assertThat(Programs.output(installed, "bash", "-ec", Manual.example("java-client.md", "From the archive")))
+        .contains("in Paris");
+  }
+
+  private void assertServes(List<String> asUser, ThrowingConsumer<Integer> atPort) throws Exception {
     int port = TestPorts.inARow(10);
     String endpoint = "--endpoint=127.0.0.1:" + port;
     Path said = dir.resolve("said");
@@ -134,6 +152,7 @@ class ReleaseIT {
       Programs.output(silkkv(asUser, "kv", "put", endpoint, "--deadline=60", "city", "Paris"));
       assertThat(Programs.output(silkkv(asUser, "kv", "get", endpoint, "--deadline=60", "city")))
           .isEqualTo("Paris\n");
+atPort.accept(port);
     } finally {
       up.destroy();
     }

@@ -36,6 +36,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("getting-started.md#The release archive", "FreshCloneIT"),
               entry("grpc.md#Node.js", "NodeJsIT"),
               entry("grpc.md#Its calls", "NodeJsIT"),
+              entry("java-client.md#From the archive", "ReleaseIT"),
               entry("point-in-time.md#Point-in-time restore", "PointInTimeIT"),
               entry("runbooks.md#Someone deleted a prefix at 14:07", "PointInTimeIT"),
               entry("runbooks.md#If values were overwritten", "PointInTimeIT"),

@@ -56,26 +56,64 @@ use_node_archive() { # HEAP-MIB
   fi
 }
 
+# Each search for a service opens all jars, so kv gets only those that it needs. Other commands get these
+# first, because the class path must begin with that of the archive.
+choose_jars() { # COMMAND DIRECTORY
+  local jar needed=() others=()
+  for jar in "${jars[@]}"; do
+    case "$jar" in
+      # Java 25 archives no classes as old as these, and loads them faster from here. Java 17 would crash.
+      picocli-*) if ((java_major == 25)); then flags+=("-Xbootclasspath/a:$2/$jar"); else needed+=("$jar"); fi ;;
+      silkkv-client-* | silkkv-router-* | silkkv-engine-* | silkkv-node-* | silkkv-ops-* | \
+        grpc-api-* | grpc-core-* | grpc-netty-shaded-* | grpc-protobuf-* | grpc-stub-* | grpc-util-* | \
+        guava-* | failureaccess-* | perfmark-* | protobuf-java-[0-9]* | proto-google-* | gson-* | commons-* | \
+        slf4j-api-* | logback-*) needed+=("$jar") ;;
+      *) [[ "$1" == kv ]] || others+=("$jar") ;;
+    esac
+  done
+  jars=(${needed[@]+"${needed[@]}"} ${others[@]+"${others[@]}"})
+  use_jars_in "$2"
+}
+
+# Sets kind to a name for the classes that a command will load; empty unless it is a short one of kv.
+find_kind() { # COMMAND ARGUMENT...
+  local secure=' --(cacert|cert|token-file)[ =]'
+  kind=""
+  case "$1 ${2:-}" in
+    "kv get" | "kv put" | "kv del" | "kv incr" | "kv touch" | "kv scan" | "kv txn") kind="$2" ;;
+    *) return 0 ;;
+  esac
+  [[ -z "${SILKKV_CACERT:-}${SILKKV_CERT:-}${SILKKV_TOKEN:-}${SILKKV_TOKEN_FILE:-}" && ! " $* " =~ $secure ]] || kind+=-tls
+}
+
+# An empty archive marks a JVM that cannot make one.
+has_learnt() { # ARCHIVE KIND
+  [[ -e "$1" && (! -s "$1" || -e "$1.lists/$2") ]]
+}
+
 # Short commands spend most of their time on loading classes. A release cannot bring their archive,
-# because it fits one JDK only, so kv has it made.
-use_client_archive() { # COMMAND
+# because it fits one JDK only. So the first kv of each kind lists its classes, and has them added.
+use_client_archive() { # COMMAND ARGUMENT...
   name_archives "$dist"
   # Java 17 archives no class whose URL has an escape, as for a space. It gets a copy of the jars.
-  local plain="${client_archive//[^A-Za-z0-9._\/-]/_}" copy=false
+  local plain="${client_archive//[^A-Za-z0-9._\/-]/_}" copy=false own="$client_archive" from="$lib" kind list
   [[ "$plain" == "$client_archive" ]] || ((java_major >= 25)) || copy=true
-  if [[ "$copy" == true || (! -r "$client_archive" && ! -w "$dist") ]]; then
-    client_archive="$(cache_of "$client_archive")"
-    [[ -n "$client_archive" ]] || return 0
-  fi
-  [[ ! -d "$client_archive.lib" ]] || use_jars_in "$client_archive.lib"
+  [[ "$copy" == false && -w "$dist" ]] || own="$(cache_of "$client_archive")"
+  # That of a read-only installation serves until the user has one.
+  [[ "$copy" == false && -r "$client_archive" && ! -e "$own" ]] || client_archive="$own"
+  [[ -z "$client_archive" || ! -d "$client_archive.lib" ]] || from="$client_archive.lib"
+  choose_jars "$1" "$from"
   ! user_gives "$SHARING" || return 0
-  local list="${client_archive%/*}/client.$$.classes"
   if [[ -s "$client_archive" ]]; then
     sharing=("-XX:SharedArchiveFile=$client_archive" "-Xlog:cds*=off:stderr")
     ((java_major < 25)) || sharing+=("-Xlog:aot*=off:stderr")
-  elif [[ "$1" == kv && -z "$child" && ! -e "$client_archive" ]] && { mkdir -p "${list%/*}" && touch "$list"; } 2>/dev/null; then
-    sharing=("-XX:DumpLoadedClassList=$list")
-    afterwards make_client_archive "$list" "$copy"
+  fi
+  find_kind "$@"
+  list="${own%/*}/client.$$.classes"
+  if [[ -n "$kind" && -n "$own" && -z "$child" ]] && ! has_learnt "$client_archive" "$kind" &&
+    { mkdir -p "${list%/*}" && touch "$list"; } 2>/dev/null; then
+    sharing+=("-XX:DumpLoadedClassList=$list")
+    afterwards add_to_client_archive "$own" "$kind" "$list" "$copy"
   fi
 }
 
@@ -111,11 +149,13 @@ make_archive() { # OPTION...
 }
 
 # Only a command that got a reply has loaded what the next ones need.
-make_client_archive() { # CLASS-LIST COPY-JARS
-  if grep -q 'MessageDeframer.SingleMessageProducer' "$1" && [[ ! -e "$client_archive" ]] && ! is_locked "${1%/*}/client.lock"; then
-    make_archive "--classes=$1" "--into=$client_archive" "--copy-jars=$2"
+add_to_client_archive() { # ARCHIVE KIND CLASS-LIST COPY-JARS
+  local tries=60
+  if grep -q 'MessageDeframer.SingleMessageProducer' "$3"; then
+    while ((tries--)) && is_locked "${1%/*}/client.lock"; do sleep 1; done
+    has_learnt "$1" "$2" || make_archive "--classes=$2=$3" "--into=$1" "--copy-jars=$4"
   fi
-  rm -f "$1"
+  rm -f "$3"
 }
 
 # The trial cluster would take memory and processors from a serving node. Only for a person at a

@@ -96,6 +96,11 @@ readonly netty=(-Dio.netty.leakDetection.level=disabled
   -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled
   -Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled)
 
+# What pays only in a process that lives for longer than one call: compiling early, classes made for
+# reflection, Netty's events for the flight recorder, and its library for epoll, which no client uses.
+readonly brief=(-XX:CompileThresholdScaling=5 -Djdk.reflect.useNativeAccessorOnly=true
+  -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false -Dio.grpc.netty.shaded.io.netty.transport.noNative=true)
+
 # A container that starts again has another address under the same name; by default a JVM believes the
 # old one for half a minute.
 readonly networked=(-Dnetworkaddress.cache.ttl=5 -Dsun.net.inetaddr.ttl=5 -Dsun.net.inetaddr.negative.ttl=1
@@ -244,7 +249,7 @@ low_pause() {
 # --- By command ---
 
 # Sets flags, and sharing to those for a class archive.
-jvm_flags() { # COMMAND SUBCOMMAND
+jvm_flags() { # COMMAND ARGUMENT...
   sharing=()
   flags=(-Dfile.encoding=UTF-8 "-Dsilkkv.launcher=$self" "-Dsilkkv.lib=$lib" -Djava.awt.headless=true)
   flags+=("-Dsilkkv.build=$build_id" ${SILKKV_CPUS:+"-XX:ActiveProcessorCount=$SILKKV_CPUS"})
@@ -309,7 +314,8 @@ jvm_flags() { # COMMAND SUBCOMMAND
       use_heap 256
       flags+=(-XX:TieredStopAtLevel=1)
       use_collector SerialGC
-      [[ -n "$lab" ]] || use_client_archive "$1"
+      [[ "$1" != kv ]] || flags+=("${brief[@]}" "${netty[@]}")
+      [[ -n "$lab" ]] || use_client_archive "$@"
       ;;
   esac
 }

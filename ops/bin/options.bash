@@ -114,7 +114,7 @@ readonly RIVALS=(
   '-XX:(InitiatingHeapOccupancyPercent|G1IHOP)=' '-XX:(InitiatingHeapOccupancyPercent|G1IHOP)='
   '-XX:([-+]Use(LargePages|HugeTLBFS|SHM)|[+]UseZGC)' '-XX:[+]UseTransparentHugePages'
   '-XX:(-UseCompressedClassPointers|LockingMode=|[+]UseHeavyMonitors|-UseObjectMonitorTable)' '-XX:[+]UseCompactObjectHeaders'
-  '-XX:(-TieredCompilation|CompilationMode=|[+]Use(JVMCICompiler|GraalJIT)|CompileThreshold)' -XX:Tier
+  '-XX:(-TieredCompilation|CompilationMode=|[+]Use(JVMCICompiler|GraalJIT)|CompileThreshold)' '-XX:(Tier|CompileThreshold)'
 )
 
 # Takes out of flags what the user has decided otherwise. The command line would win over most variables.

@@ -1,4 +1,6 @@
 package io.silkkv.ops;
+import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
+import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
 
 import io.grpc.StatusRuntimeException;
 import io.silkkv.client.KvException;
@@ -79,6 +81,10 @@ public final class OpsMain {
   /** Held, because the JDK forgets the level of a logger that nobody holds. */
   private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
 
+  /** The same. Its warning is the only sign that a client's event loop has ended. */
+  private static final Logger LOOP_LOG =
+      Logger.getLogger("io.grpc.netty.shaded.io.netty.util.concurrent.SingleThreadEventExecutor");
+
   private OpsMain() {}
 
   public static void main(String[] args) {
@@ -86,7 +92,10 @@ public final class OpsMain {
     // It logs a stack trace for each attempt to connect; commands repeat those and report the end.
     GRPC_LOG.setLevel(Level.SEVERE);
     if (args.length > 0 && args[0].equals("resp")) {
-      serve();
+      serve(); } else {
+      // Netty would start Logback, which takes a seventh of a short command's time.
+      InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+LOOP_LOG.setLevel(Level.WARNING);
     }
     Console console = console();
     int exitCode;
@@ -113,13 +122,33 @@ public final class OpsMain {
       return ExitCode.BAD_INPUT;
     }
     // The models of all commands cost more CPU than most commands do.
+    if (args[0].equals("kv") && args.length > 1) {
+      CommandLine kv = KvCommand.commandLine(console, args[1]::equals);
+      if (!kv.getSubcommands().isEmpty()) {
+        return runSubcommand(console, only(console, "kv", kv), args);
+      }
+    }
+    return runCommand(console, args);
+  }
+
+  private static int runCommand(Console console, String[] args) {
     Supplier<Object> named = standalone(console).get(args[0]);
-    CommandLine commands =
-        named == null
-            ? commandLine(console)
-            : configure(
-                new CommandLine(new OpsMain()).addSubcommand(args[0], named.get()), console);
-    return commands.execute(args);
+    return (named == null ? commandLine(console) : only(console, args[0], named.get())).execute(args);
+  }
+
+  /** An unknown option needs the other subcommands after all, because one of them may have it. */
+  private static int runSubcommand(Console console, CommandLine one, String[] args) {
+    IParameterExceptionHandler usual = one.getParameterExceptionHandler();
+    one.setParameterExceptionHandler(
+        (failure, given) ->
+            failure instanceof CommandLine.UnmatchedArgumentException
+                ? runCommand(console, args)
+                : usual.handleParseException(failure, given));
+    return one.execute(args);
+  }
+
+  private static CommandLine only(Console console, String name, Object command) {
+    return configure(new CommandLine(new OpsMain()).addSubcommand(name, command), console);
   }
 
   /** The commands that need no other, by name and in the order of the help. */

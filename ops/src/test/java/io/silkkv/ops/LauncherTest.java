@@ -459,7 +459,7 @@ class LauncherTest {
   }
 
   @Test
-  void kvHasItsArchiveMadeOnceItGotAReply() throws Exception {
+  void eachKindOfKvAddsToTheArchiveOnceItGotAReply() throws Exception {
     Files.writeString(
         fakeJdk("jdk25", "25").resolve("bin/java"),
         STARTS
@@ -467,18 +467,32 @@ class LauncherTest {
             for word; do
               case $word in
                 -XX:DumpLoadedClassList=*) echo 'MessageDeframer$SingleMessageProducer' >"${word#*=}" ;;
-                --into=*) echo classes >"${word#*=}" ;;
+                --classes=*) kind=${word#*=} ;;
+                --into=*) echo classes >"${word#*=}"; mkdir -p "${word#*=}.lists/${kind%%=*}" ;;
               esac
             done
             printf '%s\\n' "$@"
             """);
     Path archive = archives("25").get(1);
-    assertThat(runWith(script, "kv").exitCode()).isZero();
-    await()
-        .atMost(Duration.ofMinutes(2))
-        .untilAsserted(
-            () -> assertThat(dir.resolve("dist")).isDirectoryNotContaining("glob:**.classes"));
-    assertThat(runWith(script, "kv").out()).contains("-XX:SharedArchiveFile=" + archive);
+    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", dir.resolve("jdk25").toString());
+    for (String line : List.of("kv put a 1", "kv get a", "kv get a --cacert=ca.crt")) {
+      assertThat(run(script, jdk, line.split(" ", -1)).out()).contains("DumpLoadedClassList");
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .untilAsserted(
+              () -> assertThat(dir.resolve("dist")).isDirectoryNotContaining("glob:**.classes"));
+      assertThat(run(script, jdk, line.split(" ", -1)).out())
+          .contains("-XX:SharedArchiveFile=" + archive)
+          .doesNotContain("DumpLoadedClassList");
+    }
+  }
+
+  @Test
+  void theClassPathOfKvIsShortAndBeginsThatOfOtherCommands() throws Exception {
+    write("dist/lib/ratis-server-1.jar", "");
+    String jdk = fakeJdk("jdk25", "25").toString();
+    assertThat(classPath(jdk, "kv")).contains("silkkv-ops").doesNotContain("ratis");
+    assertThat(classPath(jdk, "status")).startsWith(classPath(jdk, "kv")).contains("ratis");
   }
 
   @Test

@@ -71,7 +71,12 @@ class OpsMainTest {
   }
 
   @Test
-  void completionKnowsCommandsAndTheirOptions() {
+  void anOptionOfAnotherSubcommandIsTracedToIt() {
+    assertThat(run("kv", "get", "a", "--ttl=1s")).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(text(err)).containsOnlyOnce("Unknown option").contains("silkkv kv put", "silkkv kv touch");
+  }
+
+  @Test void completionKnowsCommandsAndTheirOptions() {
     assertThat(run("completion")).isZero();
     assertThat(text(out)).contains("complete -F _complete_silkkv", "silkkv_kv_scan", "--keys-only");
   }

@@ -75,7 +75,6 @@ public final class AdminClient implements AutoCloseable {
   /** As the target of a handover: a group that is made for it. */
   public static final long NEW_GROUP = Handovers.NEW_GROUP;
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdminClient.class);
 
   private static final GetNodeStatusRequest GROUPS_ONLY =
       GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
@@ -354,7 +353,7 @@ public final class AdminClient implements AutoCloseable {
     try {
       return Optional.of(explainPlacement(withDeadline(channel(node))));
     } catch (StatusRuntimeException e) {
-      LOG.debug("{} does not explain the placement", node.nodeId(), e);
+      log().debug("{} does not explain the placement", node.nodeId(), e);
       return Optional.empty();
     }
   }
@@ -501,5 +500,10 @@ public final class AdminClient implements AutoCloseable {
   @Override
   public void close() {
     routes.close();
+  }
+
+  /** Not a constant: starting the logging library would cost every command much of its time. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(AdminClient.class);
   }
 }

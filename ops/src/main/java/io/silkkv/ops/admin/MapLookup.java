@@ -38,7 +38,6 @@ import org.slf4j.LoggerFactory;
  * same address. Thread-safe.
  */
 final class MapLookup {
-  private static final Logger LOG = LoggerFactory.getLogger(MapLookup.class);
 
   private static final GetShardMapRequest MAP_REQUEST =
       GetShardMapRequest.newBuilder().setLeadersByGroup(true).build();
@@ -107,7 +106,7 @@ final class MapLookup {
         asked =
             firstAnswer(endpoints.get((endpoints.indexOf(asked.address()) + 1) % endpoints.size()));
       } catch (OpsException e) {
-        LOG.debug("no other node answers", e);
+        log().debug("no other node answers", e);
         break;
       }
       if (tried.add(asked.answer().getNodeId())) {
@@ -276,7 +275,7 @@ final class MapLookup {
       try {
         survey.add(answers.take().answer());
       } catch (StatusRuntimeException e) {
-        LOG.debug("a node does not say what it knows", e);
+        log().debug("a node does not say what it knows", e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         break;
@@ -292,5 +291,10 @@ final class MapLookup {
             .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
             .getShardMap(MAP_REQUEST);
     answer.addListener(() -> answers.add(new Asked(address, answer)), Runnable::run);
+  }
+
+  /** Not a constant: starting the logging library would cost every command much of its time. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(MapLookup.class);
   }
 }

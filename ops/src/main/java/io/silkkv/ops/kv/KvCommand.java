@@ -1,4 +1,6 @@
 package io.silkkv.ops.kv;
+import java.util.function.Predicate;
+import java.lang.reflect.Method;
 
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
@@ -37,6 +39,7 @@ import picocli.CommandLine.ParseResult;
     name = "kv",
     description = "Reads and writes keys.",
     mixinStandardHelpOptions = true,
+    addMethodSubcommands = false,
     preprocessor = DataArgument.LeadingDashes.class,
     footer = {"", "Write -- before a key or value that looks like an option (--word, -h, -V)."},
     synopsisSubcommandLabel = "(get | put | touch | incr | del | scan | txn | watch)")
@@ -49,11 +52,29 @@ public final class KvCommand {
     this.console = console;
   }
 
+  /** With all subcommands. */
   public static CommandLine commandLine(Console console) {
-    return new CommandLine(new KvCommand(console))
-        .addSubcommand(new KvScanCommand(console))
-        .addSubcommand(new KvTxnCommand(console))
-        .addSubcommand(new KvWatchCommand(console));
+    return commandLine(console, name -> true);
+  }
+
+  /** With the subcommands of certain names. The model of each costs more CPU than its call. */
+  public static CommandLine commandLine(Console console, Predicate<String> wanted) {
+    CommandLine kv = new CommandLine(new KvCommand(console));
+    for (Method method : CommandLine.getCommandMethods(KvCommand.class, null)) {
+      if (wanted.test(method.getName())) {
+        kv.addSubcommand(new CommandLine(method));
+      }
+    }
+    if (wanted.test("scan")) {
+      kv.addSubcommand(new KvScanCommand(console));
+    }
+    if (wanted.test("txn")) {
+      kv.addSubcommand(new KvTxnCommand(console));
+    }
+    if (wanted.test("watch")) {
+      kv.addSubcommand(new KvWatchCommand(console));
+    }
+    return kv;
   }
 
   @Command(

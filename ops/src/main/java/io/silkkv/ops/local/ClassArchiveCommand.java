@@ -1,4 +1,5 @@
 package io.silkkv.ops.local;
+import java.util.TreeMap;
 
 import io.silkkv.ops.base.AtomicFiles;
 import io.silkkv.ops.base.Console;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Option;
 /**
  * Makes the archive of classes from which nodes start sooner: a node of three does a little of
  * everything and writes what it loaded when it stops. Another node does so for large heaps. A third
- * archive, for short commands, holds what a {@code kv get} loads. The launcher names the files,
+ * archive, for short commands, holds what {@code kv} loads. The launcher names the files,
  * says when they are made, and uses them.
  */
 @Command(
@@ -66,9 +67,9 @@ public final class ClassArchiveCommand implements Callable<Integer> {
   @Option(names = "--give-way", description = "Stops for any node or build.", hidden = true)
   private boolean giveWay;
 
-  /** What a user's {@code kv} has loaded: with it, only the archive of commands is made. */
+  /** What a user's {@code kv} has loaded, by its kind: with it, only the archive of commands is made. */
   @Option(names = "--classes", hidden = true)
-  private @Nullable Path classes;
+  private @Nullable Map<String, Path> classes;
 
   @Option(names = "--into", hidden = true)
   private Path into = Path.of("");
@@ -185,14 +186,13 @@ public final class ClassArchiveCommand implements Callable<Integer> {
           .ifPresent(
               file ->
                   archives.add(new NodeArchive(root.resolve("large.archive"), file, LARGE_HEAP)));
-      Path clientClasses = root.resolve("client.classes");
-      run(root.resolve("cluster"), archives, commands, clientClasses);
+      Map<String, Path> lists = run(root.resolve("cluster"), archives, commands);
       for (NodeArchive archive : archives) {
         AtomicFiles.copy(archive.draft(), archive.target());
       }
       step(4, "writing the archive for commands");
-      commands.dump(clientClasses);
-      List<Path> made = new ArrayList<>(List.of(commands.file()));
+      commands.add(lists);
+      List<Path> made = new ArrayList<>(List.of(commands.file(), commands.lists()));
       archives.forEach(archive -> made.add(archive.target()));
       removeOtherArchives(home, made);
     } finally {
@@ -219,18 +219,18 @@ public final class ClassArchiveCommand implements Callable<Integer> {
 
   /** Those of earlier builds have other names. */
   private static void removeOtherArchives(Path home, List<Path> made) throws IOException {
-    String names = "{classes,client}-" + JAVA + "*.archive";
+    String names = "{classes,client}-" + JAVA + "*.{archive,lists}";
     try (DirectoryStream<Path> archives = Files.newDirectoryStream(home, names)) {
       for (Path archive : archives) {
         if (!made.contains(archive)) {
-          Files.deleteIfExists(archive);
+          LocalCluster.deleteTree(archive);
         }
       }
     }
   }
 
-  private void run(
-      Path dir, List<NodeArchive> archives, CommandArchive commands, Path clientClasses)
+  /** Returns the lists of the classes that commands have loaded, by their kinds. */
+  private Map<String, Path> run(Path dir, List<NodeArchive> archives, CommandArchive commands)
       throws IOException, InterruptedException {
     try (LocalCluster cluster =
         LocalCluster.open(
@@ -247,22 +247,23 @@ public final class ClassArchiveCommand implements Callable<Integer> {
       cluster.start(List.of("node.warm-up-millis=0"), LIMIT);
       step(2, "writing, reading and moving shards");
       Rehearsal.play(cluster, LIMIT);
-      commands.listClasses(
-          clientClasses,
-          "get",
-          "0/1",
-          "--deadline=" + LIMIT.toSeconds(),
-          "--endpoint",
-          cluster.spec().endpoints().get(0));
+      Map<String, Path> lists = new TreeMap<>();
+      for (String words : List.of("put kv 1", "get kv", "scan --limit=1")) {
+        List<String> line = new ArrayList<>(List.of(words.split(" ", -1)));
+        line.add("--deadline=" + LIMIT.toSeconds());
+        line.add("--endpoint=" + cluster.spec().endpoints().get(0));
+        Path list = dir.resolveSibling(line.get(0) + ".classes");
+        commands.listClasses(list, line.toArray(String[]::new));
+        lists.put(line.get(0), list);
+      }
       step(3, "writing the archive for nodes");
       for (int i = 0; i < archives.size(); i++) {
         NodeProcess node = cluster.nodes().get(i);
         node.requestStop();
         if (!node.awaitExit(LIMIT) || !Files.exists(archives.get(i).draft())) {
           throw new OpsException(
-              ExitCode.FAULT, "the node wrote no archive of its classes:\n" + node.logTail());
-        }
-      }
+              ExitCode.FAULT, "the node wrote no archive of its classes:\n" + node.logTail()); } }
+return lists;
     }
   }
 

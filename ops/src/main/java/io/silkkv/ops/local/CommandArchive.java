@@ -1,4 +1,11 @@
 package io.silkkv.ops.local;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
+import java.util.Set;
+import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.Comparator;
+import java.util.ArrayList;
 
 import io.silkkv.ops.base.AtomicFiles;
 import io.silkkv.ops.base.ExitCode;
@@ -12,39 +19,65 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The class archive of short commands. It holds what a {@code kv} has loaded.
+ * The class archive of short commands. It holds what {@code kv} has loaded, in several kinds of
+ * use. A directory beside it has the list of classes of each kind.
  *
  * @param file named by the launcher: {@code client-JAVA-BUILD.archive}
  */
 record CommandArchive(Launcher launcher, Path file) {
+  /** Classes are then also linked, and loaded together at the start. */
+  private static final String LINKING = Runtime.version().feature() >= 25 ? "-XX:+AOTClassLinking " : "";
+
+  /** The directory with the lists. */
+  Path lists() {
+    return file.resolveSibling(file.getFileName() + ".lists");
+  }
+
   /** Runs {@code kv}, which writes the list of its classes. */
   void listClasses(Path list, String... arguments) throws IOException, InterruptedException {
     kv("-XX:DumpLoadedClassList=\"" + list + "\"", arguments);
   }
 
-  /** Makes the archive from such a list. */
-  void dump(Path list) throws IOException, InterruptedException {
-    Path draft = list.resolveSibling(list.getFileName() + ".new");
+  /** Makes the archive from such lists, by their kinds, and from those that it has. */
+  void add(Map<String, Path> added) throws IOException, InterruptedException {
+    List<Path> all = new ArrayList<>(added.values());
+    try (Stream<Path> known = Files.list(Files.createDirectories(lists()))) {
+      known.sorted().forEach(all::add);
+    }
+    Path list = all.get(0).resolveSibling(all.get(0).getFileName() + ".all.new");
+    Path draft = all.get(0).resolveSibling(all.get(0).getFileName() + ".new");
     try {
-      kv(
-          "-Xshare:dump -XX:SharedClassListFile=\""
-              + list
-              + "\" -XX:SharedArchiveFile=\""
-              + draft
-              + "\"");
+      Files.write(list, union(all));
+      kv(LINKING + "-Xshare:dump -XX:SharedClassListFile=\"" + list + "\" -XX:SharedArchiveFile=\"" + draft + "\"");
       AtomicFiles.copy(draft, file);
     } finally {
+      Files.deleteIfExists(list);
       Files.deleteIfExists(draft);
+    }
+    for (Map.Entry<String, Path> kind : added.entrySet()) {
+      AtomicFiles.write(lists().resolve(kind.getKey()), Files.readString(kind.getValue()));
     }
   }
 
+  /** Each list numbers its classes, and its lines with an {@code @} must follow theirs. */
+  private static List<String> union(List<Path> lists) throws IOException {
+    Set<String> lines = new LinkedHashSet<>();
+    for (Path list : lists) {
+      Files.readAllLines(list).forEach(line -> lines.add(line.replaceFirst(" id: \\d+$", "")));
+    }
+    return lines.stream()
+        .filter(line -> !line.contains(" source: "))
+        .sorted(Comparator.comparing(line -> line.startsWith("@")))
+        .toList();
+  }
+
   /**
-   * Makes the archive from the list of a user's own command, unless another process does or did. An
-   * empty archive marks a JVM that cannot make one.
+   * Adds the lists of a user's own commands, unless another process is at work. What the JVM
+   * refuses is not tried again: an empty list marks that, and an empty archive if there is none.
    *
    * @param jars to be copied next to the archive, for a JVM that archives nothing from their path
    */
-  void learnFrom(Path list, Optional<Path> jars) throws IOException, InterruptedException {
+  void learnFrom(Map<String, Path> added, Optional<Path> jars) throws IOException, InterruptedException {
     Optional<ArchiveLock> lock = ArchiveLock.tryTake(file.resolveSibling("client.lock"));
     if (lock.isEmpty()) {
       return;
@@ -53,12 +86,17 @@ record CommandArchive(Launcher launcher, Path file) {
       if (!Files.exists(file)) {
         removeOthers();
         if (jars.isPresent()) {
-          copyJars(jars.get(), list.resolveSibling(list.getFileName() + ".jars.new"));
+          copyJars(jars.get(), file.resolveSibling("client.jars.new"));
         }
-        dump(list);
+      } else if (added.keySet().stream().map(lists()::resolve).allMatch(Files::exists)) {
+        return;
       }
+      add(added);
     } catch (OpsException refused) {
-      Files.write(file, new byte[0]);
+      for (String kind : added.keySet()) {
+        Files.write(lists().resolve(kind), new byte[0]);
+      }
+      Files.write(file, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     } finally {
       lock.get().close();
     }
@@ -68,7 +106,7 @@ record CommandArchive(Launcher launcher, Path file) {
   private void removeOthers() throws IOException {
     String name = file.getFileName().toString();
     String stem = name.substring(0, name.lastIndexOf('-'));
-    String names = "{" + stem + "-*.archive," + stem + "-*.archive.lib,client.*.new}";
+    String names = "{" + stem + "-*.archive*,client.*.new}";
     try (DirectoryStream<Path> others = Files.newDirectoryStream(file.resolveSibling(""), names)) {
       for (Path other : others) {
         LocalCluster.deleteTree(other);

@@ -119,6 +119,20 @@ class ReleaseIT {
     assertServes(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"), port -> {});
   }
 
+  @Test
+  void aGetLoadsNothingThatItDoesNotNeed() throws Exception {
+    assertServes(
+        List.of(),
+        port -> {
+          ProcessBuilder get = silkkv(List.of(), "kv", "get", "city", "--endpoint=127.0.0.1:" + port, "--deadline=60");
+          get.environment().put("SILKKV_JAVA_OPTS", "-Xlog:class+load:file=loaded");
+          Programs.output(get);
+          assertThat(Files.readAllLines(dir.resolve("loaded")))
+              .anyMatch(line -> line.contains("KvCommand"))
+              .noneMatch(Pattern.compile("logback|KvScanCommand|jdk\\.jfr\\.|epoll\\.Native ").asPredicate());
+        });
+  }
+
   private void assertTheSdkReads(int port) throws Exception {
     Files.writeString(
         installed.resolve("Hello.java"),

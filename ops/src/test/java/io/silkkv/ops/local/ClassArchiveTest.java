@@ -1,4 +1,6 @@
 package io.silkkv.ops.local;
+import java.util.Map;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,8 +20,27 @@ class ClassArchiveTest {
     return new CommandArchive(new Launcher(script, dir), dir.resolve("client-17-new.archive"));
   }
 
+  private Map<String, Path> list(String kind, String... lines) throws Exception {
+    return Map.of(kind, Files.write(dir.resolve(kind + ".classes"), List.of(lines)));
+  }
+
+  /** This JVM's archive is its list. */
   @Test
-  void aServiceTriesOnceForEachBuild() throws Exception {
+  void eachKindOfCommandAddsItsClassesOnceAndARefusedOneLosesNothing() throws Exception {
+    CommandArchive archive =
+        madeBy("list=${SILKKV_JAVA_OPTS##*ListFile=}; eval \"grep -v Bad ${list%% *} >${SILKKV_JAVA_OPTS##*=}\"; eval \"! grep Bad ${list%% *}\"");
+
+    archive.learnFrom(list("put", "A id: 0", "B id: 1", "@cp B 1"), Optional.empty());
+    archive.learnFrom(list("scan", "Bad id: 0"), Optional.empty());
+    assertThat(archive.file()).hasContent("A\nB\n@cp B 1");
+    assertThat(archive.lists().resolve("scan")).isEmptyFile();
+
+    archive.learnFrom(list("get", "C id: 0", "@cp C 1", "A id: 1"), Optional.empty());
+    archive.learnFrom(list("get", "D id: 0"), Optional.empty());
+    assertThat(archive.file()).hasContent("C\nA\nB\n@cp C 1\n@cp B 1");
+  }
+
+  @Test void aServiceTriesOnceForEachBuild() throws Exception {
     assertThat(ClassArchiveCommand.isFirstAttempt(dir.resolve("classes-a.archive"))).isTrue();
     assertThat(ClassArchiveCommand.isFirstAttempt(dir.resolve("classes-a.archive"))).isFalse();
     assertThat(ClassArchiveCommand.isFirstAttempt(dir.resolve("classes-b.archive"))).isTrue();
@@ -31,22 +52,23 @@ class ClassArchiveTest {
     Path lib = Files.createDirectory(dir.resolve("lib"));
     Files.writeString(lib.resolve("a.jar"), "jar");
     Files.createFile(dir.resolve("client-17-old.archive"));
-    Files.createFile(dir.resolve("client-25-old.archive"));
+    Files.createDirectory(dir.resolve("client-17-old.archive.lists"));
+Files.createFile(dir.resolve("client-25-old.archive"));
     CommandArchive archive = madeBy("eval \"echo classes >${SILKKV_JAVA_OPTS##*=}\"");
 
-    archive.learnFrom(dir.resolve("client.1.classes"), Optional.of(lib));
+    archive.learnFrom(list("get", "A id: 0"), Optional.of(lib));
 
     assertThat(archive.file()).hasContent("classes");
     assertThat(dir.resolve("client-17-new.archive.lib/a.jar")).hasContent("jar");
     assertThat(dir.toFile().list((parent, name) -> name.startsWith("client")))
         .containsExactlyInAnyOrder(
-            "client-17-new.archive", "client-17-new.archive.lib", "client-25-old.archive");
+            "client-17-new.archive", "client-17-new.archive.lib", "client-17-new.archive.lists", "client-25-old.archive");
   }
 
   @Test
   void aJvmThatCannotMakeOneLeavesAnEmptyFile() throws Exception {
     CommandArchive archive = madeBy("exit 2");
-    archive.learnFrom(dir.resolve("client.1.classes"), Optional.empty());
+    archive.learnFrom(list("get", "A id: 0"), Optional.empty());
     assertThat(archive.file()).isEmptyFile();
   }
 

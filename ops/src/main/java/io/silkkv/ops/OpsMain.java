@@ -1,8 +1,8 @@
 package io.silkkv.ops;
-import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
-import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
 
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
+import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
 import io.silkkv.client.KvException;
 import io.silkkv.engine.NativeLibraryException;
 import io.silkkv.node.fault.FaultHandler;
@@ -92,10 +92,11 @@ public final class OpsMain {
     // It logs a stack trace for each attempt to connect; commands repeat those and report the end.
     GRPC_LOG.setLevel(Level.SEVERE);
     if (args.length > 0 && args[0].equals("resp")) {
-      serve(); } else {
+      serve();
+    } else {
       // Netty would start Logback, which takes a seventh of a short command's time.
       InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
-LOOP_LOG.setLevel(Level.WARNING);
+      LOOP_LOG.setLevel(Level.WARNING);
     }
     Console console = console();
     int exitCode;
@@ -133,7 +134,8 @@ LOOP_LOG.setLevel(Level.WARNING);
 
   private static int runCommand(Console console, String[] args) {
     Supplier<Object> named = standalone(console).get(args[0]);
-    return (named == null ? commandLine(console) : only(console, args[0], named.get())).execute(args);
+    return (named == null ? commandLine(console) : only(console, args[0], named.get()))
+        .execute(args);
   }
 
   /** An unknown option needs the other subcommands after all, because one of them may have it. */
@@ -141,9 +143,7 @@ LOOP_LOG.setLevel(Level.WARNING);
     IParameterExceptionHandler usual = one.getParameterExceptionHandler();
     one.setParameterExceptionHandler(
         (failure, given) ->
-            failure instanceof CommandLine.UnmatchedArgumentException
-                ? runCommand(console, args)
-                : usual.handleParseException(failure, given));
+            failure.getCommandLine().getUnmatchedArguments().isEmpty() ? usual.handleParseException(failure, given) : runCommand(console, args));
     return one.execute(args);
   }
 

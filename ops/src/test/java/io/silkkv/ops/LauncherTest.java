@@ -144,18 +144,18 @@ class LauncherTest {
   @CsvSource({"node", "status", "resp", "backup", "up"})
   void anUpgradeInPlaceUsesOnlyTheListedJars(String command) throws Exception {
     for (String jar :
-        List.of("grpc-1", "grpc-2", "silkkv-node-1", "silkkv-node-2", "silkkv-ops-2")) {
+        List.of("grpc-api-1", "grpc-api-2", "silkkv-node-1", "silkkv-node-2", "silkkv-ops-2")) {
       write("dist/lib/" + jar + ".jar", "");
     }
     Path lib = dir.resolve("dist/lib");
-    Files.writeString(lib.resolve("jars.txt"), "lib/silkkv-node-2.jar:lib/grpc-2.jar");
+    Files.writeString(lib.resolve("jars.txt"), "lib/silkkv-node-2.jar:lib/grpc-api-2.jar");
     assertThat(classPath(fakeJdk("jdk17", "17").toString(), command).replace(lib + "/", ""))
-        .isEqualTo("silkkv-node-2.jar:grpc-2.jar:silkkv-ops-2.jar");
+        .isEqualTo("silkkv-node-2.jar:grpc-api-2.jar:silkkv-ops-2.jar");
 
-    Files.delete(lib.resolve("grpc-2.jar"));
+    Files.delete(lib.resolve("grpc-api-2.jar"));
     Result incomplete = runWith(script, command);
     assertThat(incomplete.exitCode()).isEqualTo(2);
-    assertThat(incomplete.err()).contains("grpc-2.jar is missing");
+    assertThat(incomplete.err()).contains("grpc-api-2.jar is missing");
   }
 
   /** The last one counts; /tmp without any. */

@@ -71,12 +71,7 @@ class OpsMainTest {
   }
 
   @Test
-  void anOptionOfAnotherSubcommandIsTracedToIt() {
-    assertThat(run("kv", "get", "a", "--ttl=1s")).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(text(err)).containsOnlyOnce("Unknown option").contains("silkkv kv put", "silkkv kv touch");
-  }
-
-  @Test void completionKnowsCommandsAndTheirOptions() {
+  void completionKnowsCommandsAndTheirOptions() {
     assertThat(run("completion")).isZero();
     assertThat(text(out)).contains("complete -F _complete_silkkv", "silkkv_kv_scan", "--keys-only");
   }

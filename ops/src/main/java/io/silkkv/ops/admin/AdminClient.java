@@ -75,7 +75,6 @@ public final class AdminClient implements AutoCloseable {
   /** As the target of a handover: a group that is made for it. */
   public static final long NEW_GROUP = Handovers.NEW_GROUP;
 
-
   private static final GetNodeStatusRequest GROUPS_ONLY =
       GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
 

@@ -1,6 +1,4 @@
 package io.silkkv.ops.kv;
-import java.util.function.Predicate;
-import java.lang.reflect.Method;
 
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
@@ -17,6 +15,7 @@ import io.silkkv.ops.base.UserFiles;
 import io.silkkv.router.Limits;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +24,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

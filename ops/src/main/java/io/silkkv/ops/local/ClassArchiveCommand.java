@@ -1,5 +1,4 @@
 package io.silkkv.ops.local;
-import java.util.TreeMap;
 
 import io.silkkv.ops.base.AtomicFiles;
 import io.silkkv.ops.base.Console;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Timer;
 import java.util.TimerTask;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
 /**
  * Makes the archive of classes from which nodes start sooner: a node of three does a little of
  * everything and writes what it loaded when it stops. Another node does so for large heaps. A third
- * archive, for short commands, holds what {@code kv} loads. The launcher names the files,
- * says when they are made, and uses them.
+ * archive, for short commands, holds what {@code kv} loads. The launcher names the files, says when
+ * they are made, and uses them.
  */
 @Command(
     name = "archive",
@@ -67,7 +67,10 @@ public final class ClassArchiveCommand implements Callable<Integer> {
   @Option(names = "--give-way", description = "Stops for any node or build.", hidden = true)
   private boolean giveWay;
 
-  /** What a user's {@code kv} has loaded, by its kind: with it, only the archive of commands is made. */
+  /**
+   * What a user's {@code kv} has loaded, by its kind: with it, only the archive of commands is
+   * made.
+   */
   @Option(names = "--classes", hidden = true)
   private @Nullable Map<String, Path> classes;
 
@@ -262,8 +265,10 @@ public final class ClassArchiveCommand implements Callable<Integer> {
         node.requestStop();
         if (!node.awaitExit(LIMIT) || !Files.exists(archives.get(i).draft())) {
           throw new OpsException(
-              ExitCode.FAULT, "the node wrote no archive of its classes:\n" + node.logTail()); } }
-return lists;
+              ExitCode.FAULT, "the node wrote no archive of its classes:\n" + node.logTail());
+        }
+      }
+      return lists;
     }
   }
 

@@ -1,11 +1,4 @@
 package io.silkkv.ops.local;
-import java.nio.file.StandardOpenOption;
-import java.util.stream.Stream;
-import java.util.Set;
-import java.util.Map;
-import java.util.LinkedHashSet;
-import java.util.Comparator;
-import java.util.ArrayList;
 
 import io.silkkv.ops.base.AtomicFiles;
 import io.silkkv.ops.base.ExitCode;
@@ -15,8 +8,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The class archive of short commands. It holds what {@code kv} has loaded, in several kinds of
@@ -26,7 +26,8 @@ import java.util.Optional;
  */
 record CommandArchive(Launcher launcher, Path file) {
   /** Classes are then also linked, and loaded together at the start. */
-  private static final String LINKING = Runtime.version().feature() >= 25 ? "-XX:+AOTClassLinking " : "";
+  private static final String LINKING =
+      Runtime.version().feature() >= 25 ? "-XX:+AOTClassLinking " : "";
 
   /** The directory with the lists. */
   Path lists() {
@@ -48,7 +49,13 @@ record CommandArchive(Launcher launcher, Path file) {
     Path draft = all.get(0).resolveSibling(all.get(0).getFileName() + ".new");
     try {
       Files.write(list, union(all));
-      kv(LINKING + "-Xshare:dump -XX:SharedClassListFile=\"" + list + "\" -XX:SharedArchiveFile=\"" + draft + "\"");
+      kv(
+          LINKING
+              + "-Xshare:dump -XX:SharedClassListFile=\""
+              + list
+              + "\" -XX:SharedArchiveFile=\""
+              + draft
+              + "\"");
       AtomicFiles.copy(draft, file);
     } finally {
       Files.deleteIfExists(list);
@@ -77,7 +84,8 @@ record CommandArchive(Launcher launcher, Path file) {
    *
    * @param jars to be copied next to the archive, for a JVM that archives nothing from their path
    */
-  void learnFrom(Map<String, Path> added, Optional<Path> jars) throws IOException, InterruptedException {
+  void learnFrom(Map<String, Path> added, Optional<Path> jars)
+      throws IOException, InterruptedException {
     Optional<ArchiveLock> lock = ArchiveLock.tryTake(file.resolveSibling("client.lock"));
     if (lock.isEmpty()) {
       return;
@@ -96,7 +104,7 @@ record CommandArchive(Launcher launcher, Path file) {
       for (String kind : added.keySet()) {
         Files.write(lists().resolve(kind), new byte[0]);
       }
-      Files.write(file, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      if (!Files.exists(file)) { Files.createFile(file); }
     } finally {
       lock.get().close();
     }

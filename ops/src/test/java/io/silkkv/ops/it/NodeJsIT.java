@@ -32,13 +32,14 @@ class NodeJsIT {
               .filter(line -> line.startsWith("$ "))
               .map(line -> line.substring(2).replace("client/nodejs", "share/nodejs"))
               .map(line -> line.replace("127.0.0.1:7400", endpoints))
-.map(line -> line.replace("~/shop", "'" + shop + "'"))
+              .map(line -> line.replace("~/shop", "'" + shop + "'"))
               .collect(Collectors.joining("\n"));
 
       assertThat(Programs.output(installed, "bash", "-ec", script))
           .isEqualTo(shown.replaceAll("(?m)^\\$ .*\n", ""));
       String imports = "import { SilkKv } from 'silkkv'; console.log(SilkKv.name)";
-      assertThat(Programs.output(shop, "node", "--input-type=module", "-e", imports)).isEqualTo("SilkKv\n");
+      assertThat(Programs.output(shop, "node", "--input-type=module", "-e", imports))
+          .isEqualTo("SilkKv\n");
       assertThat(
               Programs.output(
                   shop.resolve("silkkv"),

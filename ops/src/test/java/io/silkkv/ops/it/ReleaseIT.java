@@ -1,5 +1,4 @@
 package io.silkkv.ops.it;
-import org.assertj.core.api.ThrowingConsumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,7 +116,8 @@ class ReleaseIT {
   @Needs(Tool.ROOT)
   void itServesAUserWhoMayNotWriteToIt() throws Exception {
     Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxrwxrwx"));
-    assertServes(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"), port -> {});
+    assertServes(
+        List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"), port -> {});
   }
 
   @Test
@@ -124,12 +125,16 @@ class ReleaseIT {
     assertServes(
         List.of(),
         port -> {
-          ProcessBuilder get = silkkv(List.of(), "kv", "get", "city", "--endpoint=127.0.0.1:" + port, "--deadline=60");
+          ProcessBuilder get =
+              silkkv(
+                  List.of(), "kv", "get", "city", "--endpoint=127.0.0.1:" + port, "--deadline=60");
           get.environment().put("SILKKV_JAVA_OPTS", "-Xlog:class+load:file=loaded");
           Programs.output(get);
           assertThat(Files.readAllLines(dir.resolve("loaded")))
               .anyMatch(line -> line.contains("KvCommand"))
-              .noneMatch(Pattern.compile("logback|KvScanCommand|jdk\\.jfr\\.|epoll\\.Native ").asPredicate());
+              .noneMatch(
+                  Pattern.compile("logback|KvScanCommand|jdk\\.jfr\\.|epoll\\.Native ")
+                      .asPredicate());
         });
   }
 
@@ -145,12 +150,16 @@ class ReleaseIT {
             }
           }
         }
-        """.formatted(port));
-    assertThat(Programs.output(installed, "bash", "-ec", Manual.example("java-client.md", "From the archive")))
+        """
+            .formatted(port));
+    assertThat(
+            Programs.output(
+                installed, "bash", "-ec", Manual.example("java-client.md", "From the archive")))
         .contains("in Paris");
   }
 
-  private void assertServes(List<String> asUser, ThrowingConsumer<Integer> atPort) throws Exception {
+  private void assertServes(List<String> asUser, ThrowingConsumer<Integer> atPort)
+      throws Exception {
     int port = TestPorts.inARow(10);
     String endpoint = "--endpoint=127.0.0.1:" + port;
     Path said = dir.resolve("said");
@@ -166,7 +175,7 @@ class ReleaseIT {
       Programs.output(silkkv(asUser, "kv", "put", endpoint, "--deadline=60", "city", "Paris"));
       assertThat(Programs.output(silkkv(asUser, "kv", "get", endpoint, "--deadline=60", "city")))
           .isEqualTo("Paris\n");
-atPort.accept(port);
+      atPort.accept(port);
     } finally {
       up.destroy();
     }

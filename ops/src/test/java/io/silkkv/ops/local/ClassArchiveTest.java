@@ -1,11 +1,11 @@
 package io.silkkv.ops.local;
-import java.util.Map;
-import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +28,8 @@ class ClassArchiveTest {
   @Test
   void eachKindOfCommandAddsItsClassesOnceAndARefusedOneLosesNothing() throws Exception {
     CommandArchive archive =
-        madeBy("list=${SILKKV_JAVA_OPTS##*ListFile=}; eval \"grep -v Bad ${list%% *} >${SILKKV_JAVA_OPTS##*=}\"; eval \"! grep Bad ${list%% *}\"");
+        madeBy(
+            "list=${SILKKV_JAVA_OPTS##*ListFile=}; eval \"grep -v Bad ${list%% *} >${SILKKV_JAVA_OPTS##*=}\"; eval \"! grep Bad ${list%% *}\"");
 
     archive.learnFrom(list("put", "A id: 0", "B id: 1", "@cp B 1"), Optional.empty());
     archive.learnFrom(list("scan", "Bad id: 0"), Optional.empty());
@@ -40,7 +41,8 @@ class ClassArchiveTest {
     assertThat(archive.file()).hasContent("C\nA\nB\n@cp C 1\n@cp B 1");
   }
 
-  @Test void aServiceTriesOnceForEachBuild() throws Exception {
+  @Test
+  void aServiceTriesOnceForEachBuild() throws Exception {
     assertThat(ClassArchiveCommand.isFirstAttempt(dir.resolve("classes-a.archive"))).isTrue();
     assertThat(ClassArchiveCommand.isFirstAttempt(dir.resolve("classes-a.archive"))).isFalse();
     assertThat(ClassArchiveCommand.isFirstAttempt(dir.resolve("classes-b.archive"))).isTrue();
@@ -53,7 +55,7 @@ class ClassArchiveTest {
     Files.writeString(lib.resolve("a.jar"), "jar");
     Files.createFile(dir.resolve("client-17-old.archive"));
     Files.createDirectory(dir.resolve("client-17-old.archive.lists"));
-Files.createFile(dir.resolve("client-25-old.archive"));
+    Files.createFile(dir.resolve("client-25-old.archive"));
     CommandArchive archive = madeBy("eval \"echo classes >${SILKKV_JAVA_OPTS##*=}\"");
 
     archive.learnFrom(list("get", "A id: 0"), Optional.of(lib));
@@ -62,7 +64,10 @@ Files.createFile(dir.resolve("client-25-old.archive"));
     assertThat(dir.resolve("client-17-new.archive.lib/a.jar")).hasContent("jar");
     assertThat(dir.toFile().list((parent, name) -> name.startsWith("client")))
         .containsExactlyInAnyOrder(
-            "client-17-new.archive", "client-17-new.archive.lib", "client-17-new.archive.lists", "client-25-old.archive");
+            "client-17-new.archive",
+            "client-17-new.archive.lib",
+            "client-17-new.archive.lists",
+            "client-25-old.archive");
   }
 
   @Test

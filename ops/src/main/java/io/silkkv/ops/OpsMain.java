@@ -143,7 +143,9 @@ public final class OpsMain {
     IParameterExceptionHandler usual = one.getParameterExceptionHandler();
     one.setParameterExceptionHandler(
         (failure, given) ->
-            failure.getCommandLine().getUnmatchedArguments().isEmpty() ? usual.handleParseException(failure, given) : runCommand(console, args));
+            failure.getCommandLine().getUnmatchedArguments().isEmpty()
+                ? usual.handleParseException(failure, given)
+                : runCommand(console, args));
     return one.execute(args);
   }
 

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -104,7 +103,9 @@ record CommandArchive(Launcher launcher, Path file) {
       for (String kind : added.keySet()) {
         Files.write(lists().resolve(kind), new byte[0]);
       }
-      if (!Files.exists(file)) { Files.createFile(file); }
+      if (!Files.exists(file)) {
+        Files.createFile(file);
+      }
     } finally {
       lock.get().close();
     }

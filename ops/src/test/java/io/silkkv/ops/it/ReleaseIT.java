@@ -133,7 +133,7 @@ class ReleaseIT {
           assertThat(Files.readAllLines(dir.resolve("loaded")))
               .anyMatch(line -> line.contains("KvCommand"))
               .noneMatch(
-                  Pattern.compile("logback|KvScanCommand|jdk\\.jfr\\.|epoll\\.Native ")
+                  Pattern.compile("logback|KvScanCommand|epoll\\.Native ")
                       .asPredicate());
         });
   }

@@ -42,7 +42,7 @@ record CommandArchive(Launcher launcher, Path file) {
   void add(Map<String, Path> added) throws IOException, InterruptedException {
     List<Path> all = new ArrayList<>(added.values());
     try (Stream<Path> known = Files.list(Files.createDirectories(lists()))) {
-      known.sorted().forEach(all::add);
+      known.filter(each -> !each.toString().endsWith(".new")).sorted().forEach(all::add);
     }
     Path list = all.get(0).resolveSibling(all.get(0).getFileName() + ".all.new");
     Path draft = all.get(0).resolveSibling(all.get(0).getFileName() + ".new");
@@ -61,7 +61,7 @@ record CommandArchive(Launcher launcher, Path file) {
       Files.deleteIfExists(draft);
     }
     for (Map.Entry<String, Path> kind : added.entrySet()) {
-      AtomicFiles.write(lists().resolve(kind.getKey()), Files.readString(kind.getValue()));
+      AtomicFiles.copy(kind.getValue(), lists().resolve(kind.getKey()));
     }
   }
 

@@ -132,9 +132,7 @@ class ReleaseIT {
           Programs.output(get);
           assertThat(Files.readAllLines(dir.resolve("loaded")))
               .anyMatch(line -> line.contains("KvCommand"))
-              .noneMatch(
-                  Pattern.compile("logback|KvScanCommand|epoll\\.Native ")
-                      .asPredicate());
+              .noneMatch(Pattern.compile("logback|KvScanCommand|epoll\\.Native ").asPredicate());
         });
   }
 

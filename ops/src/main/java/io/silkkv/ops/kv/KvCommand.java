@@ -15,6 +15,7 @@ import io.silkkv.ops.base.UserFiles;
 import io.silkkv.router.Limits;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,6 +39,7 @@ import picocli.CommandLine.ParseResult;
     name = "kv",
     description = "Reads and writes keys.",
     mixinStandardHelpOptions = true,
+    addMethodSubcommands = false,
     preprocessor = DataArgument.LeadingDashes.class,
     footer = {"", "Write -- before a key or value that looks like an option (--word, -h, -V)."},
     synopsisSubcommandLabel = "(get | put | touch | incr | del | scan | txn | watch)")
@@ -49,11 +52,29 @@ public final class KvCommand {
     this.console = console;
   }
 
+  /** With all subcommands. */
   public static CommandLine commandLine(Console console) {
-    return new CommandLine(new KvCommand(console))
-        .addSubcommand(new KvScanCommand(console))
-        .addSubcommand(new KvTxnCommand(console))
-        .addSubcommand(new KvWatchCommand(console));
+    return commandLine(console, name -> true);
+  }
+
+  /** With the subcommands of certain names. The model of each costs more CPU than its call. */
+  public static CommandLine commandLine(Console console, Predicate<String> wanted) {
+    CommandLine kv = new CommandLine(new KvCommand(console));
+    for (Method method : CommandLine.getCommandMethods(KvCommand.class, null)) {
+      if (wanted.test(method.getName())) {
+        kv.addSubcommand(new CommandLine(method));
+      }
+    }
+    if (wanted.test("scan")) {
+      kv.addSubcommand(new KvScanCommand(console));
+    }
+    if (wanted.test("txn")) {
+      kv.addSubcommand(new KvTxnCommand(console));
+    }
+    if (wanted.test("watch")) {
+      kv.addSubcommand(new KvWatchCommand(console));
+    }
+    return kv;
   }
 
   @Command(

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,18 +108,56 @@ class ReleaseIT {
   }
 
   @Test
-  void itServesAPut() throws Exception {
-    assertServes(List.of());
+  void itServesAPutThatItsSdkReads() throws Exception {
+    assertServes(List.of(), this::assertTheSdkReads);
   }
 
   @Test
   @Needs(Tool.ROOT)
   void itServesAUserWhoMayNotWriteToIt() throws Exception {
     Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxrwxrwx"));
-    assertServes(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
+    assertServes(
+        List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"), port -> {});
   }
 
-  private void assertServes(List<String> asUser) throws Exception {
+  @Test
+  void aGetLoadsNothingThatItDoesNotNeed() throws Exception {
+    assertServes(
+        List.of(),
+        port -> {
+          ProcessBuilder get =
+              silkkv(
+                  List.of(), "kv", "get", "city", "--endpoint=127.0.0.1:" + port, "--deadline=60");
+          get.environment().put("SILKKV_JAVA_OPTS", "-Xlog:class+load:file=loaded");
+          Programs.output(get);
+          assertThat(Files.readAllLines(dir.resolve("loaded")))
+              .anyMatch(line -> line.contains("KvCommand"))
+              .noneMatch(Pattern.compile("logback|KvScanCommand|epoll\\.Native ").asPredicate());
+        });
+  }
+
+  private void assertTheSdkReads(int port) throws Exception {
+    Files.writeString(
+        installed.resolve("Hello.java"),
+        """
+        class Hello {
+          public static void main(String[] args) {
+            try (var client = io.silkkv.client.KvClient.builder().endpoint("127.0.0.1:%d").build()) {
+              var patient = client.withDeadline(java.time.Duration.ofMinutes(1));
+              System.out.println("in " + patient.get("city").orElseThrow().valueText());
+            }
+          }
+        }
+        """
+            .formatted(port));
+    assertThat(
+            Programs.output(
+                installed, "bash", "-ec", Manual.example("java-client.md", "From the archive")))
+        .contains("in Paris");
+  }
+
+  private void assertServes(List<String> asUser, ThrowingConsumer<Integer> atPort)
+      throws Exception {
     int port = TestPorts.inARow(10);
     String endpoint = "--endpoint=127.0.0.1:" + port;
     Path said = dir.resolve("said");
@@ -134,6 +173,7 @@ class ReleaseIT {
       Programs.output(silkkv(asUser, "kv", "put", endpoint, "--deadline=60", "city", "Paris"));
       assertThat(Programs.output(silkkv(asUser, "kv", "get", endpoint, "--deadline=60", "city")))
           .isEqualTo("Paris\n");
+      atPort.accept(port);
     } finally {
       up.destroy();
     }

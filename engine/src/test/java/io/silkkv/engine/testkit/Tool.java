@@ -16,6 +16,7 @@ public enum Tool {
       "test \"$(git rev-parse --is-shallow-repository)\" = false && " + has("mvn")),
   CHROMIUM("chromium", has("chromium")),
   CURL("curl", has("curl")),
+  ETCD("etcd", has("etcd")),
   GNUPG("gpg", has("gpg")),
   GRPCURL("grpcurl", has("grpcurl")),
   HELM("helm and kustomize", has("helm", "kustomize")),

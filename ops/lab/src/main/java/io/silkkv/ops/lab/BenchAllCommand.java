@@ -38,7 +38,7 @@ final class BenchAllCommand implements Callable<Integer> {
       description =
           "Measure only these, and keep the figures of the others: slice, slice-peers,"
               + " overload, overload-peers, small-slice, eventful, faults, peaks, orders, throughput,"
-              + " capacity, engine, transactions, bulk, speed.")
+              + " capacity, engine, transactions, features, speed.")
   private List<String> only = List.of();
 
   @Option(names = "--write-only", description = "Measure nothing; write the pages from --results.")

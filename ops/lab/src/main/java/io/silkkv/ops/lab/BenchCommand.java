@@ -27,7 +27,7 @@ final class BenchCommand implements Runnable {
         .addSubcommand(BenchSpeedCommand.commandLine(console))
         .addSubcommand(new BenchSpaceCommand(console))
         .addSubcommand(new BenchClusterCommand(console))
-        .addSubcommand(new BenchBulkCommand(console))
+        .addSubcommand(new BenchFeaturesCommand(console))
         .addSubcommand(new BenchWatchCommand(console))
         .addSubcommand(new BenchTransactionsCommand(console))
         .addSubcommand(new BenchAvailabilityCommand(console))

@@ -135,8 +135,7 @@ class BenchAllCommandTest {
             "| scans of 100 entries, all in the block cache, two threads | 21,300 | 27,000 | 0.79 |",
             "silkkv bench transactions --seconds 1 --rounds 1 --warm-up-rounds 0\n",
             "| puts, 64 in flight | 1,120 | 55 | 108 | 0 |",
-            "| ingest | 0.77 | 0.62 |")
-        .doesNotContain("| no command |")
+            "| hash-get | 20 fields | – | – | 48 | – | – | 0.35 |")
         .as("without its warm-up")
         .containsOnlyOnce("| etcd | put |");
   }
@@ -210,9 +209,9 @@ class BenchAllCommandTest {
 
   @Test
   void aMissingMarkerIsToldBeforeAnythingRuns() throws IOException {
-    change("docs/benchmarks.md", "bulk -->\nstale\n<!-- end -->", "bulk -->");
+    change("docs/benchmarks.md", "features -->\nstale\n<!-- end -->", "features -->");
     assertThat(run("--only=speed")).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(err.toString(UTF_8)).contains("needs the line <!-- bench all: bulk -->");
+    assertThat(err.toString(UTF_8)).contains("needs the line <!-- bench all: features -->");
     assertThat(dir.resolve("results/speed.old")).doesNotExist();
   }
 
@@ -221,11 +220,11 @@ class BenchAllCommandTest {
     Path launcher = dir.resolve("silkkv");
     Files.writeString(
         launcher,
-        "#!/bin/sh\n[ $2 = bulk ] || exit 70\nfor json; do :; done\ncp \"${json%/*}.old/report.json\" \"$json\"\n");
+        "#!/bin/sh\n[ $2 = transactions ] || exit 70\nfor json; do :; done\ncp \"${json%/*}.old/report.json\" \"$json\"\n");
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
     System.setProperty("silkkv.launcher", launcher.toString());
     try {
-      assertThat(run("--only=speed,bulk")).isEqualTo(ExitCode.FAULT);
+      assertThat(run("--only=speed,transactions")).isEqualTo(ExitCode.FAULT);
     } finally {
       System.clearProperty("silkkv.launcher");
     }
@@ -234,7 +233,9 @@ class BenchAllCommandTest {
         .content(UTF_8)
         .containsOnlyOnce("did not run to its end")
         .contains(
-            "`speed` did not", "ingest | 0.77 |", String.join(" ", Section.BULK.words(false)));
+            "`speed` did not",
+            "| puts, 64 in flight | 1,120 |",
+            String.join(" ", Section.TRANSACTIONS.words(false)));
   }
 
   @Test

@@ -57,6 +57,8 @@ class LabCommandsTest {
         "bench speed --rounds 0|--rounds must be 1 to 100",
         "bench space --keys 1|--keys is 1, but must be at least 10,000",
         "bench space --packages /no/file|--packages: cannot read /no/file",
+        "bench features --only scna|--only 'scna' is unknown; did you mean 'scan'?",
+        "bench features --sizes 1,0|--sizes is 0, but must be 0.01 to 100",
         "bench cluster --systems mysql|'mysql' is not a system: choose from silkkv",
         "bench cluster --systems redis --op scan|take no scans",
         "bench cluster --systems etcd,etcd|--systems names one twice",

@@ -1,10 +1,10 @@
 package io.silkkv.ops.bench.all;
 
-import io.silkkv.ops.bench.bulk.BulkSteps;
 import io.silkkv.ops.bench.capacity.Goodput;
 import io.silkkv.ops.bench.engine.SpeedReport;
 import io.silkkv.ops.bench.engine.SpeedStep;
 import io.silkkv.ops.bench.eventful.EventfulResult;
+import io.silkkv.ops.bench.features.FeatureTimes;
 import io.silkkv.ops.bench.peaks.OverloadCurve;
 import io.silkkv.ops.bench.peaks.PeakTable;
 import io.silkkv.ops.bench.peaks.SliceRates;
@@ -85,11 +85,11 @@ public enum Section {
       "transactions --seconds 2 --rounds 3 --warm-up-rounds 4",
       "--seconds 1 --rounds 1 --warm-up-rounds 0",
       file -> new Document().table(TransactionSteps.table(ReportJson.read(file)))),
-  BULK(
-      3,
-      "bulk --size 1GiB --puts-size 128MiB --rate 2 --calm-seconds 1",
-      "--size 2MiB --puts-size 1MiB",
-      file -> new Document().table(BulkSteps.rates(ReportJson.read(file)))),
+  FEATURES(
+      11,
+      "features --sizes 1,10 --rounds 3",
+      "--sizes 0.02 --rounds 1 --seconds 0",
+      file -> Results.read(file, FeatureTimes.class).document()),
   SPEED(
       2,
       "speed --only fill-100,read-cached,read-absent,scan,read-disk --keys 1000000 --seconds 1",

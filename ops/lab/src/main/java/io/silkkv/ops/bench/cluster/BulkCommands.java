@@ -2,12 +2,10 @@ package io.silkkv.ops.bench.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.bench.frame.Worker;
-import io.silkkv.ops.bench.load.ProcessWatch;
 import io.silkkv.ops.local.Launcher;
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
@@ -19,9 +17,6 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Runs the real bulk commands against a cluster, each in a process of its own.
@@ -30,13 +25,6 @@ import java.util.regex.Pattern;
  */
 public record BulkCommands(Site site, List<String> endpoints, int nice) {
   private static final int RECORD_BYTES = 1 << 10;
-  private static final long SAMPLE_MILLIS = 100;
-
-  /** What a command reports: the start of its JVM would weigh on a short run. */
-  private static final Pattern OWN_TIME = Pattern.compile(" in (\\d+\\.\\d) s");
-
-  /** What a command took. */
-  public record Done(double seconds, long peakRssBytes) {}
 
   /** Writes a load file: keys below {@code name/} in random order, values that hardly compress. */
   public String file(String name, long bytes) throws IOException {
@@ -63,8 +51,7 @@ public record BulkCommands(Site site, List<String> endpoints, int nice) {
   /**
    * @throws OpsException with what it printed, when it fails
    */
-  @CanIgnoreReturnValue
-  public Done run(List<String> words) throws IOException, InterruptedException {
+  public void run(List<String> words) throws IOException, InterruptedException {
     Path log = site.directory().resolve("command.log");
     ProcessBuilder builder =
         Launcher.ofThisProcess()
@@ -80,21 +67,9 @@ public record BulkCommands(Site site, List<String> endpoints, int nice) {
         .removeIf(name -> name.matches("SILKKV_(CACERT|CERT|KEY|TOKEN.*)"));
     Process process = builder.start();
     site.atEnd("process " + process.pid(), () -> process.destroyForcibly().waitFor());
-    long peak = 0;
-    while (!process.waitFor(SAMPLE_MILLIS, TimeUnit.MILLISECONDS)) {
-      peak = Math.max(peak, peakRssBytes(process.pid()));
-    }
-    String printed = Files.readString(log);
-    Matcher time = OWN_TIME.matcher(printed);
-    if (process.exitValue() != ExitCode.OK || !time.find()) {
+    if (process.waitFor() != ExitCode.OK) {
       throw new OpsException(ExitCode.FAULT, "'" + words.get(0) + "' failed. " + Worker.endOf(log));
     }
-    site.bench().note("%s", printed.indent(2).stripTrailing());
-    return new Done(Double.parseDouble(time.group(1)), peak);
-  }
-
-  /** -1 when the process has ended. */
-  public static long peakRssBytes(long pid) {
-    return ProcessWatch.peakRssBytes(Path.of("/proc", Long.toString(pid), "status"));
+    site.bench().note("%s", Files.readString(log).indent(2).stripTrailing());
   }
 }

@@ -65,7 +65,13 @@ public record ClusterEnvironment(
     NodeSettings nodes = new NodeSettings(this, name);
     ClusterSystem system =
         ClusterSystem.of(
-            site, name, variants, prefill.settings(nodes), splitAt, load.cloud() != null);
+            site,
+            name,
+            variants,
+            prefill.settings(nodes),
+            splitAt,
+            load.cloud() != null,
+            ClusterSystem.FIRST_PORT);
     Machines machines = new Machines(site, system, hardware, load.cloud());
     system.fitInto(hardware.scale());
     prefill.prepare(site, system);

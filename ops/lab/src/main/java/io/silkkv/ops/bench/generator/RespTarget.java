@@ -1,14 +1,8 @@
 package io.silkkv.ops.bench.generator;
 
-import io.silkkv.node.config.NodeAddress;
 import io.silkkv.ops.bench.load.EntrySink;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * One thread sends and one receives. It does not connect again, so after a fault all calls fail.
  */
 final class RespTarget implements ClusterTarget {
-  private static final int BUFFER_BYTES = 64 << 10;
   private static final byte[] SET = "SET".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] GET = "GET".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] DEL = "DEL".getBytes(StandardCharsets.US_ASCII);
@@ -40,21 +33,15 @@ final class RespTarget implements ClusterTarget {
 
   private final String endpoint;
   private final Duration deadline;
-  private final Socket socket;
+  private final RespConnection connection;
   private final ExecutorService threads = Executors.newFixedThreadPool(2);
 
   RespTarget(String endpoint, Duration deadline) throws IOException {
     this.endpoint = endpoint;
     this.deadline = deadline;
-    NodeAddress address = NodeAddress.parse(endpoint);
-    socket = new Socket(address.host(), address.port());
-    socket.setTcpNoDelay(true);
-    socket.setSoTimeout((int) deadline.toMillis());
-    OutputStream out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
-    DataInputStream in =
-        new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));
-    serve(unsent, call -> send(call, out));
-    serve(unanswered, call -> receive(call, in));
+    connection = new RespConnection(endpoint, deadline);
+    serve(unsent, this::send);
+    serve(unanswered, this::receive);
   }
 
   private interface Step {
@@ -71,47 +58,27 @@ final class RespTarget implements ClusterTarget {
                   step.take(call);
                 } catch (IOException e) {
                   // A late reply would be taken for that of the next call.
-                  socket.close();
+                  connection.close();
                   call.reply().completeExceptionally(e);
                 }
               }
             });
   }
 
-  private void send(Call call, OutputStream out) throws IOException {
+  private void send(Call call) throws IOException {
     unanswered.add(call);
-    out.write(header('*', call.words().size()));
-    for (byte[] word : call.words()) {
-      out.write(header('$', word.length));
-      out.write(word);
-      out.write('\r');
-      out.write('\n');
-    }
+    connection.send(call.words());
     if (unsent.isEmpty()) {
-      out.flush();
+      connection.flush();
     }
   }
 
-  private static byte[] header(char kind, int count) {
-    return (kind + Integer.toString(count) + "\r\n").getBytes(StandardCharsets.US_ASCII);
-  }
-
-  private static void receive(Call call, DataInputStream in) throws IOException {
-    byte kind = in.readByte();
-    StringBuilder line = new StringBuilder();
-    for (byte next = in.readByte(); next != '\r'; next = in.readByte()) {
-      line.append((char) next);
-    }
-    in.readFully(new byte[1]);
-    if (kind == '-') {
-      call.reply().completeExceptionally(new IOException(line.toString()));
-    } else if (kind == '$' && line.charAt(0) != '-') {
-      byte[] value = new byte[Integer.parseInt(line.toString())];
-      in.readFully(value);
-      in.readFully(new byte[2]);
-      call.reply().complete(value);
+  private void receive(Call call) throws IOException {
+    Object reply = connection.receive();
+    if (reply instanceof RespConnection.Refusal refusal) {
+      call.reply().completeExceptionally(new IOException(refusal.message()));
     } else {
-      call.reply().complete(null);
+      call.reply().complete(reply instanceof byte[] value ? value : null);
     }
   }
 
@@ -158,7 +125,7 @@ final class RespTarget implements ClusterTarget {
   public void close() {
     threads.shutdownNow();
     try {
-      socket.close();
+      connection.close();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

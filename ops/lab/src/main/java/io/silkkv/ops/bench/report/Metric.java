@@ -116,12 +116,6 @@ public enum Metric {
   UNKNOWN_PERCENT("unknown_percent", "unknown", Unit.PERCENT, Better.LESS, Scope.RUN),
   /** The share of calls that succeed in time, from one deadline after the end of an overload. */
   RECOVERED_PERCENT("recovered_percent", "recovered", Unit.PERCENT, Better.MORE, Scope.RUN),
-  /** Data that a bulk command beside the load moved. */
-  BULK_BYTES_PER_S("bulk_bytes_per_s", "bulk", Unit.BYTES_PER_SECOND, Better.MORE, Scope.RUN),
-  /** The most memory that such a command had resident. */
-  COMMAND_RSS_BYTES("command_rss_bytes", "command RSS", Unit.BYTES, Better.LESS, Scope.RUN),
-  /** The most that any node has had resident by the end of that command. */
-  NODE_RSS_BYTES("node_rss_bytes", "node RSS", Unit.BYTES, Better.LESS, Scope.RUN),
   /** How long the event beside the load took. */
   EVENT_S("event_s", "event", Unit.SECONDS, Better.NEITHER, Scope.RUN),
   /** CPU time per second of one server, without load. */

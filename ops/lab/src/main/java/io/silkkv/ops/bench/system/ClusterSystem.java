@@ -39,6 +39,9 @@ public interface ClusterSystem extends AutoCloseable {
   /** How long the servers of a system may take to start. */
   Duration START_LIMIT = Duration.ofMinutes(2);
 
+  /** Where the search for free ports begins, unless the user says otherwise. */
+  int FIRST_PORT = 7600;
+
   /** Ports that a system uses, from its first one on. */
   int PORTS = 50;
 
@@ -56,19 +59,16 @@ public interface ClusterSystem extends AutoCloseable {
       SilkVariants variants,
       List<String> settings,
       List<String> splitAt,
-      boolean withRoles)
+      boolean withRoles,
+      int firstPort)
       throws IOException {
+    int port = FreePorts.from(firstPort, PORTS);
     return switch (name) {
-      case "etcd", EtcdSystem.UNCOMPACTED -> new EtcdSystem(site, name, freePorts());
-      case "rheakv" -> new RheaSystem(site, freePorts(), splitAt);
-      case RedisSystem.NAME -> new RedisSystem(site, freePorts());
-      default -> new SilkSystem(site, name, variants, settings, splitAt, withRoles);
+      case "etcd", EtcdSystem.UNCOMPACTED -> new EtcdSystem(site, name, port);
+      case "rheakv" -> new RheaSystem(site, port, splitAt);
+      case RedisSystem.NAME -> new RedisSystem(site, port);
+      default -> new SilkSystem(site, name, variants, settings, splitAt, withRoles, port);
     };
-  }
-
-  /** The first of {@link #PORTS}. */
-  static int freePorts() {
-    return FreePorts.from(7600, PORTS);
   }
 
   /**

@@ -39,6 +39,9 @@ public final class EtcdSystem implements ClusterSystem {
   private static final int PORTS_PER_MEMBER = 10;
   private static final long QUOTA_BYTES = 8L << 30;
 
+  /** As many as SilkKV reads in a transaction; by default it takes 128. */
+  private static final int TRANSACTION_OPS = 10_000;
+
   private final String name;
   private final Path binary;
   private final int basePort;
@@ -137,6 +140,7 @@ public final class EtcdSystem implements ClusterSystem {
         "--initial-cluster=" + String.join(",", all),
         // Ignored by a member that has its data already.
         "--initial-cluster-state=" + (index < MEMBERS ? "new" : "existing"),
+        "--max-txn-ops=" + TRANSACTION_OPS,
         "--quota-backend-bytes=" + QUOTA_BYTES);
   }
 
@@ -205,7 +209,8 @@ public final class EtcdSystem implements ClusterSystem {
     facts.put("shards", "1 (etcd has no others)");
     facts.put("quota_backend_bytes", String.valueOf(QUOTA_BYTES));
     facts.put(
-        "settings", "defaults but the quota" + (tuning().isEmpty() ? "" : " and " + tuning()));
+        "settings",
+        "defaults but the quota and max-txn-ops" + (tuning().isEmpty() ? "" : " and " + tuning()));
     facts.put("log_fsync", "true");
     return facts;
   }

@@ -59,7 +59,8 @@ public final class SilkSystem implements ClusterSystem {
       SilkVariants variants,
       List<String> settings,
       List<String> splitAt,
-      boolean withRoles)
+      boolean withRoles,
+      int basePort)
       throws IOException {
     this.name = name;
     this.nanoClock = site.bench().console().nanoClock();
@@ -67,8 +68,7 @@ public final class SilkSystem implements ClusterSystem {
     this.bench = site.bench();
     this.launcher = variants.launcher(name);
     ClusterWish wish =
-        new ClusterWish(
-            MEMBERS, ClusterSystem.freePorts(), splitAt.size() + 1, splitAt, UUID::randomUUID);
+        new ClusterWish(MEMBERS, basePort, splitAt.size() + 1, splitAt, UUID::randomUUID);
     this.cluster =
         LocalCluster.open(
             site.directory().resolve(name),

@@ -49,7 +49,7 @@ public final class SilkVariants {
   public static final String TLS = PREFIX + "tls";
 
   /** Behind the Redis gateway. */
-  static final String RESP = PREFIX + "resp";
+  public static final String RESP = PREFIX + "resp";
 
   /** The setting with which level 0 is never due, and never full. */
   public static final String NO_COMPACTION =

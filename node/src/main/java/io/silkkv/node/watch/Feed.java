@@ -1,10 +1,10 @@
 package io.silkkv.node.watch;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.KeyOrder;
 import io.silkkv.v1.HistoryRecord;
 import io.silkkv.v1.WatchChange;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,7 +22,7 @@ final class Feed {
   private long sequence;
 
   /** By the length of the watch's key or prefix, and then by its bytes. */
-  private final NavigableMap<Integer, Map<ByteString, Set<Part>>> parts = new TreeMap<>();
+  private final NavigableMap<Integer, NavigableMap<ByteString, Set<Part>>> parts = new TreeMap<>();
 
   private int size;
 
@@ -49,7 +49,7 @@ final class Feed {
   void add(Part part) {
     ByteString key = part.watch().keys().start();
     parts
-        .computeIfAbsent(key.size(), length -> new HashMap<>())
+        .computeIfAbsent(key.size(), length -> new TreeMap<>(KeyOrder::compare))
         .computeIfAbsent(key, same -> new LinkedHashSet<>())
         .add(part);
     size++;
@@ -106,21 +106,31 @@ final class Feed {
     return change.getVersion() > sequence;
   }
 
+  /** A watch that a change concerns has a prefix of its key, or begins within its range. */
   private void match(WatchChange change, Map<Part, List<WatchChange>> matches) {
     ByteString key = change.getKey();
-    if (!change.getEnd().isEmpty()) {
-      for (Part part : parts()) {
-        if (part.overlaps(key, change.getEnd())) {
-          matches.computeIfAbsent(part, first -> new ArrayList<>()).add(part.clip(change));
-        }
-      }
-      return;
+    boolean isRange = !change.getEnd().isEmpty();
+    for (var byKey : parts.headMap(key.size(), !isRange).entrySet()) {
+      offer(
+          change,
+          byKey.getValue().getOrDefault(key.substring(0, byKey.getKey()), Set.of()),
+          matches);
     }
-    for (var byKey : parts.headMap(key.size(), true).entrySet()) {
-      for (Part part : byKey.getValue().getOrDefault(key.substring(0, byKey.getKey()), Set.of())) {
-        if (part.holds(key)) {
-          matches.computeIfAbsent(part, first -> new ArrayList<>()).add(change);
-        }
+    if (isRange) {
+      for (var byKey : parts.values()) {
+        byKey.subMap(key, change.getEnd()).values().forEach(same -> offer(change, same, matches));
+      }
+    }
+  }
+
+  private static void offer(
+      WatchChange change, Set<Part> candidates, Map<Part, List<WatchChange>> matches) {
+    boolean isRange = !change.getEnd().isEmpty();
+    for (Part part : candidates) {
+      if (isRange ? part.overlaps(change.getKey(), change.getEnd()) : part.holds(change.getKey())) {
+        matches
+            .computeIfAbsent(part, first -> new ArrayList<>())
+            .add(isRange ? part.clip(change) : change);
       }
     }
   }

@@ -1,14 +1,17 @@
 package io.silkkv.node.watch;
 
+import io.silkkv.v1.HistoryPage;
 import io.silkkv.v1.HistoryRecord;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the feeds of a node through the histories. Feeds that meet become one, so watchers that
@@ -16,7 +19,11 @@ import org.jspecify.annotations.Nullable;
  * history. Watch thread only.
  */
 final class Feeds {
-  /** Reads of one shard for feeds that catch up. Those at its end never wait for them. */
+  /**
+   * Reads of one shard for feeds that catch up. Those at its end never wait for them. The hindmost
+   * feed may make one more: so it overtakes the others and takes them along, and a crowd of watches
+   * that resume at different places reads the history a few times, and not once for each.
+   */
   private static final int CATCH_UP_READS = 4;
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -26,7 +33,8 @@ final class Feeds {
   private final LongSupplier nanoTime;
 
   /** Bounded by the number of parts. */
-  private final Map<Place, Reader> readers = new HashMap<>();
+  private final NavigableMap<Place, Reader> readers =
+      new TreeMap<>(Comparator.comparingLong(Place::shardId).thenComparingLong(Place::sequence));
 
   /** Those without a read under way, in the order of their turns. */
   private List<Reader> idle = new ArrayList<>();
@@ -98,7 +106,8 @@ final class Feeds {
     boolean begin() {
       long shardId = feed.shardId();
       if (!atEnd) {
-        if (catchingUp.getOrDefault(shardId, 0) >= CATCH_UP_READS) {
+        int reads = catchingUp.getOrDefault(shardId, 0);
+        if (reads > CATCH_UP_READS || (reads == CATCH_UP_READS && !isHindmost())) {
           return false;
         }
         catchingUp.merge(shardId, 1, Integer::sum);
@@ -107,14 +116,18 @@ final class Feeds {
       return true;
     }
 
+    private boolean isHindmost() {
+      Place behind = readers.lowerKey(place());
+      return behind == null || behind.shardId() != feed.shardId();
+    }
+
     private void ended(Search.Outcome outcome) {
       if (!atEnd) {
         catchingUp.computeIfPresent(feed.shardId(), (id, reads) -> reads == 1 ? null : reads - 1);
       }
       idle.add(this);
       if (outcome instanceof Search.Found found) {
-        feed.passLoss(found.page().getAcceptedLoss());
-        take(found.page().getRecordsList());
+        take(found.page());
       } else if (outcome instanceof Search.Failed failed) {
         feed.parts().forEach(part -> part.watch().fail(failed.error()));
         readers.remove(place(), this);
@@ -123,28 +136,34 @@ final class Feeds {
       }
     }
 
-    private void take(List<HistoryRecord> records) {
+    private void take(HistoryPage page) {
       readers.remove(place(), this);
+      feed.passLoss(page.getAcceptedLoss());
       long bytes = 0;
-      for (HistoryRecord record : records) {
+      for (HistoryRecord record : page.getRecordsList()) {
         feed.take(record);
         bytes += record.getSerializedSize();
+        Reader other = readers.get(place());
+        if (other != null && feed.size() > 0) {
+          meet(other);
+          feed.passLoss(page.getAcceptedLoss());
+        }
       }
       atEnd = bytes < LocalHistory.PAGE_BYTES / 2;
       if (feed.size() > 0) {
-        meet(readers.get(place()));
+        readers.put(place(), this);
       }
     }
 
     /** The smaller feed joins the larger. A read of one that has emptied changes nothing. */
-    private void meet(@Nullable Reader other) {
-      Reader larger = other == null || other.feed.size() < feed.size() ? this : other;
-      readers.put(place(), larger);
-      if (other != null) {
-        for (Part part : (larger == this ? other : this).feed.parts()) {
-          part.halt();
-          part.ride(larger.feed);
-        }
+    private void meet(Reader other) {
+      boolean isLarger = feed.size() > other.feed.size();
+      if (isLarger) {
+        readers.remove(place());
+      }
+      for (Part part : (isLarger ? other : this).feed.parts()) {
+        part.halt();
+        part.ride((isLarger ? this : other).feed);
       }
     }
   }

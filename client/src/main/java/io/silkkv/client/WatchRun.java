@@ -114,11 +114,11 @@ final class WatchRun implements KvWatch.Source {
 
   /** The watched key or prefix. */
   ByteString key() {
-    return token.cursor().getKey();
+    return token.key();
   }
 
   private boolean isBeforeScan() {
-    return token.cursor().hasScanFrom();
+    return token.isBeforeScan();
   }
 
   private long room() {

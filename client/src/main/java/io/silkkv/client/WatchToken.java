@@ -6,10 +6,14 @@ import io.silkkv.router.KeyOrder;
 import io.silkkv.v1.WatchCursor;
 import io.silkkv.v1.WatchPosition;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +32,26 @@ import org.jspecify.annotations.Nullable;
 public final class WatchToken {
   private static final byte VERSION = 1;
 
-  private final WatchCursor cursor;
+  private final WatchCursor base;
+
+  /**
+   * Since the base. Each event has a token, which must not cost a copy of all shards' positions.
+   */
+  private final @Nullable Move last;
+
+  /**
+   * @param positions take the place of those that they overlap
+   * @param count of the positions of this move and of all before it
+   */
+  private record Move(List<WatchPosition> positions, @Nullable Move before, int count) {}
 
   WatchToken(WatchCursor cursor) {
-    this.cursor = cursor;
+    this(cursor, null);
+  }
+
+  private WatchToken(WatchCursor base, @Nullable Move last) {
+    this.base = base;
+    this.last = last;
   }
 
   /**
@@ -70,27 +90,50 @@ public final class WatchToken {
     return (int) crc.getValue();
   }
 
-  WatchCursor cursor() {
-    return cursor;
+  /** The watched key or prefix. */
+  ByteString key() {
+    return base.getKey();
   }
 
-  /** With positions in the place of those that they overlap. Both lists are in key order. */
-  WatchToken moved(List<WatchPosition> newer) {
-    WatchCursor.Builder next = cursor.toBuilder().clearPositions();
-    int taken = 0;
-    for (WatchPosition old : cursor.getPositionsList()) {
-      while (taken < newer.size() && KeyOrder.isBefore(newer.get(taken).getStart(), old.getEnd())) {
-        next.addPositions(newer.get(taken++));
-      }
-      if (taken == 0 || !KeyOrder.isBefore(old.getStart(), newer.get(taken - 1).getEnd())) {
-        next.addPositions(old);
+  /** Whether keys remain to be scanned before the first change. */
+  boolean isBeforeScan() {
+    return base.hasScanFrom();
+  }
+
+  WatchCursor cursor() {
+    if (last == null) {
+      return base;
+    }
+    Deque<Move> moves = new ArrayDeque<>();
+    for (Move move = last; move != null; move = move.before()) {
+      moves.addFirst(move);
+    }
+    NavigableMap<ByteString, WatchPosition> byStart = new TreeMap<>(KeyOrder::compare);
+    base.getPositionsList().forEach(position -> byStart.put(position.getStart(), position));
+    for (Move move : moves) {
+      for (WatchPosition newer : move.positions()) {
+        ByteString start = newer.getStart();
+        ByteString end = newer.getEnd();
+        (end.isEmpty() ? byStart.tailMap(start) : byStart.subMap(start, end)).clear();
+        byStart.put(start, newer);
       }
     }
-    return new WatchToken(next.build());
+    return base.toBuilder().clearPositions().addAllPositions(byStart.values()).build();
+  }
+
+  /** With positions in the place of those that they overlap. */
+  WatchToken moved(List<WatchPosition> newer) {
+    if (newer.isEmpty()) {
+      return this;
+    }
+    int count = newer.size() + (last == null ? 0 : last.count());
+    WatchToken next = new WatchToken(base, new Move(newer, last, count));
+    return count <= base.getPositionsCount() ? next : new WatchToken(next.cursor());
   }
 
   /** Whether a version of a key is behind it, so that the watch will bring it. */
   boolean precedes(ByteString key, long version) {
+    WatchCursor cursor = cursor();
     int found =
         Collections.binarySearch(
             cursor.getPositionsList(),
@@ -102,6 +145,7 @@ public final class WatchToken {
   /** The token as text, for {@link #parse}. */
   @Override
   public String toString() {
+    WatchCursor cursor = cursor();
     ByteBuffer bytes = ByteBuffer.allocate(1 + cursor.getSerializedSize() + Integer.BYTES);
     bytes.put(VERSION).put(cursor.toByteArray());
     bytes.putInt(checksum(bytes.array(), bytes.position()));
@@ -110,11 +154,11 @@ public final class WatchToken {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof WatchToken token && cursor.equals(token.cursor);
+    return other instanceof WatchToken token && cursor().equals(token.cursor());
   }
 
   @Override
   public int hashCode() {
-    return cursor.hashCode();
+    return cursor().hashCode();
   }
 }

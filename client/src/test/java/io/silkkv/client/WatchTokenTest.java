@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import io.silkkv.v1.WatchCursor;
 import io.silkkv.v1.WatchPosition;
+import java.lang.management.ManagementFactory;
+import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class WatchTokenTest {
@@ -67,6 +71,33 @@ class WatchTokenTest {
         .isEqualTo(token(at("", "af", 2), at("af", "", 3)));
     assertThat(three.moved(List.of(at("ac", "", 3))))
         .isEqualTo(token(at("", "ac", 1), at("ac", "", 3)));
+  }
+
+  @Test
+  void theTokenOfAnEventCostsAsMuchAmongManyShardsAsAmongFew() {
+    assertThat(bytesPerMove(2_000)).isLessThan(2 * bytesPerMove(20));
+  }
+
+  private static long bytesPerMove(int shards) {
+    WatchPosition[] now = new WatchPosition[shards];
+    Arrays.setAll(now, i -> at(i == 0 ? "" : "a" + (10_000 + i), "a" + (10_001 + i), 0));
+    now[shards - 1] = now[shards - 1].toBuilder().clearEnd().build();
+    WatchToken first = token(now);
+    WatchToken token = first;
+    SplittableRandom random = new SplittableRandom(shards);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    int moves = 10_000;
+    long before = threads.getCurrentThreadAllocatedBytes();
+    for (int sequence = 1; sequence <= moves; sequence++) {
+      int shard = random.nextInt(shards);
+      now[shard] = now[shard].toBuilder().setSequence(sequence).build();
+      token = token.moved(List.of(now[shard]));
+    }
+    long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+
+    assertThat(WatchToken.parse(token.toString())).isEqualTo(token(now));
+    assertThat(first.cursor().getPositionsList()).allMatch(at -> at.getSequence() == 0);
+    return bytes / moves;
   }
 
   @Test

@@ -50,6 +50,11 @@ record KeySpan(ByteString start, ByteString end) {
     return beyond(bound, !reverse);
   }
 
+  /** The part that a scan passes before it takes a key. */
+  KeySpan before(ByteString key, boolean reverse) {
+    return upTo(reverse ? KeyOrder.next(key) : key, reverse);
+  }
+
   /** The part that a scan has passed when it has taken a key. */
   KeySpan through(ByteString key, boolean reverse) {
     return upTo(reverse ? key : KeyOrder.next(key), reverse);

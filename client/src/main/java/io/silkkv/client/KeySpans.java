@@ -3,9 +3,11 @@ package io.silkkv.client;
 import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyOrder;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** A set of keys, given as spans. Not thread-safe. */
@@ -36,8 +38,18 @@ final class KeySpans {
     return before != null && KeyOrder.compare(key, before.getValue().end()) < 0;
   }
 
-  boolean overlaps(KeySpans other) {
-    return spans.values().stream().anyMatch(span -> !other.within(span).isEmpty());
+  /** Takes one key out. */
+  void remove(ByteString key) {
+    if (contains(key)) {
+      KeySpan around = Objects.requireNonNull(spans.remove(spans.floorKey(key)));
+      add(new KeySpan(around.start(), key));
+      add(new KeySpan(KeyOrder.next(key), around.end()));
+    }
+  }
+
+  /** In ascending order. */
+  Collection<KeySpan> all() {
+    return spans.values();
   }
 
   /** The parts of a span that are in the set, in ascending order. */

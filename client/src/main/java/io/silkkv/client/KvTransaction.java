@@ -8,10 +8,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -34,6 +36,10 @@ public final class KvTransaction implements Reads {
 
   @GuardedBy("this")
   private final RunWrites writes = new RunWrites();
+
+  /** Scans that have not ended, and began after the last write. */
+  @GuardedBy("this")
+  private final Set<RunScan> scanning = new HashSet<>();
 
   @GuardedBy("this")
   private final List<KvLock> locks = new ArrayList<>();
@@ -304,24 +310,32 @@ public final class KvTransaction implements Reads {
 
   private synchronized RunScan begin(ScanOptions options) {
     checkRunning();
-    return new RunScan(options, reads, writes);
+    RunScan scan = new RunScan(options, reads, writes);
+    scanning.add(scan);
+    return scan;
   }
 
   private synchronized @Nullable ScanOptions advance(RunScan scan) {
     checkRunning();
-    return scan.advance();
+    ScanOptions lacking = scan.advance();
+    if (lacking == null) {
+      scanning.remove(scan);
+    }
+    return lacking;
   }
 
   private synchronized @Nullable ScanOptions advance(
       RunScan scan, ScanOptions asked, ScanPageOperation.Page page) {
     checkRunning();
     scan.add(asked, page);
-    return scan.advance();
+    return advance(scan);
   }
 
   private synchronized void write(Consumer<KvBatch> change) {
     checkRunning();
     change.accept(batch);
+    scanning.forEach(RunScan::ignoreLaterWrites);
+    scanning.clear();
     writes.add(batch.lastChange());
   }
 

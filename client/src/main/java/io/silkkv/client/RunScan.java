@@ -20,15 +20,9 @@ final class RunScan {
   private final boolean reverse;
   private final boolean withValues;
   private final RunReads reads;
-  private final RunWrites writes;
-  private final KeySpans overwritten;
-
-  /**
-   * Stored keys that the run may have deleted one by one. A page with a limit must allow for them.
-   */
-  private final long deletes;
-
+  private final KeySpan whole;
   private final List<KvEntry> entries = new ArrayList<>();
+  private RunWrites writes;
   private KeySpan rest;
 
   RunScan(ScanOptions options, RunReads reads, RunWrites writes) {
@@ -37,13 +31,14 @@ final class RunScan {
     this.reverse = options.isReverse();
     this.withValues = !options.isKeysOnly();
     this.reads = reads;
-    this.rest = KeySpan.of(options.start(), options.end());
-    this.writes = writes.copy(rest);
-    this.overwritten = writes.overwritten(rest);
-    this.deletes =
-        this.writes.changes().values().stream()
-            .filter(change -> change.last() != null && change.last().hasDelete())
-            .count();
+    this.whole = KeySpan.of(options.start(), options.end());
+    this.rest = whole;
+    this.writes = writes;
+  }
+
+  /** Must be called before the run writes again, unless the scan has ended. */
+  void ignoreLaterWrites() {
+    writes = writes.copy(whole);
   }
 
   /** All entries, once {@link #advance} lacks no page. */
@@ -57,26 +52,43 @@ final class RunScan {
    * @return the scan whose first page it needs next; null at its end
    */
   @Nullable ScanOptions advance() {
+    pass(writes.vacant().head(rest, reverse));
     while (!rest.isEmpty() && !isFull()) {
       KeySpan known = reads.fetched(withValues).head(rest, reverse);
-      known = known.isEmpty() ? overwritten.head(rest, reverse) : known;
+      known = known.isEmpty() ? writes.overwrittenHead(rest, reverse) : known;
       if (known.isEmpty()) {
         return lacking();
       }
-      overwritten.gapsIn(take(known)).forEach(reads::read);
-      rest = rest.beyond(reverse ? known.start() : known.end(), reverse);
+      int earlier = entries.size();
+      KeySpan taken = take(known);
+      writes.overwritten(taken).gapsIn(taken).forEach(reads::read);
+      writes
+          .vacant()
+          .add(
+              entries.size() == earlier
+                  ? taken
+                  : taken.before(ByteString.copyFrom(entries.get(earlier).key()), reverse));
+      pass(known);
     }
     return null;
   }
 
+  private void pass(KeySpan head) {
+    rest = rest.beyond(reverse ? head.start() : head.end(), reverse);
+  }
+
   private ScanOptions lacking() {
     reads.checkRoom();
+    // A page with a limit must allow for stored keys that the run has deleted one by one.
     long left = options.limit() - entries.size();
     ScanOptions page =
         ScanOptions.all()
             .from(rest.start().toByteArray())
             .to(rest.wireEnd().toByteArray())
-            .limit(options.limit() == 0 ? 0 : Math.min(left, Integer.MAX_VALUE) + deletes)
+            .limit(
+                options.limit() == 0
+                    ? 0
+                    : Math.min(left, Integer.MAX_VALUE) + writes.deletes(whole))
             .pageBytes(options.pageBytes());
     page = withValues ? page : page.keysOnly();
     return reverse ? page.reversed() : page;

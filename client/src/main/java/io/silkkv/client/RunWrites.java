@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -23,6 +24,8 @@ final class RunWrites {
   private final NavigableMap<ByteString, Change> changes = new TreeMap<>(KeyOrder::compare);
 
   private final KeySpans deleted = new KeySpans();
+
+  private final KeySpans vacant = new KeySpans();
 
   /**
    * The mutations of one key, from the last to the first.
@@ -56,7 +59,12 @@ final class RunWrites {
       KeySpan range = KeySpan.of(mutation.getDeleteRange());
       range.in(changes).clear();
       deleted.add(range);
-    } else if (mutation.hasPut() || mutation.hasExpiringPut() || mutation.hasDelete()) {
+      return;
+    }
+    if (!mutation.hasDelete()) {
+      vacant.remove(Routing.key(mutation));
+    }
+    if (mutation.hasPut() || mutation.hasExpiringPut() || mutation.hasDelete()) {
       changes.put(Routing.key(mutation), new Change(true, mutation, null));
     } else {
       Change before = of(Routing.key(mutation));
@@ -89,6 +97,33 @@ final class RunWrites {
               }
             });
     return keys;
+  }
+
+  /**
+   * Some of the first keys of a scan whose stored entries do not matter; empty if there is none.
+   */
+  KeySpan overwrittenHead(KeySpan span, boolean reverse) {
+    NavigableMap<ByteString, Change> own = span.in(changes);
+    Map.Entry<ByteString, Change> first = reverse ? own.lastEntry() : own.firstEntry();
+    KeySpan range = deleted.head(span, reverse);
+    return range.isEmpty() && first != null
+        ? overwritten(KeySpan.ofKey(first.getKey())).head(span, reverse)
+        : range;
+  }
+
+  /** How many keys of a span end in a delete of their own. */
+  long deletes(KeySpan span) {
+    return span.in(changes).values().stream()
+        .filter(change -> change.last() != null && change.last().hasDelete())
+        .count();
+  }
+
+  /**
+   * Where scans have found no entry, and nothing has been written since. Later scans skip that, so
+   * a run that takes the first key of a range again and again does not pass all that it has taken.
+   */
+  KeySpans vacant() {
+    return vacant;
   }
 
   /** The writes so far to a span. Later ones do not change the copy. */

@@ -7,16 +7,17 @@ import io.silkkv.v1.Mutation;
 import io.silkkv.v1.WriteRequest;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The keys that a write changes, or has conditions on. Never changed once it is made.
  *
  * @param keys those that it names
  * @param changed those of them that it does not only test
- * @param ranges those that it deletes or tests
- * @param deleted those of them that it does not only test
+ * @param tested the ranges of its conditions
+ * @param deleted the ranges of its changes
  */
-record WriteKeys(Set<ByteString> keys, Set<ByteString> changed, KeySpans ranges, KeySpans deleted) {
+record WriteKeys(Set<ByteString> keys, Set<ByteString> changed, KeySpans tested, KeySpans deleted) {
   private static final KeySpans NO_RANGES = new KeySpans();
 
   static WriteKeys of(WriteRequest request) {
@@ -29,7 +30,6 @@ record WriteKeys(Set<ByteString> keys, Set<ByteString> changed, KeySpans ranges,
     var all = new WriteKeys(new HashSet<>(), new HashSet<>(), new KeySpans(), new KeySpans());
     for (Mutation mutation : request.getMutationsList()) {
       if (mutation.hasDeleteRange()) {
-        all.ranges.add(KeySpan.of(mutation.getDeleteRange()));
         all.deleted.add(KeySpan.of(mutation.getDeleteRange()));
       } else {
         all.keys.add(Routing.key(mutation));
@@ -38,7 +38,7 @@ record WriteKeys(Set<ByteString> keys, Set<ByteString> changed, KeySpans ranges,
     }
     for (Condition condition : request.getConditionsList()) {
       if (condition.hasNoneNewer()) {
-        all.ranges.add(KeySpan.of(condition.getKey(), condition.getNoneNewer().getEnd()));
+        all.tested.add(KeySpan.of(condition.getKey(), condition.getNoneNewer().getEnd()));
       } else {
         all.keys.add(condition.getKey());
       }
@@ -51,21 +51,20 @@ record WriteKeys(Set<ByteString> keys, Set<ByteString> changed, KeySpans ranges,
     return changed.contains(key) || deleted.contains(key);
   }
 
-  /** Whether its ranges have a key of another write that one of the two may change. */
-  boolean rangesMeet(WriteKeys other) {
-    for (ByteString key : other.keys) {
-      if ((other.changed.contains(key) ? ranges : deleted).contains(key)) {
-        return true;
-      }
-    }
-    return other.deleted.overlaps(ranges) || other.ranges.overlaps(deleted);
+  Stream<KeySpan> ranges() {
+    return Stream.concat(tested.all().stream(), deleted.all().stream());
+  }
+
+  boolean hasRanges() {
+    return !tested.isEmpty() || !deleted.isEmpty();
   }
 
   /** About what remembering them takes of the heap. */
   long bytes() {
     long overhead = 200;
     return keys.stream().mapToLong(key -> key.size() + overhead).sum()
-        + ranges.bytes()
-        + overhead * ranges.size();
+        + tested.bytes()
+        + deleted.bytes()
+        + overhead * (tested.size() + deleted.size());
   }
 }

@@ -1,21 +1,27 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,12 +96,48 @@ final class WriteOrder {
     }
   }
 
+  /** The writes that name one key, in the order of their calls. */
+  private static final class Line {
+    final Deque<Turn> turns = new ArrayDeque<>(2);
+
+    /** How many of them do not only test the key. */
+    int changers;
+
+    /**
+     * A new change waits for the write just before it, so that the end of a write wakes one other
+     * and not all.
+     */
+    @Nullable Turn holdingUp(Turn turn, ByteString key, boolean isNewest) {
+      boolean changes = turn.keys.changes(key);
+      boolean backward = changes && isNewest;
+      Iterator<Turn> others = backward ? turns.descendingIterator() : turns.iterator();
+      while ((changes || changers > 0) && others.hasNext()) {
+        Turn other = others.next();
+        if (other.holdsUp(turn) && (changes || other.keys.changes(key))) {
+          return other;
+        } else if (!backward && other.number >= turn.number) {
+          break;
+        }
+      }
+      return null;
+    }
+
+    /** Null once no write is left. */
+    @Nullable Line without(Turn turn, ByteString key) {
+      changers -= turns.remove(turn) && turn.keys.changes(key) ? 1 : 0;
+      return turns.isEmpty() ? null : this;
+    }
+  }
+
   private final Calls calls;
   private final Executor loop;
 
-  // Bounded by the calls in flight and MAX_DOUBT_BYTES; each queue is in the order of the calls.
-  private final Map<ByteString, Deque<Turn>> byKey = new HashMap<>();
-  private final Set<Turn> ranges = new LinkedHashSet<>();
+  /** Sorted from the first range on, until no write is left. Hashing is cheaper for the others. */
+  private Map<ByteString, Line> byKey = new HashMap<>();
+
+  // Like the keys, bounded by the calls in flight and MAX_DOUBT_BYTES.
+  private final OwnedSpans<Turn> tested = new OwnedSpans<>();
+  private final OwnedSpans<Turn> deleted = new OwnedSpans<>();
   private final Set<Turn> doubts = new LinkedHashSet<>();
   private final Map<WriteOperation<?>, Turn> turns = new HashMap<>();
   private long doubtBytes;
@@ -116,13 +158,16 @@ final class WriteOrder {
     Turn turn = new Turn(++lastNumber, write);
     turns.put(write, turn);
     for (ByteString key : turn.keys.keys()) {
-      byKey.computeIfAbsent(key, unused -> new ArrayDeque<>(2)).addLast(turn);
-    }
-    if (!turn.keys.ranges().isEmpty()) {
-      ranges.add(turn);
+      Line line = byKey.computeIfAbsent(key, unused -> new Line());
+      line.turns.addLast(turn);
+      line.changers += turn.keys.changes(key) ? 1 : 0;
     }
     // It is the newest write, so there is none to join it.
     turn.sent = write.lastFailure() == null && holdingUp(turn) == null;
+    if (turn.keys.hasRanges()) {
+      tested.add(turn, turn.keys.tested());
+      deleted.add(turn, turn.keys.deleted());
+    }
     if (turn.sent) {
       return true;
     }
@@ -178,53 +223,71 @@ final class WriteOrder {
   }
 
   private @Nullable Turn holdingUp(Turn turn) {
+    boolean isNewest = turn.number == lastNumber;
     for (ByteString key : queued(turn.keys)) {
-      boolean changes = turn.keys.changes(key);
-      for (Turn other : queue(key)) {
-        if (other.holdsUp(turn) && (changes || other.keys.changes(key))) {
-          return other;
-        } else if (other.number >= turn.number) {
-          break;
-        }
+      Turn other = line(key).holdingUp(turn, key, isNewest);
+      if (other != null) {
+        return other;
       }
     }
     return rangeHoldingUp(turn);
   }
 
+  /** The latest of the writes whose ranges are in its way. */
   private @Nullable Turn rangeHoldingUp(Turn turn) {
-    for (Turn other : ranges) {
-      if (other.holdsUp(turn) && other.keys.rangesMeet(turn.keys)) {
-        return other;
-      }
+    if (tested.isEmpty() && deleted.isEmpty()) {
+      return null;
     }
-    return null;
+    AtomicReference<@Nullable Turn> latest = new AtomicReference<>();
+    Consumer<Turn> found =
+        other -> {
+          Turn known = latest.get();
+          if (other.holdsUp(turn) && (known == null || known.number < other.number)) {
+            latest.set(other);
+          }
+        };
+    WriteKeys keys = turn.keys;
+    keys.keys().forEach(key -> deleted.ownersOf(key, found));
+    keys.changed().forEach(key -> tested.ownersOf(key, found));
+    keys.ranges().forEach(span -> deleted.ownersOf(span, found));
+    keys.deleted().all().forEach(span -> tested.ownersOf(span, found));
+    return latest.get();
   }
 
   /** Of a range, only the keys that other writes have. */
-  private Set<ByteString> queued(WriteKeys keys) {
-    if (keys.ranges().isEmpty()) {
+  private Collection<ByteString> queued(WriteKeys keys) {
+    if (!keys.hasRanges()) {
       return keys.keys();
     }
-    return byKey.keySet().stream()
-        .filter(key -> keys.keys().contains(key) || keys.ranges().contains(key))
-        .collect(Collectors.toSet());
+    List<ByteString> all = new ArrayList<>(keys.keys());
+    keys.ranges().forEach(span -> all.addAll(span.in(sortedByKey()).keySet()));
+    return all;
   }
 
-  private Deque<Turn> queue(ByteString key) {
+  private NavigableMap<ByteString, Line> sortedByKey() {
+    if (byKey instanceof NavigableMap<ByteString, Line> sorted) {
+      return sorted;
+    }
+    NavigableMap<ByteString, Line> sorted = new TreeMap<>(KeyOrder::compare);
+    sorted.putAll(byKey);
+    byKey = sorted;
+    return sorted;
+  }
+
+  private Line line(ByteString key) {
     return Objects.requireNonNull(byKey.get(key), "a key of a write that has not ended");
   }
 
   private void send(Turn first, WriteOperation<?> write) {
     first.sent = true;
-    Deque<Turn> queue =
-        JoinedWrites.suits(write) ? queue(queued(first.keys).iterator().next()) : null;
-    if (queue == null || queue.size() == 1 || first.alone) {
+    Line line = JoinedWrites.suits(write) ? line(first.keys.keys().iterator().next()) : null;
+    if (line == null || line.turns.size() == 1 || first.alone) {
       calls.release(write);
       return;
     }
     JoinedWrites joined = new JoinedWrites(write);
     List<Turn> members = new ArrayList<>(List.of(first));
-    for (Turn next : queue) {
+    for (Turn next : line.turns) {
       WriteOperation<?> other = next.write;
       if (next.number > first.number && (other == null || !other.isAwaited())) {
         if (other == null || next.alone || rangeHoldingUp(next) != null || !joined.add(other)) {
@@ -244,7 +307,8 @@ final class WriteOrder {
     Turn turn = new Turn(first.number, whole);
     turn.sent = true;
     turns.put(whole, turn);
-    queue.addFirst(turn);
+    line.turns.addFirst(turn);
+    line.changers++;
     calls.begin(whole);
   }
 
@@ -291,11 +355,14 @@ final class WriteOrder {
       doubtBytes -= turn.keys.bytes();
     }
     for (ByteString key : turn.keys.keys()) {
-      byKey.computeIfPresent(
-          key, (same, queue) -> queue.remove(turn) && queue.isEmpty() ? null : queue);
+      byKey.computeIfPresent(key, (same, line) -> line.without(turn, key));
     }
-    if (!turn.keys.ranges().isEmpty()) {
-      ranges.remove(turn);
+    if (turn.keys.hasRanges()) {
+      tested.remove(turn);
+      deleted.remove(turn);
+    }
+    if (turns.isEmpty() && byKey.isEmpty() && byKey instanceof NavigableMap) {
+      byKey = new HashMap<>();
     }
     wake(turn);
   }

@@ -159,7 +159,7 @@ class KvTransactionModelTest {
   }
 
   private static List<Step> steps(Random random) {
-    return IntStream.rangeClosed(0, random.nextInt(8))
+    return IntStream.rangeClosed(0, random.nextInt(random.nextBoolean() ? 8 : 30))
         .mapToObj(i -> random.nextInt(5) < 2 ? reading(random) : writing(random))
         .toList();
   }

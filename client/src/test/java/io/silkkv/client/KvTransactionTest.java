@@ -4,16 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KvTransactionTest {
   private final FakeCluster cluster = new FakeCluster(3, "m");
@@ -299,6 +303,52 @@ class KvTransactionTest {
         });
 
     assertThat(cluster.calls()).isEqualTo(1);
+  }
+
+  @Test
+  void aScanDoesNotSeeWhatTheRunWritesWhileItWaits() {
+    cluster.put("a/1", "1");
+    CountDownLatch gate = new CountDownLatch(1);
+
+    client.transact(
+        tx -> {
+          tx.put("a/2", "2");
+          cluster.leaderOf("a/1").gate(gate);
+          var earlier = tx.scanAsync(ScanOptions.prefix("a/"));
+          tx.put("a/0", "0");
+          tx.delete("a/2");
+          gate.countDown();
+          assertThat(earlier.join()).map(KvEntry::valueText).containsExactly("1", "2");
+          assertThat(tx.scan(ScanOptions.prefix("a/")))
+              .map(KvEntry::valueText)
+              .containsExactly("0", "1");
+          return null;
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aShortScanCostsAsMuchAfterManyWritesOfItsRunAsAfterFew(boolean reverse) {
+    long few = bytesPerTake("a/", 100, reverse);
+    assertThat(bytesPerTake("b/", 1_000, reverse)).isLessThan(3 * few);
+  }
+
+  /** Takes the first key of a range, again and again, and puts another behind all. */
+  private long bytesPerTake(String prefix, int keys, boolean reverse) {
+    IntStream.range(0, keys).forEach(i -> cluster.put(prefix + (50_000 + i), "v"));
+    ScanOptions range = ScanOptions.prefix(prefix).limit(1);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    return client.transact(
+        tx -> {
+          long before = threads.getCurrentThreadAllocatedBytes();
+          for (int i = 0; i < keys; i++) {
+            String key = tx.scan(reverse ? range.reversed() : range).get(0).keyText();
+            assertThat(key.equals(prefix + (50_000 + (reverse ? keys - 1 - i : i)))).isTrue();
+            tx.delete(key);
+            tx.put(prefix + ((reverse ? 10_000 : 90_000) + i), "v");
+          }
+          return (threads.getCurrentThreadAllocatedBytes() - before) / keys;
+        });
   }
 
   @Test

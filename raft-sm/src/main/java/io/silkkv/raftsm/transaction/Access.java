@@ -6,9 +6,9 @@ import io.silkkv.engine.ingest.TableSummary;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.Ingest;
-import io.silkkv.raftsm.command.Stretch;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.Update;
+import io.silkkv.router.RangeTree;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -31,8 +31,13 @@ public record Access(List<Keys> keys) {
     }
 
     /** Whether it has this key or a later one. */
-    boolean reaches(Slice key) {
+    private boolean reaches(Slice key) {
       return end == null ? first.compareTo(key) >= 0 : end.compareTo(key) > 0 && !isEmpty();
+    }
+
+    /** Whether a range that has one of these keys passes a test. */
+    <V> boolean meet(RangeTree<Slice, V> ranges, Predicate<V> test) {
+      return ranges.anyMeeting(first, this::reaches, test);
     }
 
     /** What a map has for these keys. */
@@ -106,26 +111,23 @@ public record Access(List<Keys> keys) {
   /** Tells which others would wait for locks on these keys. */
   public Predicate<Access> wouldBlock() {
     NavigableMap<Slice, Boolean> written = new TreeMap<>();
-    RangeTree<Boolean> tree = new RangeTree<>();
+    RangeTree<Slice, Boolean> tree = new RangeTree<>(Slice::compareTo);
     long number = 0;
     for (Keys each : keys) {
       Slice end = each.end();
       if (end == null) {
         written.merge(each.first(), each.written(), Boolean::logicalOr);
       } else if (!each.isEmpty()) {
-        tree =
-            tree.with(
-                new RangeTree.Item<>(new Stretch(each.first(), end), ++number, each.written()));
+        tree = tree.with(new RangeTree.Item<>(each.first(), end, ++number, each.written()));
       }
     }
-    RangeTree<Boolean> ranges = tree;
+    RangeTree<Slice, Boolean> ranges = tree;
     return other ->
         other.keys.stream()
             .anyMatch(
                 each -> {
                   Predicate<Boolean> blocks = exclusive -> exclusive || each.written();
-                  return each.in(written).stream().anyMatch(blocks)
-                      || ranges.anyMeeting(each, blocks);
+                  return each.in(written).stream().anyMatch(blocks) || each.meet(ranges, blocks);
                 });
   }
 }

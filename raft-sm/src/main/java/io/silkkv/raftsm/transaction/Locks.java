@@ -6,6 +6,7 @@ import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.Stretch;
+import io.silkkv.router.RangeTree;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Locks {
   private final ConcurrentNavigableMap<Slice, List<Lock>> byKey = new ConcurrentSkipListMap<>();
-  private volatile RangeTree<Lock> byRange = new RangeTree<>();
+  private volatile RangeTree<Slice, Lock> byRange = new RangeTree<>(Slice::compareTo);
 
   /** How many locks on ranges there have been. */
   private long rangeNumber;
@@ -95,7 +96,7 @@ public final class Locks {
     private final List<Span> spans;
     private final Latch released = new Latch();
     private Set<Slice> keys = Set.of();
-    private List<RangeTree.Item<Lock>> ranges = List.of();
+    private List<RangeTree.Item<Slice, Lock>> ranges = List.of();
     private @Nullable SessionStamp session;
     private long expiresAt;
     private boolean free;
@@ -186,9 +187,8 @@ public final class Locks {
         }
       }
     }
-    RangeTree<Lock> ranges = byRange;
-    return !ranges.isEmpty()
-        && ranges.anyMeeting(keys, lock -> lock.blocks(keys) && test.test(lock));
+    RangeTree<Slice, Lock> ranges = byRange;
+    return !ranges.isEmpty() && keys.meet(ranges, lock -> lock.blocks(keys) && test.test(lock));
   }
 
   /** Makes the locks of an attempt those of its intent. Those that stay are never missing. */
@@ -196,7 +196,7 @@ public final class Locks {
     Holder holder = holders.computeIfAbsent(intent.attempt(), attempt -> new Holder(intent));
     Map<Slice, Boolean> wanted = new HashMap<>();
     intent.reads().forEach(key -> wanted.put(key, false));
-    List<RangeTree.Item<Lock>> ranges = new ArrayList<>();
+    List<RangeTree.Item<Slice, Lock>> ranges = new ArrayList<>();
     intent.ranges().forEach(range -> ranges.add(lock(range, holder, false)));
     for (PreparedWrite write : intent.writes()) {
       Stretch range = write.range();
@@ -220,17 +220,20 @@ public final class Locks {
     nextLapse = Intent.earlier(nextLapse, holder.expiresAt);
   }
 
-  private RangeTree.Item<Lock> lock(Stretch range, Holder holder, boolean exclusive) {
+  private RangeTree.Item<Slice, Lock> lock(Stretch range, Holder holder, boolean exclusive) {
     return new RangeTree.Item<>(
-        range, ++rangeNumber, new Lock(range.start(), range.end(), holder, exclusive));
+        range.start(),
+        range.end(),
+        ++rangeNumber,
+        new Lock(range.start(), range.end(), holder, exclusive));
   }
 
-  private void replaceRanges(Holder holder, List<RangeTree.Item<Lock>> ranges) {
-    RangeTree<Lock> tree = byRange;
-    for (RangeTree.Item<Lock> old : holder.ranges) {
+  private void replaceRanges(Holder holder, List<RangeTree.Item<Slice, Lock>> ranges) {
+    RangeTree<Slice, Lock> tree = byRange;
+    for (RangeTree.Item<Slice, Lock> old : holder.ranges) {
       tree = tree.without(old);
     }
-    for (RangeTree.Item<Lock> wanted : ranges) {
+    for (RangeTree.Item<Slice, Lock> wanted : ranges) {
       tree = tree.with(wanted);
     }
     byRange = tree;

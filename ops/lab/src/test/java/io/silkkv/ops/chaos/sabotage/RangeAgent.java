@@ -17,7 +17,7 @@ public final class RangeAgent {
   public static void premain(String bug, Instrumentation instrumentation) {
     switch (bug) {
       case "range-locks-ignored" ->
-          change(instrumentation, TRANSACTION + "RangeTree", "anyMeeting", Never.class);
+          change(instrumentation, TRANSACTION + "Access$Keys", "meet", Never.class);
       case "pages-seem-older" ->
           change(instrumentation, "io.silkkv.node.rpc.read.PageRead", "tellSequence", Less.class);
       case "versions-off-by-one" ->

@@ -25,9 +25,10 @@ public final class RangeTree<K, V> {
    * @param number different for all items of a tree
    */
   public record Item<K, V>(K start, K end, long number, V value) {
-    /** Scatters consecutive numbers, which keeps the tree flat. */
+    /** Scatters consecutive numbers, which keeps the tree flat. Twice: keys may be hashes. */
     private long priority() {
-      return number * 0x9E3779B97F4A7C15L;
+      long once = number * 0x9E3779B97F4A7C15L;
+      return (once ^ (once >>> 32)) * 0xBF58476D1CE4E5B9L;
     }
   }
 

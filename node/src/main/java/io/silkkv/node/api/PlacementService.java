@@ -162,6 +162,7 @@ public final class PlacementService extends PlacementGrpc.PlacementImplBase {
             .setZone(self.zone)
             .putAllSettings(self.given.texts())
             .addAllReplicas(sampler.survey(maps.map(), request))
+            .addAllSightings(placer.attendance().exchange(request.getSightingsList()))
             .build());
     out.onCompleted();
   }

@@ -18,7 +18,7 @@ import io.silkkv.v1.PlacementNote;
 import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.PlacementStep;
 import io.silkkv.v1.ReplicaFigures;
-import java.time.Duration;
+import io.silkkv.v1.Sighting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -127,11 +127,13 @@ final class Explanation {
             .byNode()
             .getOrDefault(id, GetFiguresResponse.getDefaultInstance())
             .getReplicasList();
+    Sighting silence = round.silences().getOrDefault(id, Sighting.getDefaultInstance());
     return PlacedNode.newBuilder()
         .setNodeId(id)
         .setZone(round.soundings().zone(node))
         .setAnswers(round.statuses().containsKey(id))
-        .setSilentMillis(round.silences().getOrDefault(id, Duration.ZERO).toMillis())
+        .setSilentMillis(silence.getMillisAgo())
+        .setLastHeardBy(silence.getRound() > 0 ? silence.getWitness() : "")
         .setDraining(node.draining())
         .setReplicas(held.size())
         .setBytes(held.stream().mapToLong(PlacedShard::getBytes).sum())

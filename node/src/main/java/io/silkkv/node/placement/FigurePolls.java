@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class FigurePolls {
   private static final int POLLS_PER_WINDOW = 30;
 
+  /** The questions also spread the {@link Attendance}, which a long window must not let age. */
+  private static final long LONGEST_PERIOD_MILLIS = 2_000;
+
   /** The border to the network. */
   @FunctionalInterface
   public interface Source {
@@ -55,7 +58,9 @@ public final class FigurePolls {
 
   /** Asks those of the nodes that are due, and returns what is known now. */
   Soundings poll(ShardMap map, Set<String> answering, GetFiguresRequest what, long now) {
-    long period = TimeUnit.MILLISECONDS.toNanos(what.getWindowMillis()) / POLLS_PER_WINDOW;
+    long period =
+        TimeUnit.MILLISECONDS.toNanos(
+            Math.min(LONGEST_PERIOD_MILLIS, what.getWindowMillis() / POLLS_PER_WINDOW));
     polls.keySet().retainAll(answering);
     asked.removeIf(nodeId -> map.findNode(nodeId) == null);
     Map<String, GetFiguresResponse> known = new HashMap<>();

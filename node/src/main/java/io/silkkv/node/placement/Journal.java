@@ -7,6 +7,7 @@ import io.silkkv.router.Replicated;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.PlacementStep;
+import io.silkkv.v1.Sighting;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -65,9 +66,20 @@ public final class Journal {
     events.add("placement", step.getShardId() == 0 ? step.getGroup() : step.getShardId(), details);
   }
 
-  /** A node has fallen silent, or answers again. */
-  void noteNode(String nodeId, boolean down) {
-    events.add(down ? "node_down" : "node_up", 0, Map.of("node", nodeId));
+  /** A node has been silent since this sighting. */
+  void noteDown(Sighting last) {
+    Map<String, String> details = new LinkedHashMap<>();
+    details.put("node", last.getNodeId());
+    details.put("silent_millis", Long.toString(last.getMillisAgo()));
+    if (last.getRound() > 0) {
+      details.put("last_heard_by", last.getWitness());
+    }
+    events.add("node_down", 0, details);
+  }
+
+  /** It answers again. */
+  void noteUp(String nodeId) {
+    events.add("node_up", 0, Map.of("node", nodeId));
   }
 
   private synchronized void keep(PlacementStep step) {

@@ -14,12 +14,15 @@ import io.silkkv.router.placement.PlacementSettings;
 import io.silkkv.router.placement.Plan;
 import io.silkkv.router.placement.Step;
 import io.silkkv.v1.GetFiguresRequest;
+import io.silkkv.v1.GetFiguresResponse;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.PlacementReport;
+import io.silkkv.v1.Sighting;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -30,11 +33,9 @@ import org.jspecify.annotations.Nullable;
  * at a time plans and tells the outcome; any thread may ask for a report.
  */
 public final class Placer {
-  /** A shorter silence may be a pause, and is no event. */
-  private static final Duration DOWN_AFTER = Duration.ofSeconds(3);
-
   private final FigurePolls polls;
   private final Journal journal;
+  private final Attendance attendance;
   private final Duration leaderCalm;
   private final int configuredGroups;
   private final LongSupplier nanoTime;
@@ -46,15 +47,13 @@ public final class Placer {
   private Memory memory = Memory.NONE;
   private long term;
   private long watchingSince;
-  private final Map<String, Long> heardAt = new HashMap<>();
-  private final Set<String> toldDown = new HashSet<>();
 
   /**
    * What a status snapshot found.
    *
    * @param metaTerm the Raft term in which this node leads the meta shard
    * @param statuses of the nodes that answered
-   * @param groups those that have a leader
+   * @param groups those that have a leader, as that of the meta shard has
    */
   public record Seen(
       long metaTerm, Map<String, NodeStatus> statuses, Map<Long, GroupFigures> groups) {}
@@ -69,7 +68,8 @@ public final class Placer {
       Duration leaderCalm,
       int configuredGroups,
       LongSupplier nanoTime) {
-    this.polls = new FigurePolls(source);
+    this.attendance = new Attendance(journal, nanoTime);
+    this.polls = new FigurePolls((node, what) -> source.figures(node, what).thenApply(this::learn));
     this.journal = journal;
     this.leaderCalm = leaderCalm;
     this.configuredGroups = configuredGroups;
@@ -84,9 +84,10 @@ public final class Placer {
       memory = Memory.NONE;
       term = seen.metaTerm;
       watchingSince = now;
-      heardAt.clear();
-      toldDown.clear();
     }
+    String self = Objects.requireNonNull(seen.groups.get(ShardMap.META_SHARD_ID)).leader();
+    Map<String, Sighting> silences =
+        attendance.take(self, term, members(map), seen.statuses.keySet());
     ClusterSettings stored = new ClusterSettings(map.policy().settings());
     Soundings soundings = polls.poll(map, seen.statuses.keySet(), question(stored), now);
     ClusterSettings.Agreement agreement = stored.hear(given(soundings, seen), members(map));
@@ -103,7 +104,7 @@ public final class Placer {
             agreement,
             soundings,
             seen.statuses,
-            silences(map, seen, now),
+            silences,
             Duration.ofNanos(now - watchingSince));
     return plan;
   }
@@ -131,6 +132,11 @@ public final class Placer {
     return round == null ? null : new Explanation(round, journal).report(withShards);
   }
 
+  /** Also of use where this node does not coordinate. */
+  public Attendance attendance() {
+    return attendance;
+  }
+
   @Nullable Round last() {
     return last;
   }
@@ -139,12 +145,18 @@ public final class Placer {
     return journal;
   }
 
-  private static GetFiguresRequest question(ClusterSettings settings) {
+  private Optional<GetFiguresResponse> learn(Optional<GetFiguresResponse> answer) {
+    answer.ifPresent(said -> attendance.learn(said.getSightingsList()));
+    return answer;
+  }
+
+  private GetFiguresRequest question(ClusterSettings settings) {
     return GetFiguresRequest.newBuilder()
         .setWindowMillis(settings.get(Setting.PLACEMENT_WINDOW_MILLIS))
         // Early, so that the keys are there when the limit is reached.
         .setKeysFromBytes(settings.get(Setting.PLACEMENT_SPLIT_BYTES) / 10 * 9)
         .setKeysFromCallsPerSecond(settings.get(Setting.PLACEMENT_SPLIT_LOAD))
+        .addAllSightings(attendance.sightings())
         .build();
   }
 
@@ -202,26 +214,5 @@ public final class Placer {
                             status.getDisk().getFreeBytes()
                                 - status.getDisk().getReservedBytes()))));
     return nodes;
-  }
-
-  private Map<String, Duration> silences(ShardMap map, Seen seen, long now) {
-    heardAt.keySet().removeIf(nodeId -> map.findNode(nodeId) == null);
-    toldDown.retainAll(heardAt.keySet());
-    Map<String, Duration> silences = new HashMap<>();
-    for (NodeInfo node : map.nodes()) {
-      if (seen.statuses.containsKey(node.nodeId())) {
-        heardAt.put(node.nodeId(), now);
-        if (toldDown.remove(node.nodeId())) {
-          journal.noteNode(node.nodeId(), false);
-        }
-      } else {
-        long since = heardAt.computeIfAbsent(node.nodeId(), nodeId -> now);
-        silences.put(node.nodeId(), Duration.ofNanos(now - since));
-        if (now - since >= DOWN_AFTER.toNanos() && toldDown.add(node.nodeId())) {
-          journal.noteNode(node.nodeId(), true);
-        }
-      }
-    }
-    return silences;
   }
 }

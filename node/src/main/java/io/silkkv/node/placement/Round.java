@@ -5,6 +5,7 @@ import io.silkkv.router.placement.Figures;
 import io.silkkv.router.placement.PlacementSettings;
 import io.silkkv.router.placement.Plan;
 import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.Sighting;
 import java.time.Duration;
 import java.util.Map;
 
@@ -12,7 +13,7 @@ import java.util.Map;
  * What one round of the coordinator saw and decided.
  *
  * @param statuses of the nodes that answered
- * @param silences of the others
+ * @param silences the last sightings of the others
  */
 record Round(
     Plan plan,
@@ -21,5 +22,5 @@ record Round(
     ClusterSettings.Agreement agreement,
     Soundings soundings,
     Map<String, NodeStatus> statuses,
-    Map<String, Duration> silences,
+    Map<String, Sighting> silences,
     Duration watched) {}

@@ -14,6 +14,7 @@ import io.silkkv.router.placement.Plan;
 import io.silkkv.v1.DiskStatus;
 import io.silkkv.v1.GetFiguresResponse;
 import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.PlacedNode;
 import io.silkkv.v1.PlacementNote;
 import io.silkkv.v1.PlacementStep;
 import io.silkkv.v1.ReplicaFigures;
@@ -111,7 +112,7 @@ class PlacerTest {
     term++;
     run(500);
     assertThat(events).isEmpty();
-    assertThat(placer.report(false).getNodes(2).getSilentMillis()).isEqualTo(499_000);
+    assertThat(placer.report(false).getNodes(2).getSilentMillis()).isEqualTo(999_000);
 
     run(110);
     assertThat(events).contains("move group 1 from n3 to n4");
@@ -149,7 +150,24 @@ class PlacerTest {
       up.add("n3");
     }
     run(5);
+
     assertThat(nodeEvents).containsExactly("node_down n3", "node_up n3");
+  }
+
+  @Test
+  void aRestartedCoordinatorLearnsFromTheOthersWhoHeardASilentNodeLast() {
+    up.remove("n3");
+    says("n2")
+        .addSightingsBuilder()
+        .setNodeId("n3")
+        .setWitness("n4")
+        .setRound(9)
+        .setMillisAgo(132_000);
+    run(2);
+
+    assertThat(placer.report(false).getNodes(2))
+        .returns(133_000L, PlacedNode::getSilentMillis)
+        .returns("n4", PlacedNode::getLastHeardBy);
   }
 
   @ParameterizedTest

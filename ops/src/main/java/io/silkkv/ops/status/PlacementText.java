@@ -94,8 +94,7 @@ public final class PlacementText {
       table.row(
           node.getNodeId(),
           node.getZone().isEmpty() ? "-" : node.getZone(),
-          (node.getAnswers() ? "up" : "silent for " + node.getSilentMillis() / 1000 + " s")
-              + (node.getDraining() ? ", draining" : ""),
+          (node.getAnswers() ? "up" : silence(node)) + (node.getDraining() ? ", draining" : ""),
           node.getReplicas(),
           node.getLeads(),
           ByteSize.rounded(node.getBytes()),
@@ -104,6 +103,13 @@ public final class PlacementText {
           node.getDiskTotalBytes() == 0 ? "-" : ByteSize.rounded(node.getDiskFreeBytes()));
     }
     return table.toString();
+  }
+
+  private static String silence(PlacedNode node) {
+    String seconds = node.getSilentMillis() / 1000 + " s";
+    return node.getLastHeardBy().isEmpty()
+        ? "silent for at least " + seconds
+        : "silent for " + seconds + ", last heard by " + node.getLastHeardBy();
   }
 
   private static String shards(List<PlacedShard> shards) {

@@ -1,8 +1,10 @@
 // What happens in the cluster: the planner's steps, slow calls and events.
 
+import { choice } from "./choice.js";
 import { $, chip, el, emptyRow, fill, meter, titled } from "./dom.js";
 import { eventText } from "./events.js";
-import { bytes, clock, number, readable, seconds, sentence, span, words } from "./format.js";
+import { bytes, clock, number, readable, seconds, sentence, span, times, words } from "./format.js";
+import { gapsText } from "./marks.js";
 
 const STEPS = 30;
 
@@ -29,7 +31,7 @@ function placementState(report) {
 export function showPlacement({ placement: report, placementProblem }) {
   fill($("placement-state"), [placementState(report), report && el("span.muted", ` planned by ${report.coordinatorNodeId}`)]);
   if (!report) {
-    const why = placementProblem ? `The coordinator does not answer: ${placementProblem}` : "Asking the coordinator.";
+    const why = placementProblem ? `Unknown: the coordinator does not answer (${placementProblem}).` : "Asking the coordinator.";
     fill($("placement"), [el("p.empty", why)]);
     return;
   }
@@ -56,7 +58,7 @@ function slowRow({ nodeId, line, unixMillis }) {
   const failure = outcome !== "ok" && `${outcome === "deadline_exceeded" ? "timed out" : words(outcome)}, `;
   const origin = ["shard", "client", "user", "trace"].filter((name) => fields.has(name)).map((name) => `${name} ${fields.get(name)}`);
   return el("tr",
-    el("td.muted", clock(unixMillis ?? Date.parse(fields.get("time")))),
+    el("td.muted", clock(unixMillis)),
     el("td", nodeId),
     titled(el("td", words(fields.get("call")), fields.has("keys") && el("span.muted", ` ×${fields.get("keys")}`)), origin.join("\n")),
     titled(el("td.key", el("code", key)), key),
@@ -71,8 +73,20 @@ function eventEntry(reported) {
   return entry(el("span.muted", clock(reported.event.unixMillis)), el("b", title), detail);
 }
 
-export function showLogs(view, keysShown) {
-  $("slow-hint").textContent = keysShown ? "" : "Keys need the role admin";
-  fill($("slow"), view.slowCalls.length ? view.slowCalls.map(slowRow) : [emptyRow(6, "No call was slow.")]);
-  fill($("events"), view.events.length ? view.events.map(eventEntry) : [el("p.empty", "Nothing has happened in this time.")]);
+/**
+ * @param history null if there is none
+ * @param none why not
+ */
+export function showLogs(history, { keysShown }, none) {
+  const { period } = choice();
+  const [from, to] = period ? [period.from, period.to] : [history?.fromMillis, history?.toMillis];
+  const gaps = history?.gaps.filter((gap) => gap.toMillis > Number(from) && gap.fromMillis < Number(to)) ?? [];
+  const unknown = !history ? none : gaps.length > 0 && `Unknown for ${gapsText(gaps)}: there is no recording.`;
+  const time = history && times({ fromMillis: from, toMillis: to });
+  const calls = history?.slowCalls.map(slowRow) ?? [];
+  const events = history?.events.map(eventEntry) ?? [];
+  $("slow-hint").textContent = [time && `The slowest of ${time}`, !keysShown && "Keys need the role admin"].filter(Boolean).join(" · ");
+  $("events-hint").textContent = time;
+  fill($("slow"), [(unknown || !calls.length) && emptyRow(6, unknown || "The nodes recorded no slow call."), ...calls]);
+  fill($("events"), [(unknown || !events.length) && el("p.empty", unknown || "The nodes recorded no event."), ...events]);
 }

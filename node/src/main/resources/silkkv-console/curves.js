@@ -1,8 +1,9 @@
 // Latency and calls over time, what disks, CPUs and the collector do meanwhile, and the events.
 
+import { choice } from "./choice.js";
 import { $, el, fill } from "./dom.js";
-import { eventText } from "./events.js";
-import { brief, bytes, clock, count, number, rate, seconds } from "./format.js";
+import { brief, bytes, clock, count, number, policyText, rate, seconds } from "./format.js";
+import { gapsText, placeMarks } from "./marks.js";
 import { axis, color, decadeAxis, figure, fromZero, logarithmic, valueAxis } from "./plot.js";
 
 const cpus = (value) => (number(value) === null ? "–" : String(Number(Number(value).toFixed(2))));
@@ -37,7 +38,7 @@ const CHARTS = [
     lines: [
       { key: "writes", label: "Writes", tone: "accent", area: true },
       { key: "reads", label: "Reads", tone: "teal", area: true },
-      { key: "failures", label: "Refused", tone: "bad" },
+      { key: "failures", label: "Failed", tone: "bad" },
     ],
   },
   {
@@ -69,36 +70,10 @@ const CHARTS = [
 
 const TIME_STEPS = [60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 21600];
 
-/** Events as { seconds, title }, and slow periods as { from, to } in seconds. */
-let marks = [];
-let periods = [];
+/** What is marked beside the curves. The gaps are those of the nodes that are drawn. */
+let marked = { events: [], periods: [], gaps: [] };
 
-/** Outside the curves: slow periods as bars below them, and events as triangles above. */
-function drawMarks(plot, withEvents) {
-  const { ctx, bbox: { left, top, width, height } } = plot;
-  const x = (time) => plot.valToPos(time, "x", true);
-  const size = 4 * devicePixelRatio;
-  ctx.save();
-  ctx.beginPath();
-  ctx.rect(left, 0, width, top + height + 2 * size);
-  ctx.clip();
-  ctx.fillStyle = color("bad", 0.7)();
-  periods.forEach(({ from, to }) => ctx.fillRect(x(from), top + height + size / 2, Math.max(size / 2, x(to) - x(from)), size * 0.75));
-  ctx.fillStyle = color("muted")();
-  let free = -Infinity;
-  for (const at of withEvents ? marks.map((mark) => x(mark.seconds)).sort((a, b) => a - b) : []) {
-    // One triangle stands for all the events that it would touch.
-    if (at >= free) {
-      ctx.fill(new Path2D(`M${at - size} ${top - 1.75 * size}h${2 * size}l${-size} ${1.5 * size}z`));
-      free = at + 2.5 * size;
-    }
-  }
-  ctx.restore();
-}
-
-/** The events whose marks are under the pointer. */
-const pointedMarks = (plot) =>
-  marks.filter((mark) => Math.abs(plot.valToPos(mark.seconds, "x") - plot.cursor.left) < 10).map((mark) => mark.title);
+const isPartial = (millis) => marked.gaps.some((gap) => gap.fromMillis < millis && millis <= gap.toMillis);
 
 /** A value between two gaps has no line, so it gets a dot. */
 const lonely = (plot, series) =>
@@ -110,17 +85,19 @@ function create(chart) {
   const showValues = (plot) => {
     const pointed = plot.cursor.idx ?? null;
     const at = pointed ?? plot.data[0].length - 1;
-    when.textContent = pointed === null ? "" : ` at ${clock(1000 * plot.data[0][at])}`;
-    plot.over.title = pointed === null ? "" : pointedMarks(plot).slice(0, 8).join("\n");
+    const millis = Math.round(1000 * plot.data[0][at]);
+    when.textContent = pointed === null || !millis ? "" : ` at ${clock(millis)}`;
     fill(legend, chart.lines.map((line, i) => {
       const mark = el(line.dashed ? "i.dashed" : "i");
       mark.style.color = `var(--${line.tone})`;
-      return el("span", !line.limit && mark, line.label, el("b", chart.format(plot.data[i + 1][at])));
+      const value = plot.data[i + 1][at] ?? null;
+      return el("span", !line.limit && mark, line.label, el("b", value !== null && isPartial(millis) && "≥ ", chart.format(value)));
     }));
   };
+  const marks = el("div.marks");
   const { place, plot } = figure($("charts"), [chart.caption, when], {
     height: 130,
-    padding: [8, 8, 0, 0],
+    padding: [12, 8, 0, 0],
     cursor: { y: false, drag: { x: false }, points: { show: false }, sync: { key: "time" } },
     scales: { y: (chart.log ? logarithmic : fromZero)(chart.least) },
     axes: [
@@ -138,33 +115,48 @@ function create(chart) {
       dash: line.dashed ? [3, 3] : undefined,
       points: { show: false, filter: lonely, size: 3 },
     }))],
-    hooks: { setCursor: [showValues], setData: [showValues], drawAxes: [(drawn) => drawMarks(drawn, chart.events)] },
+    hooks: {
+      setCursor: [showValues],
+      setData: [showValues],
+      draw: [(drawn) => placeMarks(marks, drawn, { ...marked, events: chart.events ? marked.events : [] })],
+    },
   });
+  plot.over.append(marks);
   place.append(legend);
   return plot;
 }
 
 const plots = CHARTS.map(create);
 
-export function showChoice(view, chosen) {
+export function showScope(view, chosen) {
   const option = (value, text) => Object.assign(el("option", text), { value });
   fill($("chosen"), [option("", "All nodes"), ...view.nodes.map((node) => option(node.nodeId, node.nodeId))]);
   $("chosen").value = chosen;
   const policy = view.nodes.find((node) => node.nodeId === chosen)?.status?.io?.policy;
-  $("scope").textContent = chosen ? (policy ? `I/O policy ${policy}` : "") : "Times of the slowest node; all else summed";
+  $("scope").textContent = chosen ? policyText(policy ?? "") : "Times of the slowest node; all else summed";
+}
+
+/** A new cluster's curves begin with it, as long as that leaves a minute. */
+function points({ curves, fromMillis, toMillis, periodMillis }) {
+  const kept = Math.ceil(Math.max(60_000, toMillis - fromMillis) / periodMillis) + 1;
+  const values = (key) => curves[key]?.values.slice(-kept).map(number) ?? [];
+  return { values, times: values("reads").map((_, at, all) => (toMillis - (all.length - 1 - at) * periodMillis) / 1000) };
 }
 
 /**
- * @param shown has curves that end at its endMillis, its events, and its slow periods
- * @param trimmed whether the time before the first value is left out, as long as a minute remains
+ * @param history null if there is none
+ * @param none why not
  */
-export function showCurves({ curves, endMillis, periodMillis, events, slowPeriods }, trimmed) {
-  marks = events.map((each) => ({ seconds: each.event.unixMillis / 1000, title: eventText(each)[0] }));
-  periods = slowPeriods.map((period) => ({ from: period.fromMillis / 1000, to: period.toMillis / 1000 }));
-  const calls = curves.reads?.values.map(number) ?? [];
-  const first = trimmed ? Math.max(0, Math.min(calls.findIndex((value) => value !== null), calls.length - 60000 / periodMillis)) : 0;
-  const times = calls.slice(first).map((_, at, all) => (endMillis - (all.length - 1 - at) * periodMillis) / 1000);
-  CHARTS.forEach((chart, i) => {
-    plots[i].setData([times, ...chart.lines.map((line) => curves[line.key]?.values.slice(first).map(number) ?? [])]);
-  });
+export function showCurves(history, periods, none) {
+  const { node } = choice();
+  const gaps = history?.gaps.filter((gap) => !node || gap.nodeId === node) ?? [];
+  marked = { events: history?.events ?? [], periods, gaps };
+  const { values, times } = history ? points(history) : { values: () => [], times: [] };
+  const known = values("reads").some((value) => value !== null);
+  const note = !history ? none
+    : !gaps.length ? ""
+    : !known ? `Unknown: no figures of this time from ${node || "any node"}.`
+    : `Hatched: no figures from ${gapsText(gaps)}.${node ? "" : " Curves there are those of the other nodes."}`;
+  Object.assign($("gaps"), { textContent: note, hidden: !note });
+  CHARTS.forEach((chart, i) => plots[i].setData([times, ...chart.lines.map((line) => values(line.key))]));
 }

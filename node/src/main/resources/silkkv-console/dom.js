@@ -25,14 +25,28 @@ export const spanning = (cell, colSpan) => Object.assign(cell, { colSpan });
 
 export const emptyRow = (columns, text) => el("tr", spanning(el("td.empty", text), columns));
 
-/** Makes these the children. What is unchanged stays, and with it focus and selection. */
+/** The content security policy allows a style only as a property. */
+function copyAttributes(from, to) {
+  for (const name of new Set([...from.getAttributeNames(), ...to.getAttributeNames()])) {
+    if (!from.hasAttribute(name)) {
+      to.removeAttribute(name);
+    } else if (name === "style") {
+      to.style.cssText = from.style.cssText;
+    } else if (from.getAttribute(name) !== to.getAttribute(name)) {
+      to.setAttribute(name, from.getAttribute(name));
+    }
+  }
+}
+
+/** Makes these the children. Elements stay where they can, and with them focus, selection, a tooltip and a click under way. */
 export function fill(parent, children) {
   const wanted = children.filter(Boolean).map((child) => (child instanceof Node ? child : new Text(child)));
   wanted.forEach((child, i) => {
     const old = parent.childNodes[i];
     if (!old) {
       parent.append(child);
-    } else if (old instanceof Element && old.cloneNode().isEqualNode(child.cloneNode())) {
+    } else if (old instanceof Element && old.tagName === child.tagName) {
+      copyAttributes(child, old);
       fill(old, [...child.childNodes]);
     } else if (!old.isEqualNode(child)) {
       old.replaceWith(child);

@@ -1,11 +1,17 @@
 // Events as sentences.
 
-import { sentence, words } from "./format.js";
+import { clock, sentence, words } from "./format.js";
 
-/** By kind: a title and a detail, from the event's details, its node, and its shard or group. */
+function silence({ silent_millis: millis, last_heard_by: witness }, node, time) {
+  const since = witness ? `; ${witness} last heard it at ${clock(time - millis)}` : millis ? ` since ${clock(time - millis)} or earlier` : "";
+  return `It does not answer ${node}${since}`;
+}
+
+/** By kind: a title and a detail, from the event's details, its node, its shard or group, and its time. */
 const TEXTS = new Map(Object.entries({
-  node_down: (d, node) => [`Node ${d.node} is down`, `It does not answer ${node}`],
-  node_up: (d) => [`Node ${d.node} is back`],
+  node_down: (d, node, _, time) => [`Node ${d.node} is down`, silence(d, node, time)],
+  node_up: (d, node) => [`Node ${d.node} is back`, `Reported by ${node}`],
+  first_start: (d, node) => [`${node} has ${d.as === "founder" ? "founded" : "joined"} the cluster`],
   node_slow: (d) => [`Node ${d.node} is slow (${d.reason})`, sentence(d.detail)],
   node_slow_ended: (d) => [`Node ${d.node} is no longer marked slow`],
   link_cut: (d) => [`${d.node} cannot reach ${d.to}`, "Other nodes can"],
@@ -37,6 +43,6 @@ const TEXTS = new Map(Object.entries({
 /** Title and detail. A node of a newer release may have kinds that are unknown here. */
 export function eventText({ nodeId, event }) {
   const details = event.details.map(({ name, value }) => [name, value]);
-  return TEXTS.get(event.kind)?.(Object.fromEntries(details), nodeId, event.shardId)
+  return TEXTS.get(event.kind)?.(Object.fromEntries(details), nodeId, event.shardId, event.unixMillis)
     ?? [`${sentence(words(event.kind))} on ${nodeId}`, details.map(([name, value]) => `${words(name)} ${value}`).join(", ")];
 }

@@ -1,31 +1,37 @@
 // The shards in key order, by size and by load. The charts show all; the table a part of them.
 
 import { $, chip, el, fill, spanning, titled } from "./dom.js";
-import { brief, bytes, count, keyText, parseKey, plural } from "./format.js";
+import { brief, bytes, characters, count, keyText, parseKey, plural } from "./format.js";
 import { axis, color, figure, fromZero, valueAxis } from "./plot.js";
 
 const ROWS = 50;
+const LABEL_WIDTH = 12;
 const HINT = "Point at a shard. Drag to zoom in, double-click to zoom out.";
 
 let shards = [];
 let silent = new Set();
+let keysShown = false;
 /** The positions that the charts show; null for all. */
 let zoom = null;
 
-const startOf = (shard) => (shard.start ? keyText(shard.start) : "(first key)");
+const startOf = (shard) => (shard.position === 0 ? "(first key)" : keysShown ? keyText(shard.start) : "(hidden)");
+
+/** In letters, roughly. */
+const widthOf = (character) => (character[0] === "\\" ? character.length : character > "\u2000" ? 2 : 1);
 
 /** Labels leave out what all of them begin with: the rest tells them apart. */
 function labels(plot, ticks) {
-  const keys = ticks.map((tick) => shards[tick]?.start).filter(Boolean);
+  const texts = ticks.map((tick) => characters(keyText(shards[tick]?.start ?? "")));
+  const keys = texts.filter((text) => text.length);
   let shared = 0;
   while (keys.length > 1 && shared < keys[0].length && keys[0][shared] === keys.at(-1)[shared]) {
     shared++;
   }
-  // Not within a character.
-  const skip = shared > 6 ? keys[0].slice(0, shared - 1).search(/(?:[\xc2-\xf4][\x80-\xbf]{1,3}|[^])$/) : 0;
-  return ticks.map((tick) => {
-    const text = keyText(shards[tick]?.start.slice(skip) ?? "");
-    return (skip && text ? "…" : "") + (text.length > 12 ? `${text.slice(0, 11)}…` : text);
+  const skip = shared > 6 ? shared - 2 : 0;
+  return texts.map((text) => {
+    let room = LABEL_WIDTH;
+    const kept = text.slice(skip).filter((each) => (room -= widthOf(each)) >= 0);
+    return kept.length ? `${skip ? "…" : ""}${kept.join("")}${room < 0 ? "…" : ""}` : "";
   });
 }
 
@@ -71,13 +77,14 @@ function replicas(shard) {
   return shard.nodeIds.flatMap((id) => {
     const leads = id === shard.leaderNodeId;
     const tone = silent.has(id) ? "bad" : leads ? "" : "muted";
-    return [titled(el(`${leads ? "b" : "span"}.${tone}`, id), silent.has(id) ? "down" : leads ? "leader" : "follower"), " "];
+    const role = silent.has(id) ? " (silent)" : leads && " (leads)";
+    return [el(`${leads ? "b" : "span"}.${tone}`, id, role), " "];
   });
 }
 
-const row = (shard) =>
-  el("tr",
-    titled(el("td", shard.shardId), `Raft group ${shard.group}`),
+const row = (shard, holdsKey) =>
+  el(holdsKey ? "tr.chosen" : "tr",
+    titled(el("td", shard.shardId, holdsKey && [" ", chip("accent", "has the key")]), `Raft group ${shard.group}`),
     titled(el("td.key", el(shard.start ? "code" : "span.muted", startOf(shard))), startOf(shard)),
     el("td.n", bytes(shard.bytes)),
     el("td.n", count(shard.load)),
@@ -86,20 +93,23 @@ const row = (shard) =>
 function list() {
   const sought = parseKey($("find").value);
   const order = $("order").value;
-  const found = sought
-    ? shards.filter((shard, i) => shard.start.startsWith(sought) || (shard.start < sought && !(shards[i + 1]?.start <= sought)))
-    : visible();
+  const holder = sought && shards.findLast((shard) => shard.start <= sought);
+  const found = sought ? shards.filter((shard) => shard !== holder && shard.start.startsWith(sought)) : visible();
   if (order !== "position") {
     found.sort((a, b) => b[order] - a[order]);
   }
+  if (holder) {
+    found.unshift(holder);
+  }
   const more = found.length - ROWS;
   fill($("shards"), [
-    ...found.slice(0, ROWS).map(row),
-    more > 0 && el("tr", spanning(el("td.muted", `and ${count(more)} more: zoom in, or find a key`), 5)),
+    ...found.slice(0, ROWS).map((shard) => row(shard, shard === holder)),
+    more > 0 && el("tr", spanning(el("td.muted", `and ${count(more)} more: zoom in${keysShown ? ", or find a key" : ""}`), 5)),
   ]);
   $("shard-count").textContent = [
     (zoom || sought ? `${count(found.length)} of ` : "") + plural(shards.length, "shard"),
-    !shards.some((shard) => shard.measured) ? "not measured" : storedBytes() === 0 && "no data yet",
+    storedData().bytes === null ? "not measured" : storedData().whole && storedData().bytes === 0 && "no data yet",
+    !keysShown && "keys need the role admin",
   ].filter(Boolean).join(", ");
 }
 
@@ -110,11 +120,15 @@ function draw() {
   list();
 }
 
-/** Of one replica of each shard; null when nothing is measured. */
-export const storedBytes = () =>
-  shards.some((shard) => shard.measured) ? shards.reduce((sum, shard) => sum + shard.bytes, 0) : null;
+/** Of one replica of each shard. The bytes are null when nothing is measured. */
+export const storedData = () => ({
+  bytes: shards.some((shard) => shard.measured) ? shards.reduce((sum, shard) => sum + shard.bytes, 0) : null,
+  whole: shards.every((shard) => shard.measured),
+});
 
 export function showShards(given, view) {
+  keysShown = view.keysShown;
+  $("find").hidden = !keysShown;
   silent = new Set(view.nodes.filter((node) => node.failure).map((node) => node.nodeId));
   shards = given.map((shard, position) => ({
     ...shard,

@@ -1,61 +1,32 @@
-// Asks the node that served the page, and says so when it cannot.
+// Follows the present, and says so when it cannot. Signs in and out.
 
-import { showLogs, showPlacement } from "./activity.js";
-import { showChoice, showCurves } from "./curves.js";
+import { showPlacement } from "./activity.js";
+import { get, reason } from "./ask.js";
+import { choice, choose, follows, onChoice } from "./choice.js";
+import { showScope } from "./curves.js";
 import { $, el, fill } from "./dom.js";
-import { clock } from "./format.js";
-import { showShards, storedBytes } from "./keyspace.js";
+import { clock, span } from "./format.js";
+import { showShards, storedData } from "./keyspace.js";
 import { showNodes } from "./nodes.js";
+import { forgetTime, showTime } from "./past.js";
 import { recolor } from "./plot.js";
 import { showSummary } from "./summary.js";
-import { isLive, onTimeChange, query, refreshMillis } from "./time.js";
-import { showWhy, showWhyFailure } from "./why.js";
 
 const RETRY_MILLIS = 2000;
 const TIMEOUT_MILLIS = 8000;
-const PAST_TIMEOUT_MILLIS = 30_000;
+
+/** An answer that is this late no longer stands for the present. */
+const LATE_MILLIS = 3000;
 const main = document.querySelector("main");
 
-let chosen = "";
 let timer;
 /** Counts the rounds, so that an overtaken one shows nothing. */
 let round = 0;
-let shownAt = null;
+/** The view on the page and when it came; why the last round got none. */
+let shown = null;
+let shownAt = 0;
+let failure = null;
 let shardsDueAt = 0;
-let otherNodes = [];
-/** The chosen time as the nodes have recorded it, and when to ask for it again. */
-let past = null;
-let pastDueAt = 0;
-/** Counts the questions, so that an overtaken one shows nothing. */
-let pastRound = 0;
-
-async function get(path, timeoutMillis = TIMEOUT_MILLIS) {
-  const token = sessionStorage.getItem("token");
-  const response = await fetch(`console/${path}`, {
-    headers: token ? { Authorization: `Bearer ${token}` } : {},
-    signal: AbortSignal.timeout(timeoutMillis),
-  });
-  if (!response.ok) {
-    throw Object.assign(new Error((await response.text()).trim()), { status: response.status });
-  }
-  return response.json();
-}
-
-/** Refusals are audited, so a tab asks for keys only once. */
-async function getView() {
-  const node = `?node=${encodeURIComponent(chosen)}`;
-  if (!sessionStorage.getItem("no-keys")) {
-    try {
-      return await get(`admin${node}`);
-    } catch (failure) {
-      if (failure.status !== 403) {
-        throw failure;
-      }
-      sessionStorage.setItem("no-keys", "true");
-    }
-  }
-  return get(`cluster${node}`);
-}
 
 function setLive(tone, text, warning = []) {
   Object.assign($("live"), { className: `chip ${tone}`, textContent: text });
@@ -64,29 +35,31 @@ function setLive(tone, text, warning = []) {
   document.body.classList.toggle("stale", warning.length > 0);
 }
 
-/** Beside the rounds of the present, which must not wait for a day to be read. */
-async function refreshPast(view) {
-  const own = ++pastRound;
-  pastDueAt = Infinity;
-  const path = `${view.keysShown ? "past-admin" : "past"}?${query(Number(view.unixMillis))}&node=${encodeURIComponent(chosen)}`;
-  const answer = await get(path, PAST_TIMEOUT_MILLIS).catch((failure) => ({ failure }));
-  if (own !== pastRound) {
-    return;
-  }
-  pastDueAt = performance.now() + (answer.failure ? RETRY_MILLIS : refreshMillis());
-  if (answer.failure) {
-    showWhyFailure(`The past cannot be read now: ${answer.failure.message}. Trying again.`);
-    return;
-  }
-  past = answer;
-  showWhy(past.report);
-  if (!isLive()) {
-    showCurves({ ...past, endMillis: past.report.toMillis, slowPeriods: past.report.periods }, false);
-    showLogs(past, view.keysShown);
+const consoleLink = (node) =>
+  Object.assign(el("a", node.nodeId), { href: `${location.protocol}//${node.httpAddress}/${location.search}` });
+
+/** Whether the page shows the present, and if not, since when. */
+function showState() {
+  const age = Date.now() - shownAt;
+  if (document.hidden && shown) {
+    setLive("muted", "Paused");
+  } else if (failure || (shown && age > shown.refreshMillis + LATE_MILLIS)) {
+    const why = failure ? reason(failure) : "The node has not answered yet.";
+    const old = shown ? ` These figures are from ${clock(shownAt)}, ${span(age)} ago.` : "";
+    const others = shown?.nodes.filter((node) => node.nodeId !== shown.nodeId && node.httpAddress) ?? [];
+    const links = others.flatMap((node, i) => [i ? ", " : ": ", consoleLink(node)]);
+    const word = failure ? "Offline" : "Waiting";
+    setLive(failure ? "bad" : "warn", word, [`${why}${old} Trying again; every other node has a console too`, ...links, "."]);
+    document.title = `${word} · SilkKV`;
+  } else if (shown && follows(Number(shown.unixMillis))) {
+    setLive("good", "Live");
+  } else if (shown) {
+    setLive("accent", `History until ${clock(choice().until)}`);
   }
 }
 
 function show(view, keySpace) {
+  [shown, shownAt] = [view, Date.now()];
   main.hidden = false;
   $("sign-in").hidden = true;
   $("sign-out").hidden = !sessionStorage.getItem("token");
@@ -94,79 +67,72 @@ function show(view, keySpace) {
     shardsDueAt = performance.now() + keySpace.refreshMillis;
     showShards(keySpace.shards, view);
   }
-  if (!view.nodes.some((node) => node.nodeId === chosen)) {
-    chosen = "";
-  }
-  showSummary(view, storedBytes());
-  showChoice(view, chosen);
-  showNodes(view, chosen);
+  const { node } = choice();
+  showSummary(view, storedData());
+  showScope(view, node);
+  showNodes(view, node);
   showPlacement(view);
-  if (isLive()) {
-    const curves = chosen ? view.nodeCurves : view.curves;
-    showCurves({ ...view, curves, endMillis: view.unixMillis, slowPeriods: past?.report.periods ?? [] }, true);
-    showLogs(view, view.keysShown);
+  showTime(view);
+  if (node && !view.nodes.some((each) => each.nodeId === node)) {
+    choose({ node: "" }, "replaceState");
   }
-  if (performance.now() >= pastDueAt) {
-    refreshPast(view);
-  }
-  otherNodes = view.nodes.filter((node) => node.nodeId !== view.nodeId && node.httpAddress);
-  shownAt = Date.now();
-  setLive("good", "Live");
+}
+
+/** Only a new page is sure to hold nothing that the user was shown. This one is emptied at once. */
+function startAnew() {
+  clearTimeout(timer);
+  round++;
+  shown = failure = null;
+  forgetTime();
+  main.remove();
+  location.reload();
 }
 
 function askToSignIn(refusal) {
   // Without any credentials there is nothing to complain of.
-  $("refusal").textContent = sessionStorage.getItem("token") || refusal.status === 403 ? refusal.message : "";
+  const message = sessionStorage.getItem("token") || refusal.status === 403 ? refusal.message : sessionStorage.getItem("refusal");
   sessionStorage.clear();
-  main.hidden = $("sign-out").hidden = true;
+  if (shown) {
+    sessionStorage.setItem("refusal", message ?? "");
+    startAnew();
+    return;
+  }
+  failure = null;
+  $("refusal").textContent = message;
   $("sign-in").hidden = false;
   $("token").focus();
   setLive("muted", "Signed out");
   document.title = "Sign in · SilkKV";
 }
 
-const consoleLink = (node) => Object.assign(el("a", node.nodeId), { href: `${location.protocol}//${node.httpAddress}/` });
-
-function showFailure(failure) {
-  const why = failure.status ? `The node says: ${failure.message}.` : "The node does not answer.";
-  const age = shownAt ? ` These figures are from ${clock(shownAt)}.` : "";
-  const links = otherNodes.flatMap((node, i) => [i ? ", " : ": ", consoleLink(node)]);
-  setLive("bad", "Offline", [`${why}${age} Trying again; every other node has a console too`, ...links, "."]);
-  document.title = "Offline · SilkKV";
-}
-
 async function refresh() {
   clearTimeout(timer);
   const own = ++round;
-  if (document.hidden && shownAt) {
-    setLive("muted", "Paused");
+  if (document.hidden && shown) {
+    showState();
     return;
   }
-  const answers = async () => [await getView(), performance.now() >= shardsDueAt ? await get("shards") : null];
-  const [view, keySpace, failure] = await answers().catch((thrown) => [null, null, thrown]);
+  const { node } = choice();
+  const answers = async () => [
+    await get(`cluster?${new URLSearchParams({ node })}`, TIMEOUT_MILLIS),
+    performance.now() >= shardsDueAt ? await get("shards", TIMEOUT_MILLIS) : null,
+  ];
+  const [view, keySpace, thrown] = await answers().catch((each) => [null, null, each]);
   if (own !== round) {
     return;
   }
-  if (failure?.status === 401 || failure?.status === 403) {
-    askToSignIn(failure);
-    return;
-  }
-  timer = setTimeout(refresh, view?.refreshMillis ?? RETRY_MILLIS);
-  if (failure) {
-    showFailure(failure);
+  if (thrown?.status === 401 || thrown?.status === 403) {
+    askToSignIn(thrown);
+  } else if (view && shown && view.keysShown !== shown.keysShown) {
+    startAnew();
   } else {
-    show(view, keySpace);
+    timer = setTimeout(refresh, view?.refreshMillis ?? RETRY_MILLIS);
+    failure = thrown ?? null;
+    if (view) {
+      show({ ...view, curvesOf: node }, keySpace);
+    }
+    showState();
   }
-}
-
-function choose(node) {
-  chosen = node;
-  refreshAll();
-}
-
-function refreshAll() {
-  pastDueAt = 0;
-  refresh();
 }
 
 function applyTheme() {
@@ -184,24 +150,24 @@ $("theme").addEventListener("click", () => {
   }
   applyTheme();
 });
-onTimeChange(refreshAll);
-$("chosen").addEventListener("change", (event) => choose(event.target.value));
-$("nodes").addEventListener("click", ({ target: { dataset: { node } } }) => {
-  if (node) {
-    choose(node === chosen ? "" : node);
-  }
+onChoice(() => {
+  showState();
+  refresh();
 });
 $("sign-in").addEventListener("submit", (event) => {
   event.preventDefault();
   sessionStorage.setItem("token", $("token").value.trim());
   $("token").value = "";
-  refreshAll();
+  refresh();
 });
 $("sign-out").addEventListener("click", () => {
   sessionStorage.clear();
-  location.reload();
+  startAnew();
 });
-document.addEventListener("visibilitychange", () => $("sign-in").hidden && refresh());
+document.addEventListener("visibilitychange", () => $("sign-in").hidden && main.isConnected && refresh());
+// The browser may keep a page for its back button, beyond a sign-out.
+addEventListener("pageshow", (event) => event.persisted && startAnew());
 
 applyTheme();
 refresh();
+setInterval(showState, 1000);

@@ -1,7 +1,7 @@
 // The table of nodes, each with its volumes and what ails it.
 
 import { $, chip, el, fill, meter, spanning, titled } from "./dom.js";
-import { bytes, count, number, plural, rate, seconds, sentence, span, words } from "./format.js";
+import { bytes, clock, count, number, plural, rate, seconds, sentence, span, words } from "./format.js";
 
 const COLUMNS = 11;
 const VOLUME_TONES = { OK: "good", FULL: "bad", FAILING: "bad", DEAD: "bad", DRAINING: "accent", DRAINED: "muted" };
@@ -10,9 +10,10 @@ const stalled = (status) => status?.groups?.filter((group) => number(group.stall
 const leaderless = (status) => status?.groups?.filter((group) => number(group.leaderlessMillis)) ?? [];
 
 /** The worst that can be said of a node. */
-export function stateOf({ failure, answers, draining, status }) {
+export function stateOf({ failure, silence, answers, draining, status }) {
   const volume = status?.volumes?.find((each) => !["OK", "DRAINING", "DRAINED"].includes(each.state));
   const [, tone, text] = [
+    [silence?.kind === "HEARD_ELSEWHERE", "bad", "Unreachable"],
     [failure, "bad", "Down"],
     [!answers, "muted", "Asking"],
     [status?.fault, "bad", "Fault"],
@@ -58,28 +59,54 @@ function volumeRow(volume) {
     usage(volume.disk));
 }
 
-function rows(node, placed, chosen, mixedVersions) {
+/** Who has heard a node last, and when. */
+function silenceText({ silence: { kind, witness, millisAgo, failingMillis }, failure }, view) {
+  const time = clock(view.unixMillis - millisAgo);
+  const known = {
+    AT_LEAST: `Silent for at least ${span(millisAgo)}: ${witness} has missed it since ${time}`,
+    AT_MOST: `Silent for up to ${span(millisAgo)}: ${witness} last heard it at ${time}`,
+    CONFIRMED: `Silent for ${span(millisAgo)}: ${witness} last heard it at ${time}`,
+    HEARD_ELSEWHERE: `Out of ${view.nodeId}'s reach for at least ${span(failingMillis)}, but ${witness} heard it at ${time}`,
+  }[kind];
+  return `${known}. ${view.nodeId} gets: ${failure}`;
+}
+
+/** What a node says of itself, with the time at which it began to, if that is known. */
+function symptoms({ nodeId, status }, view) {
+  const since = (kind) => {
+    const began = view.recent.events.find((each) => each.nodeId === nodeId && each.event.kind === kind);
+    return began ? ` since ${clock(began.event.unixMillis)}` : "";
+  };
+  const { detail, cutOffFrom } = status.health ?? {};
+  const said = (text, kind) => text && `${nodeId} reports${since(kind)}: ${text}`;
+  const unheard = leaderless(status);
+  const longest = Math.max(...unheard.map((group) => group.leaderlessMillis));
+  return [
+    said(status.fault),
+    ...stalled(status).map((group) => said(`group ${group.number} has committed nothing for ${span(group.stalledMillis)}`)),
+    said(unheard.length && `it has heard no leader of group ${unheard.map((group) => group.number).join(", ")} for ${span(longest)}`),
+    said(detail, "node_slow"),
+    said(cutOffFrom?.length && `it cannot reach ${cutOffFrom.join(", ")}`, "link_cut"),
+    ...status.problems.map((problem) => said(problem)),
+  ].filter(Boolean);
+}
+
+function rows(node, view, placed, chosen, mixedVersions) {
   const { tone, text } = stateOf(node);
-  const now = node.answers ? node.now : {};
+  const { now, answers } = node;
   const name = titled(el("button.link", node.nodeId), "Draw this node's figures");
   name.dataset.node = node.nodeId;
   const about = [node.address, placed?.zone, mixedVersions && node.status?.version].filter(Boolean).join(" · ");
-  const silence = number(placed?.silentMillis) || node.ageMillis;
-  const health = node.status?.health;
-  const stalls = stalled(node.status).map((group) => `group ${group.number} has committed nothing for ${span(group.stalledMillis)}`);
-  const unheard = leaderless(node.status).map((group) => group.number).join(", ");
-  const symptoms = [...stalls, unheard && `hears no leader of group ${unheard}`, health?.detail, health?.cutOffFrom?.length && `cannot reach ${health.cutOffFrom.join(", ")}`];
-  const problems = node.failure
-    ? [`${silence ? `Silent for ${span(silence)}` : "Silent"}: ${node.failure}`]
-    : [node.status?.fault, ...symptoms, ...node.problems].filter(Boolean);
+  const late = answers && node.ageMillis > view.refreshMillis + 1000 && `Its last answer to ${view.nodeId} is ${span(node.ageMillis)} old`;
+  const problems = [late, node.failure && silenceText(node, view), ...(answers ? symptoms(node, view) : [])].filter(Boolean);
   return [
-    el(`tr.${node.answers ? "" : "silent"}.${node.nodeId === chosen ? "chosen" : ""}`,
+    el(`tr.${answers ? "" : "silent"}.${node.nodeId === chosen ? "chosen" : ""}`,
       el("td", name, " ", el("span.muted", about)),
       el("td", chip(tone, text)),
       [
-        span(node.answers ? node.status.uptimeMillis : null),
+        span(node.status?.uptimeMillis),
         count(node.replicas),
-        count(node.leads),
+        count(answers ? node.leads : null),
         bytes(placed?.bytes),
         count(Number(now.reads) + Number(now.writes)),
         seconds(now.write_p99),
@@ -88,7 +115,7 @@ function rows(node, placed, chosen, mixedVersions) {
       ].map((figure) => el("td.n", figure)),
       usage(node.status?.disk)),
     ...problems.map((problem) => el("tr.detail", spanning(el(`td.words.${tone === "bad" ? "bad" : "warn"}`, problem), COLUMNS))),
-    ...(node.answers ? (node.status.volumes ?? []) : []).map(volumeRow),
+    ...(node.status?.volumes ?? []).map(volumeRow),
   ];
 }
 
@@ -98,5 +125,5 @@ export function showNodes(view, chosen) {
   const well = (node) => Number(!["bad", "warn"].includes(stateOf(node).tone));
   // In a long table, those that need attention come first.
   const nodes = view.nodes.length > 12 ? [...view.nodes].sort((a, b) => well(a) - well(b)) : view.nodes;
-  fill($("nodes"), nodes.flatMap((node) => rows(node, placed.get(node.nodeId), chosen, mixed)));
+  fill($("nodes"), nodes.flatMap((node) => rows(node, view, placed.get(node.nodeId), chosen, mixed)));
 }

@@ -37,20 +37,31 @@ function backups(view) {
 
 const tile = (name, value, detail) => el("div.card", el("h3", name), el("strong", value), el("span.muted", detail));
 
-export function showSummary(view, storedBytes) {
-  const [tone, word, reasons] = verdict(view);
-  const now = (key) => number(view.curves[key].values.at(-1));
-  const calls = now("reads") === null ? null : now("reads") + now("writes");
+/** Calls and their latency now. Where a node's figures are missing, the others' are a lower bound. */
+function load({ nodes, leaderlessShards }) {
+  const missing = nodes.filter((node) => number(node.now.reads) === null).map((node) => node.nodeId);
+  const values = (key) => nodes.map((node) => number(node.now[key])).filter((value) => value !== null);
+  const sum = (key) => values(key).reduce((total, value) => total + value, 0);
+  const highest = (key) => (values(key).length ? Math.max(...values(key)) : null);
+  const figure = (name, value, format, detail) =>
+    !missing.length ? tile(name, format(value), detail)
+    : tile(name, value ? `≥ ${format(value)}` : "Unknown", `no figures from ${missing.length > 2 ? `${missing.length} nodes` : missing.join(", ")}`);
   const latency = (name, key) =>
-    tile(`${name} p99`, seconds(now(`${key}_p99`)), now(`${key}_p50`) === null ? `no ${key}s` : `p50 ${seconds(now(`${key}_p50`))}`);
+    figure(`${name} p99`, highest(`${key}_p99`), seconds, sum(`${key}s`) ? `p50 ${seconds(highest(`${key}_p50`))}` : `no ${key}s`);
+  const calls = sum("reads") + sum("writes");
+  const share = (key) => Math.round((100 * sum(key)) / calls);
+  const mix = calls ? `${share("writes")} % writes${share("failures") ? `, ${share("failures")} % fail` : ""}` : leaderlessShards ? "none answered" : "idle";
+  return [figure("Calls per second", calls, count, mix), latency("Write", "write"), latency("Read", "read")];
+}
+
+export function showSummary(view, data) {
+  const [tone, word, reasons] = verdict(view);
   const up = view.nodes.filter((node) => node.answers).length;
   fill($("summary"), [
     el(`div.card.verdict.${tone}`, el("h3", "Cluster"), el("strong", word), el("span.muted", reasons), el("div.muted", backups(view))),
-    tile("Nodes", `${up} of ${view.nodes.length}`, up === view.nodes.length ? "all answer" : `${view.nodes.length - up} silent`),
-    tile("Data", bytes(storedBytes), `in ${plural(view.shards, "shard")}`),
-    tile("Calls per second", count(calls), calls ? `${Math.round((100 * now("writes")) / calls)} % writes` : "idle"),
-    latency("Write", "write"),
-    latency("Read", "read"),
+    tile("Nodes", `${up} of ${view.nodes.length}`, `${up === 1 ? "answers" : "answer"} ${view.nodeId}`),
+    tile("Data", data.bytes === null ? "Unknown" : `${data.whole ? "" : "≥ "}${bytes(data.bytes)}`, `in ${plural(view.shards, "shard")}`),
+    ...load(view),
   ]);
   fill($("alarms"), (view.placement?.alarms ?? []).map((alarm) => el("p.banner.bad", sentence(alarm))));
   const versions = [...new Set(view.nodes.map((node) => node.status?.version).filter(Boolean))];

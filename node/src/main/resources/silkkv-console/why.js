@@ -1,7 +1,8 @@
 // Slow periods and their causes, as `silkkv why` lists them.
 
+import { choice } from "./choice.js";
 import { $, chip, el, fill, titled } from "./dom.js";
-import { bytes, clock, count, plural, readable, seconds, sentence, words } from "./format.js";
+import { bytes, clock, count, plural, readable, seconds, sentence, times, words } from "./format.js";
 
 const CAUSES = {
   SLOW_DISK: "Slow disk",
@@ -23,7 +24,6 @@ const CAUSES = {
 const ABSENCES = { DOWN: "was down", STOPPED: "was shut down", UNREACHABLE: "did not answer the other nodes" };
 
 const isOutage = (period) => ["OUTAGE", "NO_QUORUM"].includes(period.causes[0]?.cause);
-const times = (span) => `${clock(span.fromMillis)} – ${clock(span.toMillis)}`;
 const heading = ({ cause, nodeIds }) => `${CAUSES[cause] ?? "Undecided"} ${cause === "NO_QUORUM" ? "without" : "on"} ${nodeIds.join(", ")}`;
 
 const percent = (share) => `${Math.round(100 * share)}%`;
@@ -34,7 +34,7 @@ function keys(title, hot, unit) {
 }
 
 const heaviest = (load) => load && el("div.muted", `Heaviest client: ${load.kind}s`,
-  load.prefix && [" of ", el("code", readable(load.prefix))], load.user && ` by user ${load.user}`, load.client && ` from ${load.client}`,
+  load.prefix && [" of ", el("code", readable(`${load.prefix.replace(/\.\.\.$/, "")}...`))], load.user && ` by user ${load.user}`, load.client && ` from ${load.client}`,
   ` (${plural(load.calls, "call")}, ${bytes(load.bytes)})`);
 
 function harm(period) {
@@ -46,14 +46,21 @@ function harm(period) {
   return `${plural(period.calls, "call")}${parts && `: ${parts}`}`;
 }
 
+/** A period grows while it lasts, and its bounds move a little with the nodes' clocks. */
+export function isChosen({ fromMillis, toMillis }) {
+  const { period } = choice();
+  const middle = (period?.from + period?.to) / 2;
+  return fromMillis <= middle && middle <= toMillis;
+}
+
 function periodEntry(period) {
   const causes = period.causes.map((finding, i, all) => el("div",
     chip(i || !CAUSES[finding.cause] ? "muted" : isOutage(period) ? "bad" : "warn", heading(finding)),
     " ", sentence(finding.evidence), all.length > 1 && el("span.muted", ` (${percent(finding.share)})`)));
   const stages = Object.entries(period.stages).filter(([, share]) => share >= 0.05).sort((a, b) => b[1] - a[1])
     .map(([stage, share]) => `${words(stage)} ${percent(share)}`).join(", ");
-  const time = titled(el("button.link", times(period)), "Show this time");
-  const entry = el("div.entry.period", time, el("div", causes,
+  const time = titled(el("button.link", times(period)), "Show this time and its calls");
+  const entry = el(`div.entry.period.${isChosen(period) ? "chosen" : ""}`, time, el("div", causes,
     el("div.muted", harm(period), stages && `; stages: ${stages}`),
     heaviest(period.clients[0]),
     keys("Contended keys", period.contended, "conflict"),
@@ -68,14 +75,21 @@ function noPeriod(report) {
   if (report.complete && !report.absences.length) {
     return "No slow period in this time.";
   }
-  return `${report.complete ? "Not every node was up" : "The recordings are incomplete"}. Calls that are not recorded may have been slow.`;
+  return `Unknown: ${report.complete ? "not every node was up" : "the recordings are incomplete"}. Calls that are not recorded may have been slow.`;
 }
 
-export function showWhy(report) {
+/** @param none why there is no report, if there is none */
+export function showWhy(report, none) {
+  if (!report) {
+    $("why-count").textContent = "";
+    fill($("why"), [el("p.empty", none)]);
+    return;
+  }
   const omitted = report.omittedPeriods > 0 ? `, and about ${count(report.omittedPeriods)} milder ones` : "";
   const outages = report.periods.filter(isOutage).length;
   const slow = report.periods.length - outages;
-  $("why-count").textContent = [outages && plural(outages, "outage"), slow && plural(slow, "slow period")].filter(Boolean).join(", ") + omitted;
+  const found = [outages && plural(outages, "outage"), slow && plural(slow, "slow period")].filter(Boolean).join(", ") + omitted;
+  $("why-count").textContent = `${found} until ${clock(report.toMillis)}`;
   const busiest = keys("Busiest keys of the whole time", report.busiest, "call");
   fill($("why"), [
     ...(report.periods.length ? report.periods.map(periodEntry).reverse() : [el("p.empty", noPeriod(report))]),
@@ -85,5 +99,3 @@ export function showWhy(report) {
     ...report.notes.map((note) => el("div.entry", el("span.warn", sentence(note)))),
   ]);
 }
-
-export const showWhyFailure = (text) => fill($("why"), [el("p.empty", text)]);

@@ -1,8 +1,5 @@
 package io.silkkv.node;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageOrBuilder;
-import com.google.protobuf.util.JsonFormat;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.silkkv.engine.EngineResources;
@@ -532,23 +529,16 @@ public final class NodeCore implements AutoCloseable {
   public AdminHttp.Pages pages(NodeMetrics metrics) {
     return new AdminHttp.Pages(
         state::health,
-        () -> json(status.now()),
-        () -> json(events.recent()),
+        status::now,
+        events::recent,
         data.counters().waits().slowLog()::recent,
         metrics::scrape);
   }
 
-  private static String json(MessageOrBuilder message) {
-    try {
-      return JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(message);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a message without a JSON form", e);
-    }
-  }
-
   /** What the HTTP port shows of the whole cluster. */
   ClusterConsole console() {
-    Questions questions = new Questions(nodeId, vitals, client, loop.platform().wallClock());
+    var questions =
+        new Questions(nodeId, vitals, client, placer.attendance(), loop.platform().wallClock());
     return new ClusterConsole(nodeId, maps::map, questions, loop.platform().wallClock(), nanoTime);
   }
 

@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.config.ConfigException;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
@@ -138,11 +139,11 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
         KvErrors.refused(Reason.UNAUTHENTICATED, refusal.reason()));
   }
 
-  /** Why an HTTP request is refused; null when it is served. */
-  public @Nullable ErrorDetail check(
+  /** Whether an HTTP request is served, and with keys. */
+  public AdminHttp.Verdict check(
       String route, Peer peer, @Nullable String authorization, SocketAddress remote) {
-    return new Caller(checks, route, peer, authorization, remote, Relaying.NONE)
-        .refusal(Right.of(route));
+    Caller caller = new Caller(checks, route, peer, authorization, remote, Relaying.NONE);
+    return new AdminHttp.Verdict(caller.refusal(Right.of(route)), caller.isAdmin());
   }
 
   @Override
@@ -165,6 +166,10 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
       return new ServerCall.Listener<>() {};
     }
     Context context = Context.current().withValue(Caller.CURRENT, caller);
+    if (Right.isMasked(method) && !caller.isNode()) {
+      MaskedCall<Q, R> masked = new MaskedCall<>(call, caller);
+      return masked.listen(Contexts.interceptCall(context, masked, headers, next));
+    }
     if (right != Right.ADMIN) {
       return Contexts.interceptCall(context, call, headers, next);
     }

@@ -106,6 +106,13 @@ public final class Caller {
     return isNode() || (identity.policy().confirmed() && allowed);
   }
 
+  /** Whether it may read or write some key, and so needs the shards' boundaries to route calls. */
+  boolean routes() {
+    Identity identity = identity();
+    User user = validUser(identity);
+    return isNode() || isUnrestricted(identity) || (user != null && user.hasKeys());
+  }
+
   /** The id that a user's session has in the log. No other user can choose one that leads to it. */
   public static ByteString sessionId(String user, ByteString clientId) {
     // A malformed id is left for the request's own checks.

@@ -23,7 +23,7 @@ enum Right {
   static {
     need(PUBLIC, "", "", "livez", "readyz");
     need(MONITOR, "", "status", "events", "metrics");
-    need(ADMIN, "", "slow", "console/admin", "console/past-admin");
+    need(ADMIN, "", "slow");
     need(MONITOR, "", "console/cluster", "console/shards", "console/past");
     need(MONITOR, "silkkv.v1.Diagnostics", "GetRecording");
     need(NODE, "silkkv.v1.Console", "GetVitals");
@@ -72,6 +72,11 @@ enum Right {
   /** Of a full method name or a route. What is not listed is closed to all users. */
   static Right of(String call) {
     return NEEDED.getOrDefault(call, NODE);
+  }
+
+  /** Whether its answer may hold keys that are none of the caller's. */
+  static boolean isMasked(String call) {
+    return of(call) == MONITOR || call.equals("silkkv.v1.Admin/GetShardMap");
   }
 
   /** Whether it is in the audit log even when it is allowed. */

@@ -69,8 +69,19 @@ record User(
     };
   }
 
+  /** Whether it may read or write any. */
+  boolean hasKeys() {
+    return !readable.isEmpty() || !writable.isEmpty();
+  }
+
   /** The first right that it lacks for a call, in words; null when it has all. */
   @Nullable String lacks(StreamCall call) {
+    String lacking = forKeys(call);
+    // The refusal of a call without keys, for its old epoch, would show boundaries.
+    return lacking != null || hasKeys() ? lacking : "read or write on some prefix";
+  }
+
+  private @Nullable String forKeys(StreamCall call) {
     return switch (call.getCallCase()) {
       case GET -> toRead(call.getGet().getKey());
       case BATCH_GET -> first(call.getBatchGet().getKeysList(), this::toRead);

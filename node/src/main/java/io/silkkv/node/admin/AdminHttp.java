@@ -1,17 +1,23 @@
 package io.silkkv.node.admin;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.silkkv.node.diagnosis.KeyMask;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.router.tls.Peer;
 import io.silkkv.router.tls.TlsMode;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.GetEventsResponse;
+import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.Reason;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -20,15 +26,16 @@ import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,10 +62,31 @@ public final class AdminHttp implements AutoCloseable {
 
   private record Metrics(Scrape scrape) implements Reply {}
 
-  private static final String NAME = "name[]=";
-  private static final String NODE = "node=";
-  private static final Pattern PAST =
-      Pattern.compile("millis=(\\d{1,10})&ago=(\\d{1,12})&node=(.*)");
+  /** What is asked, by a user who may see keys or not. */
+  private record Request(URI uri, boolean withKeys) {
+    /** The values that the query has for a name. */
+    Stream<String> all(String name) {
+      return Stream.of(Objects.requireNonNullElse(uri.getRawQuery(), "").split("&", -1))
+          .map(part -> URLDecoder.decode(part, StandardCharsets.UTF_8))
+          .filter(part -> part.startsWith(name + "="))
+          .map(part -> part.substring(name.length() + 1));
+    }
+
+    String node() {
+      return all("node").findFirst().orElse("");
+    }
+
+    /** Null if the query has none of that name, or something else than milliseconds. */
+    @Nullable Long millis(String name) {
+      return all(name)
+          .filter(MILLIS.asMatchPredicate())
+          .map(Long::valueOf)
+          .findFirst()
+          .orElse(null);
+    }
+  }
+
+  private static final Pattern MILLIS = Pattern.compile("\\d{1,13}");
 
   /** A kubelet has no certificate. */
   private static final Set<String> PROBES = Set.of("/livez", "/readyz");
@@ -78,24 +106,31 @@ public final class AdminHttp implements AutoCloseable {
    * What a running node shows.
    *
    * @param health state of the node's checks
-   * @param status the node's status as JSON
-   * @param events what happened lately, as JSON
+   * @param status the node's status
+   * @param events what happened lately
    * @param slowCalls the newest lines of the slow log
    * @param metrics those with certain names, or all for none, in Prometheus' text format
    */
   public record Pages(
       Supplier<Health> health,
-      Supplier<String> status,
-      Supplier<String> events,
+      Supplier<NodeStatus> status,
+      Supplier<GetEventsResponse> events,
       Supplier<String> slowCalls,
       Function<Set<String>, Scrape> metrics) {}
+
+  /**
+   * What a request may see.
+   *
+   * @param refusal why nothing; null to serve it
+   * @param withKeys whether the answer may hold keys
+   */
+  public record Verdict(@Nullable ErrorDetail refusal, boolean withKeys) {}
 
   /** Decides who may see a route. */
   @FunctionalInterface
   public interface Gate {
-    /** Why not; null to serve it. */
-    @Nullable ErrorDetail check(
-        String route, Peer peer, @Nullable String authorization, SocketAddress remote);
+    /** Judges a request by its credentials. */
+    Verdict check(String route, Peer peer, @Nullable String authorization, SocketAddress remote);
   }
 
   private final HttpServer server;
@@ -105,7 +140,7 @@ public final class AdminHttp implements AutoCloseable {
   /** Filled by the constructor. */
   private final Set<String> routes = new HashSet<>();
 
-  private volatile Gate gate = (route, peer, authorization, remote) -> null;
+  private volatile Gate gate = (route, peer, authorization, remote) -> new Verdict(null, true);
   private volatile List<String> hosts = List.of();
   private final ExecutorService threads = threads();
 
@@ -120,17 +155,15 @@ public final class AdminHttp implements AutoCloseable {
     this.tls = tls;
     this.server = server;
     server.setExecutor(threads);
-    serve("/livez", uri -> liveness(health()));
-    serve("/readyz", uri -> readiness(health(), query(uri).contains("verbose")));
-    serve("/status", uri -> page(shown -> json(shown.status().get())));
-    serve("/events", uri -> page(shown -> json(shown.events().get())));
-    serve("/slow", uri -> page(shown -> new Answer(200, TEXT, shown.slowCalls().get())));
-    serve("/metrics", uri -> page(shown -> new Metrics(shown.metrics().apply(names(query(uri))))));
-    serve("/console/cluster", uri -> console(data -> data.cluster(chosenNode(uri), false)));
-    serve("/console/admin", uri -> console(data -> data.cluster(chosenNode(uri), true)));
-    serve("/console/past", uri -> past(uri, false));
-    serve("/console/past-admin", uri -> past(uri, true));
-    serve("/console/shards", uri -> console(ConsoleData::shards));
+    serve("/livez", asked -> liveness(health()));
+    serve("/readyz", asked -> readiness(health(), query(asked.uri).contains("verbose")));
+    serve("/status", asked -> page(shown -> json(shown.status().get(), asked)));
+    serve("/events", asked -> page(shown -> json(shown.events().get(), asked)));
+    serve("/slow", asked -> page(shown -> new Answer(200, TEXT, shown.slowCalls().get())));
+    serve("/metrics", asked -> page(shown -> new Metrics(shown.metrics().apply(names(asked)))));
+    serve("/console/cluster", asked -> console(data -> data.cluster(asked.node(), asked.withKeys)));
+    serve("/console/past", this::past);
+    serve("/console/shards", asked -> console(data -> data.shards(asked.withKeys)));
     serve("/", AdminHttp::file);
   }
 
@@ -214,29 +247,30 @@ public final class AdminHttp implements AutoCloseable {
     return data == null ? readiness(NOT_SERVING, true) : json(document.apply(data));
   }
 
-  private Reply past(URI uri, boolean withKeys) {
+  private Reply past(Request asked) {
     ConsoleData data = console;
-    Matcher asked = PAST.matcher(query(uri));
     if (data == null) {
       return readiness(NOT_SERVING, true);
     }
-    if (!asked.matches()) {
-      return new Answer(400, TEXT, "ask for ?millis=NUMBER&ago=NUMBER&node=\n");
+    Long millis = asked.millis("millis");
+    Long from = asked.millis("from");
+    Long to = asked.millis("to");
+    if (millis == null || millis > Integer.MAX_VALUE) {
+      return new Answer(400, TEXT, "ask for ?millis=NUMBER, of 24 days at most\n");
     }
     var stretch =
-        new ConsoleData.Stretch(Long.parseLong(asked.group(1)), Long.parseLong(asked.group(2)));
-    String found = data.past(stretch, asked.group(3), withKeys);
+        new ConsoleData.Stretch(
+            millis,
+            Objects.requireNonNullElse(asked.millis("until"), Long.MAX_VALUE),
+            from == null || to == null || to < from ? null : new ConsoleData.Period(from, to));
+    String found = data.past(stretch, asked.node(), asked.withKeys);
     return found == null
         ? new Answer(503, TEXT, "other pages are asking for the past\n")
         : json(found);
   }
 
-  private static String chosenNode(URI uri) {
-    return query(uri).startsWith(NODE) ? query(uri).substring(NODE.length()) : "";
-  }
-
-  private static Reply file(URI uri) {
-    ConsoleFiles.File file = ConsoleFiles.find(uri.getPath());
+  private static Reply file(Request asked) {
+    ConsoleFiles.File file = ConsoleFiles.find(asked.uri.getPath());
     return file == null
         ? new Answer(404, TEXT, "try / /livez /readyz?verbose /status /events /slow /metrics\n")
         : new Answer(200, file.type(), file.text());
@@ -255,12 +289,23 @@ public final class AdminHttp implements AutoCloseable {
     return new Answer(200, JSON, body + "\n");
   }
 
+  private static Answer json(Message message, Request request) {
+    try {
+      return json(
+          JsonFormat.printer()
+              .alwaysPrintFieldsWithNoPresence()
+              .print(request.withKeys ? message : KeyMask.masked(message)));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a message without a JSON form", e);
+    }
+  }
+
   private Reply page(Function<Pages, Reply> reply) {
     Pages shown = pages;
     return shown == null ? readiness(NOT_SERVING, true) : reply.apply(shown);
   }
 
-  private void serve(String path, Function<URI, Reply> handler) {
+  private void serve(String path, Function<Request, Reply> handler) {
     routes.add(path);
     server
         .createContext(
@@ -280,14 +325,11 @@ public final class AdminHttp implements AutoCloseable {
   }
 
   /** Of {@code name[]=a&name[]=b}, as Prometheus' own libraries take it. */
-  private static Set<String> names(String query) {
-    return Stream.of(query.split("&", -1))
-        .filter(part -> part.startsWith(NAME))
-        .map(part -> part.substring(NAME.length()))
-        .collect(Collectors.toUnmodifiableSet());
+  private static Set<String> names(Request asked) {
+    return asked.all("name[]").collect(Collectors.toUnmodifiableSet());
   }
 
-  private Reply answer(HttpExchange exchange, String path, Function<URI, Reply> handler) {
+  private Reply answer(HttpExchange exchange, String path, Function<Request, Reply> handler) {
     if (!exchange.getRequestMethod().equals("GET") && !exchange.getRequestMethod().equals("HEAD")) {
       return new Answer(405, TEXT, "only GET and HEAD are served\n");
     }
@@ -298,12 +340,14 @@ public final class AdminHttp implements AutoCloseable {
           "on loopback, ask for localhost or an IP address, or list the name in node.http-hosts\n");
     }
     try {
-      ErrorDetail refusal = refusal(exchange, path);
-      return refusal == null ? handler.apply(exchange.getRequestURI()) : refuse(exchange, refusal);
+      Verdict verdict = verdict(exchange, path);
+      return verdict.refusal == null
+          ? handler.apply(new Request(exchange.getRequestURI(), verdict.withKeys))
+          : refuse(exchange, verdict.refusal);
     } catch (RuntimeException e) {
       // The border of the process: the asker gets an answer, the log gets the cause.
       LOG.warn("answering {} failed", path, e);
-      return new Answer(500, TEXT, "failed: " + e + "\n");
+      return new Answer(500, TEXT, KeyMask.mask("failed: " + e) + "\n");
     }
   }
 
@@ -323,7 +367,7 @@ public final class AdminHttp implements AutoCloseable {
         && hosts.stream().noneMatch(name::equalsIgnoreCase);
   }
 
-  private @Nullable ErrorDetail refusal(HttpExchange exchange, String route) {
+  private Verdict verdict(HttpExchange exchange, String route) {
     Peer peer =
         exchange instanceof HttpsExchange https
             ? tls.identify(https.getSSLSession())
@@ -335,7 +379,8 @@ public final class AdminHttp implements AutoCloseable {
         exchange.getResponseHeaders().set("Connection", "close");
         String hint =
             route.equals("/") ? "\nA browser needs one too: see docs/console.md#sign-in" : "";
-        return KvErrors.refused(Reason.UNAUTHENTICATED, refused.reason() + hint);
+        return new Verdict(
+            KvErrors.refused(Reason.UNAUTHENTICATED, refused.reason() + hint), false);
       }
       peer = new Peer.Anonymous();
     }
@@ -391,7 +436,7 @@ public final class AdminHttp implements AutoCloseable {
     String fault = health.fault();
     return fault == null
         ? new Answer(200, TEXT, "ok\n")
-        : new Answer(503, TEXT, "fault: " + fault + "\n");
+        : new Answer(503, TEXT, "fault: " + KeyMask.mask(fault) + "\n");
   }
 
   private static Answer readiness(Health health, boolean verbose) {
@@ -401,7 +446,7 @@ public final class AdminHttp implements AutoCloseable {
         body.append(check.passed() ? "[+] " : "[-] ")
             .append(check.name())
             .append(": ")
-            .append(check.detail())
+            .append(KeyMask.mask(check.detail()))
             .append('\n');
       }
     }

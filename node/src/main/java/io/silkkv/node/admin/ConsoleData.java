@@ -12,12 +12,16 @@ public interface ConsoleData {
    */
   String cluster(String chosenNode, boolean withKeys);
 
+  /** A slow period, by this node's clock. */
+  record Period(long fromMillis, long toMillis) {}
+
   /**
-   * A stretch of time. It counts back from now, because the browser's clock may be wrong.
+   * A stretch of time.
    *
-   * @param agoMillis when it ended
+   * @param untilMillis its end by this node's clock; it ends now at the latest
+   * @param period the part whose events and slow calls are wanted; null for all of it
    */
-  record Stretch(long millis, long agoMillis) {}
+  record Stretch(long millis, long untilMillis, @Nullable Period period) {}
 
   /**
    * A {@code silkkv.v1.ConsoleHistory}, which may take seconds; null while too many are asked for.
@@ -25,5 +29,5 @@ public interface ConsoleData {
   @Nullable String past(Stretch stretch, String chosenNode, boolean withKeys);
 
   /** A {@code silkkv.v1.ConsoleShards}. */
-  String shards();
+  String shards(boolean withKeys);
 }

@@ -18,14 +18,12 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.access.Caller;
-import io.silkkv.node.diagnosis.KeyMask;
 import io.silkkv.router.CallFailures;
 import io.silkkv.router.Link;
 import io.silkkv.router.names.Addressee;
 import io.silkkv.v1.BackupGrpc;
 import io.silkkv.v1.DiagnosticsGrpc;
 import io.silkkv.v1.IngestGrpc;
-import io.silkkv.v1.Recording;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.util.Set;
@@ -34,7 +32,7 @@ import java.util.function.BiFunction;
 /**
  * Passes a command's call on to a node that the command cannot reach, as behind a port-forward or a
  * load balancer. The other node grants it the rights of a node, and learns of the user only for its
- * audit log. So the relay must stand behind access control, and takes out of an answer what the
+ * audit log. So the relay must stand behind access control, which takes out of an answer what the
  * user may not see. Deadline and cancellation travel with the gRPC context, and the limits on open
  * calls bound the relayed ones. Thread-safe.
  */
@@ -94,17 +92,12 @@ public final class AdminRelay implements ServerInterceptor {
             .whenComplete(
                 (answer, failure) -> {
                   if (failure == null) {
-                    out.onNext(caller == null || caller.isAdmin() ? answer : withoutKeys(answer));
+                    out.onNext(answer);
                     out.onCompleted();
                   } else {
                     out.onError(explain(target, failure));
                   }
                 });
-  }
-
-  @SuppressWarnings("unchecked") // the same type as the answer's
-  private static <A> A withoutKeys(A answer) {
-    return answer instanceof Recording recording ? (A) KeyMask.masked(recording) : answer;
   }
 
   private Throwable explain(String target, Throwable failure) {

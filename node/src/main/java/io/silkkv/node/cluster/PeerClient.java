@@ -205,7 +205,8 @@ public record PeerClient(NodeChannels channels) implements Peers {
         Link.SHORT,
         ConsoleGrpc::newStub,
         seconds,
-        (stub, out) -> stub.getVitals(GetVitalsRequest.getDefaultInstance(), out));
+        (stub, out) ->
+            stub.getVitals(GetVitalsRequest.newBuilder().setWithRecent(true).build(), out));
   }
 
   public CompletableFuture<DelayReport> delays(String nodeId, GetDelaysRequest request) {

@@ -1,6 +1,5 @@
 package io.silkkv.node.console;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
@@ -8,15 +7,19 @@ import io.silkkv.node.admin.ConsoleData;
 import io.silkkv.node.console.Polled.Reading;
 import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.node.diagnosis.Intervals;
+import io.silkkv.node.diagnosis.KeyMask;
 import io.silkkv.node.diagnosis.Members;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.ConsoleHistory;
 import io.silkkv.v1.ConsoleShards;
 import io.silkkv.v1.ConsoleView;
 import io.silkkv.v1.PlacedShard;
 import io.silkkv.v1.PlacementReport;
+import io.silkkv.v1.Recording;
+import io.silkkv.v1.Sighting;
 import io.silkkv.v1.Vitals;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -43,7 +46,8 @@ public final class ClusterConsole implements ConsoleData {
   /** The key space is asked for every two periods, and a period later for each so many shards. */
   private static final int SHARDS_PER_PERIOD = 750;
 
-  private static final int KEY_BYTES = 128;
+  /** Nodes have this much of their recording in memory. */
+  static final Duration LIVE = Duration.ofMinutes(5);
 
   /** At a time. Each holds an HTTP thread, and a part of every node's recording. */
   private static final int MOST_INQUIRIES = 2;
@@ -54,9 +58,15 @@ public final class ClusterConsole implements ConsoleData {
 
     CompletableFuture<PlacementReport> placement(boolean withShards);
 
+    /** What this node has learned from coordinators. */
+    List<Sighting> sightings();
+
     /** For one inquiry. */
     Inquiry.Source recordings();
   }
+
+  /** The shards as JSON. */
+  private record KeySpace(String withKeys, String withoutKeys) {}
 
   private final String self;
   private final Supplier<ShardMap> maps;
@@ -67,9 +77,12 @@ public final class ClusterConsole implements ConsoleData {
   /** One for each node of the map. */
   private final Map<String, Polled<Vitals>> nodes = new ConcurrentHashMap<>();
 
+  /** By node: how far this clock was ahead of the node's at its last answer, in milliseconds. */
+  private final Map<String, Long> offsets = new ConcurrentHashMap<>();
+
   private final Polled<PlacementReport> plan;
   private final Polled<PlacementReport> measured;
-  private final Polled<String> keySpace;
+  private final Polled<KeySpace> keySpace;
   private final Semaphore inquiries = new Semaphore(MOST_INQUIRIES);
 
   public ClusterConsole(
@@ -97,10 +110,10 @@ public final class ClusterConsole implements ConsoleData {
     for (NodeInfo node : map.nodes()) {
       polled.put(
           node.nodeId(),
-          nodes.computeIfAbsent(
-              node.nodeId(), id -> new Polled<>(() -> sources.vitals(id), nanoTime)));
+          nodes.computeIfAbsent(node.nodeId(), id -> new Polled<>(() -> vitals(id), nanoTime)));
     }
     nodes.keySet().retainAll(polled.keySet());
+    offsets.keySet().retainAll(polled.keySet());
     List<CompletableFuture<Void>> answers = new ArrayList<>(List.of(plan.refresh(interval)));
     polled.values().forEach(node -> answers.add(node.refresh(interval)));
     answers.forEach(CompletableFuture::join);
@@ -109,8 +122,7 @@ public final class ClusterConsole implements ConsoleData {
     polled.forEach((id, node) -> readings.put(id, node.reading(interval)));
     Reading<PlacementReport> placement = plan.reading(interval);
     ConsoleView.Builder view =
-        Overview.of(map, readings, chosenNode)
-            .setNodeId(self)
+        Overview.of(self, map, readings, sources.sightings())
             .setUnixMillis(clock.millis())
             .setRefreshMillis((int) interval.toMillis())
             .setKeysShown(withKeys)
@@ -119,9 +131,48 @@ public final class ClusterConsole implements ConsoleData {
       view.setPlacement(Objects.requireNonNull(placement.value()));
     }
     if (!withKeys) {
-      Redaction.apply(view);
+      KeyMask.mask(view);
     }
-    return json(view);
+    return json(view.setRecent(recent(map, readings, chosenNode, withKeys)));
+  }
+
+  /** Clocks count as equal unless the time of the call rules that out. */
+  private CompletableFuture<Vitals> vitals(String nodeId) {
+    long sent = clock.millis();
+    return sources
+        .vitals(nodeId)
+        .thenApply(
+            vitals -> {
+              long theirs = vitals.getRecent().getNowMillis();
+              offsets.put(nodeId, Math.min(clock.millis(), Math.max(sent, theirs)) - theirs);
+              return vitals;
+            });
+  }
+
+  /** A silent node's last answer still tells of the time before it. */
+  private ConsoleHistory recent(
+      ShardMap map, Map<String, Reading<Vitals>> readings, String chosenNode, boolean withKeys) {
+    Inquiry.Source answers =
+        (node, request) -> {
+          Vitals vitals = Objects.requireNonNull(readings.get(node)).value();
+          Recording recent = vitals == null ? Recording.getDefaultInstance() : vitals.getRecent();
+          long asked = recent.getNowMillis() + offsets.getOrDefault(node, 0L);
+          return CompletableFuture.completedFuture(new Inquiry.Answer(recent, asked));
+        };
+    long now = clock.millis();
+    long age =
+        readings.values().stream()
+            .filter(Reading::current)
+            .mapToLong(reading -> reading.age().toMillis())
+            .max()
+            .orElse(0);
+    Members members = Members.of(map);
+    Inquiry inquiry = new Inquiry(members, answers, clock, withKeys);
+    Series series = new Series(inquiry, members.nodes(), now - LIVE.toMillis(), now);
+    ConsoleHistory.Builder recent = ConsoleHistory.newBuilder();
+    series.addCurves(recent, chosenNode, now - age);
+    series.addLogs(recent);
+    return recent.build();
   }
 
   @Override
@@ -130,22 +181,34 @@ public final class ClusterConsole implements ConsoleData {
       return null;
     }
     try {
-      long to = clock.millis() - stretch.agoMillis();
-      Inquiry inquiry = new Inquiry(Members.of(maps.get()), sources.recordings(), clock, withKeys);
-      return json(ConsolePast.of(inquiry, to - stretch.millis(), to, chosenNode));
+      long now = clock.millis();
+      long to = Math.min(now, stretch.untilMillis());
+      long from = to - stretch.millis();
+      Members members = Members.of(maps.get());
+      Inquiry inquiry = new Inquiry(members, sources.recordings(), clock, withKeys);
+      ConsoleHistory.Builder history = ConsoleHistory.newBuilder();
+      Series series = new Series(inquiry, members.nodes(), from, to);
+      series.addCurves(history, chosenNode, now);
+      Period period = stretch.period();
+      if (period != null) {
+        series = new Series(inquiry, members.nodes(), period.fromMillis(), period.toMillis());
+      }
+      series.addLogs(history);
+      return json(history.setReport(inquiry.why(from, to)));
     } finally {
       inquiries.release();
     }
   }
 
   @Override
-  public String shards() {
+  public String shards(boolean withKeys) {
     Duration interval = shardsInterval();
     measured.refresh(interval).join();
     // Pages that come together share the text, which may have a megabyte.
     keySpace.refresh(interval.dividedBy(2)).join();
-    Reading<String> text = keySpace.reading(interval);
-    return Objects.requireNonNull(text.value(), text.failure());
+    Reading<KeySpace> reading = keySpace.reading(interval);
+    KeySpace texts = Objects.requireNonNull(reading.value(), reading.failure());
+    return withKeys ? texts.withKeys : texts.withoutKeys;
   }
 
   private Duration shardsInterval() {
@@ -153,7 +216,7 @@ public final class ClusterConsole implements ConsoleData {
   }
 
   /** Without the coordinator's figures, the map still says where each shard is. */
-  private String keySpace() {
+  private KeySpace keySpace() {
     Duration interval = shardsInterval();
     Reading<PlacementReport> reading = measured.reading(interval);
     PlacementReport report = reading.value();
@@ -168,15 +231,10 @@ public final class ClusterConsole implements ConsoleData {
       // Each shard ends where the next starts. A cut by hand says nothing about its replicas.
       all.addShards(
           shard.toBuilder()
-              .setStart(cut(shard.getStart()))
               .clearEnd()
               .setByHand(map.held(shard.getShardId()) || map.pinned(shard.getShardId())));
     }
-    return json(all);
-  }
-
-  private static ByteString cut(ByteString key) {
-    return key.substring(0, Math.min(key.size(), KEY_BYTES));
+    return new KeySpace(json(all), json(KeyMask.masked(all.build())));
   }
 
   private static PlacedShard unmeasured(Shard shard) {

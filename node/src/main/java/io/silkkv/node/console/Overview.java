@@ -1,93 +1,110 @@
 package io.silkkv.node.console;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.silkkv.node.console.Polled.Reading;
 import io.silkkv.node.diagnosis.Figure;
 import io.silkkv.node.diagnosis.Intervals;
-import io.silkkv.node.recorder.Recorder;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.ConsoleEvent;
 import io.silkkv.v1.ConsoleNode;
-import io.silkkv.v1.ConsoleSlowCall;
+import io.silkkv.v1.ConsoleSilence;
+import io.silkkv.v1.ConsoleSilence.Kind;
 import io.silkkv.v1.ConsoleView;
-import io.silkkv.v1.Curve;
-import io.silkkv.v1.Event;
 import io.silkkv.v1.GroupStatus;
+import io.silkkv.v1.Interval;
 import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.Recording;
+import io.silkkv.v1.Sighting;
 import io.silkkv.v1.Vitals;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Puts the vitals of all nodes together. */
 final class Overview {
   static final int EVENTS = 50;
   static final int SLOW_CALLS = 30;
 
-  /** Kinds of events that each replica of a group reports. */
-  private static final Set<String> SEEN_BY_ALL =
-      Set.of("leader_changed", "members_changed", "roster_changed", "split");
+  /** A node's newest interval stands for the present this long. */
+  private static final long FRESH_MILLIS = 3 * Intervals.PERIOD.toMillis();
+
+  /** A coordinator's round waits for silent nodes, so a sighting may seem this much younger. */
+  private static final long ROUND_MILLIS = 3_000;
 
   private Overview() {}
 
   /**
    * @param readings by node id, of each node of the map
-   * @param chosen the node whose own curves are wanted; may be none
+   * @param sightings what this node has learned from coordinators
    */
   static ConsoleView.Builder of(
-      ShardMap map, Map<String, Reading<Vitals>> readings, String chosen) {
+      String self, ShardMap map, Map<String, Reading<Vitals>> readings, List<Sighting> sightings) {
+    Map<String, Sighting> seen = Maps.uniqueIndex(sightings, Sighting::getNodeId);
     Map<String, ConsoleNode.Builder> nodes = new HashMap<>();
     ConsoleView.Builder view =
         ConsoleView.newBuilder()
+            .setNodeId(self)
             .setClusterId(map.clusterId().toString())
-            .setPeriodMillis((int) Intervals.PERIOD.toMillis())
-            .setShards(map.shards().size())
-            .putAllCurves(curves(readings.values()));
+            .setShards(map.shards().size());
     for (NodeInfo node : map.nodes()) {
+      Reading<Vitals> reading = Objects.requireNonNull(readings.get(node.nodeId()));
       ConsoleNode.Builder row =
           view.addNodesBuilder()
               .setNodeId(node.nodeId())
               .setAddress(node.address())
               .setHttpAddress(node.httpAddress())
-              .setDraining(node.draining());
+              .setDraining(node.draining())
+              .setFailure(reading.failure())
+              .setAnswers(reading.current());
       nodes.put(node.nodeId(), row);
-      Reading<Vitals> reading = readings.get(node.nodeId());
-      if (reading != null) {
-        describe(row, reading);
-        if (node.nodeId().equals(chosen)) {
-          view.putAllNodeCurves(curves(List.of(reading)));
-        }
+      if (reading.current()) {
+        describe(
+            row.setAgeMillis(reading.age().toMillis()), Objects.requireNonNull(reading.value()));
+      } else if (!reading.failure().isEmpty()) {
+        row.setSilence(silence(self, reading, seen.get(node.nodeId())));
       }
     }
     countShards(map, leaders(readings), nodes, view);
-    addLogs(readings, view);
     return view;
   }
 
-  private static void describe(ConsoleNode.Builder row, Reading<Vitals> reading) {
-    row.setFailure(reading.failure()).setAnswers(reading.current());
-    Vitals vitals = reading.value();
-    if (vitals == null) {
-      return;
+  private static void describe(ConsoleNode.Builder row, Vitals vitals) {
+    row.setStatus(withAilingGroupsOnly(vitals.getStatus()));
+    Recording recent = vitals.getRecent();
+    Interval newest = Iterables.getLast(recent.getIntervalsList(), null);
+    if (newest != null && recent.getNowMillis() - newest.getEndMillis() <= FRESH_MILLIS) {
+      Figure.DRAWN.forEach(figure -> row.putNow(figure.key(), figure.of(newest)));
     }
-    row.setAgeMillis(reading.age().toMillis())
-        .setStatus(withAilingGroupsOnly(vitals.getStatus()))
-        .addAllProblems(vitals.getProblemsList());
-    vitals
-        .getCurvesMap()
-        .forEach(
-            (name, curve) -> {
-              if (curve.getValuesCount() > 0) {
-                row.putNow(name, curve.getValues(curve.getValuesCount() - 1));
-              }
-            });
+  }
+
+  /** The last that anybody is known to have heard of a node: a coordinator, or this console. */
+  private static ConsoleSilence silence(
+      String self, Reading<Vitals> reading, @Nullable Sighting seen) {
+    long failing = reading.failing().toMillis();
+    Kind heard = seen != null && !seen.getDownAt().isEmpty() ? Kind.CONFIRMED : Kind.AT_MOST;
+    ConsoleSilence.Builder own =
+        ConsoleSilence.newBuilder()
+            .setFailingMillis(failing)
+            .setWitness(self)
+            .setKind(reading.value() == null ? Kind.AT_LEAST : heard)
+            .setMillisAgo(reading.value() == null ? failing : reading.age().toMillis());
+    if (seen == null) {
+      return own.build();
+    }
+    long ago = seen.getMillisAgo();
+    boolean heardHereSince = reading.value() != null && own.getMillisAgo() < ago;
+    if (heardHereSince || (seen.getRound() == 0 && ago < failing)) {
+      return own.build();
+    }
+    boolean elsewhere = heard == Kind.AT_MOST && ago + ROUND_MILLIS < failing;
+    return own.setWitness(seen.getWitness())
+        .setMillisAgo(ago)
+        .setKind(seen.getRound() == 0 ? Kind.AT_LEAST : elsewhere ? Kind.HEARD_ELSEWHERE : heard)
+        .build();
   }
 
   private static NodeStatus withAilingGroupsOnly(NodeStatus node) {
@@ -149,83 +166,5 @@ final class Overview {
         view.setMetaLeaderless(view.getMetaLeaderless() || meta);
       }
     }
-  }
-
-  /** Curves end now, whatever the nodes' clocks say. Those of a silent node end when it did. */
-  private static Map<String, Curve> curves(Collection<Reading<Vitals>> readings) {
-    Map<String, Curve> curves = new HashMap<>();
-    for (Figure figure : Figure.DRAWN) {
-      float[] all = new float[Recorder.KEPT];
-      Arrays.fill(all, Float.NaN);
-      for (Reading<Vitals> reading : readings) {
-        Vitals vitals = reading.value();
-        if (vitals != null) {
-          Curve own = vitals.getCurvesOrDefault(figure.key(), Curve.getDefaultInstance());
-          long missed = reading.current() ? 0 : reading.age().dividedBy(Intervals.PERIOD);
-          long first = Recorder.KEPT - missed - own.getValuesCount();
-          for (long at = Math.max(0, first); at < Recorder.KEPT - missed; at++) {
-            all[(int) at] = figure.combine(all[(int) at], own.getValues((int) (at - first)));
-          }
-        }
-      }
-      Curve.Builder curve = Curve.newBuilder();
-      for (float value : all) {
-        curve.addValues(value);
-      }
-      curves.put(figure.key(), curve.build());
-    }
-    return curves;
-  }
-
-  private static void addLogs(Map<String, Reading<Vitals>> readings, ConsoleView.Builder view) {
-    List<ConsoleEvent> events = new ArrayList<>();
-    List<ConsoleSlowCall> calls = new ArrayList<>();
-    readings.forEach(
-        (nodeId, reading) -> {
-          Vitals vitals = reading.value();
-          if (vitals != null) {
-            for (var event : vitals.getEventsList()) {
-              events.add(ConsoleEvent.newBuilder().setNodeId(nodeId).setEvent(event).build());
-            }
-            for (String line : vitals.getSlowCallsList()) {
-              calls.add(ConsoleSlowCall.newBuilder().setNodeId(nodeId).setLine(line).build());
-            }
-          }
-        });
-    view.addAllEvents(newest(events, EVENTS));
-    // A line begins with its time.
-    calls.stream()
-        .sorted(Comparator.comparing(ConsoleSlowCall::getLine).reversed())
-        .limit(SLOW_CALLS)
-        .forEach(view::addSlowCalls);
-  }
-
-  /** The newest first, each once. */
-  static List<ConsoleEvent> newest(List<ConsoleEvent> reports, int most) {
-    return once(reports).stream()
-        .sorted(Comparator.comparingLong(each -> -each.getEvent().getUnixMillis()))
-        .limit(most)
-        .toList();
-  }
-
-  /**
-   * Keeps the first report of what several nodes saw. When a node repeats itself, it happened
-   * again.
-   */
-  private static List<ConsoleEvent> once(List<ConsoleEvent> reports) {
-    reports.sort(Comparator.comparingLong(each -> each.getEvent().getUnixMillis()));
-    Map<Event, Set<String>> reporters = new HashMap<>();
-    List<ConsoleEvent> first = new ArrayList<>();
-    for (ConsoleEvent report : reports) {
-      Event what = report.getEvent().toBuilder().clearUnixMillis().build();
-      Set<String> nodes = reporters.get(what);
-      if (nodes == null
-          || !SEEN_BY_ALL.contains(what.getKind())
-          || !nodes.add(report.getNodeId())) {
-        reporters.put(what, new HashSet<>(Set.of(report.getNodeId())));
-        first.add(report);
-      }
-    }
-    return first;
   }
 }

@@ -26,9 +26,11 @@ final class Polled<T> {
    * @param value the last answer; null before the first
    * @param age of that
    * @param failure why the last question got none; empty when it got one
+   * @param failing for how long questions in a row have got none
    * @param current whether the answer stands for the present
    */
-  record Reading<T>(@Nullable T value, Duration age, String failure, boolean current) {}
+  record Reading<T>(
+      @Nullable T value, Duration age, String failure, Duration failing, boolean current) {}
 
   private final Supplier<CompletableFuture<T>> question;
   private final LongSupplier nanoTime;
@@ -51,6 +53,9 @@ final class Polled<T> {
   @GuardedBy("this")
   private String failure = "";
 
+  @GuardedBy("this")
+  private long failingNanos;
+
   /**
    * @param question whose answer always completes
    */
@@ -63,6 +68,10 @@ final class Polled<T> {
   synchronized CompletableFuture<Void> refresh(Duration interval) {
     long now = nanoTime.getAsLong();
     if (asked == null || (asked.isDone() && now - askedNanos >= interval.toNanos())) {
+      // A failure says nothing about a time in which nobody has asked.
+      if (now - askedNanos > interval.plus(GRACE).toNanos()) {
+        failure = "";
+      }
       askedNanos = now;
       CompletableFuture<Void> noted =
           CompletableFuture.completedFuture(null)
@@ -78,14 +87,18 @@ final class Polled<T> {
     if (thrown == null) {
       value = answer;
       valueNanos = nanoTime.getAsLong();
+    } else if (failure.isEmpty()) {
+      failingNanos = askedNanos;
     }
     failure = thrown == null ? "" : CallFailures.describe(thrown);
     return null;
   }
 
   synchronized Reading<T> reading(Duration interval) {
-    Duration age = Duration.ofNanos(nanoTime.getAsLong() - valueNanos);
+    long now = nanoTime.getAsLong();
+    Duration age = Duration.ofNanos(now - valueNanos);
+    Duration failing = Duration.ofNanos(failure.isEmpty() ? 0 : now - failingNanos);
     boolean current = value != null && failure.isEmpty() && age.compareTo(interval.plus(GRACE)) < 0;
-    return new Reading<>(value, age, failure, current);
+    return new Reading<>(value, age, failure, failing, current);
   }
 }

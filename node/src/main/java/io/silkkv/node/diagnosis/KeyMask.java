@@ -1,11 +1,14 @@
 package io.silkkv.node.diagnosis;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import io.silkkv.node.config.Setting;
 import io.silkkv.router.LoggedKeys;
-import io.silkkv.v1.ClientLoad;
-import io.silkkv.v1.HotKey;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.Recording;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -14,24 +17,55 @@ public final class KeyMask {
   /** Keys stand in quotes and may hold quotes: so all from the first quote to the last goes. */
   private static final Pattern QUOTED = Pattern.compile("\"(.*\"|.*)", Pattern.DOTALL);
 
+  private static final Set<String> HIDDEN =
+      Set.of(
+          "silkkv.v1.HotKey.key",
+          "silkkv.v1.ClientLoad.prefix",
+          "silkkv.v1.Recording.settings",
+          "silkkv.v1.Recording.keys_shown");
+
   private KeyMask() {}
 
   public static String mask(String text) {
     return QUOTED.matcher(text).replaceFirst("\"…\"");
   }
 
-  /** The counts stay. */
-  public static void mask(Interval.Builder interval) {
-    interval.getBusiestBuilderList().forEach(HotKey.Builder::clearKey);
-    interval.getContendedBuilderList().forEach(HotKey.Builder::clearKey);
-    interval.getClientsBuilderList().forEach(ClientLoad.Builder::clearPrefix);
+  /**
+   * Takes out what stands in quotes, all bytes, the fields that hold keys or settings, and those
+   * that this release does not know. Counts stay, and so do maps, which hold no keys.
+   */
+  public static void mask(Message.Builder message) {
+    message.setUnknownFields(UnknownFieldSet.getDefaultInstance());
+    for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+      JavaType type = field.getJavaType();
+      if (type == JavaType.BYTE_STRING || HIDDEN.contains(field.getFullName())) {
+        message.clearField(field);
+      } else if (type == JavaType.STRING || (type == JavaType.MESSAGE && !field.isMapField())) {
+        mask(message, field);
+      }
+    }
   }
 
-  public static Recording masked(Recording recording) {
-    Recording.Builder masked = recording.toBuilder().setKeysShown(false).clearSettings();
-    masked.getIntervalsBuilderList().forEach(KeyMask::mask);
-    masked.getSlowCallsBuilderList().forEach(call -> call.setLine(mask(call.getLine())));
-    return masked.build();
+  private static void mask(Message.Builder message, FieldDescriptor field) {
+    if (field.isRepeated()) {
+      for (int i = 0; i < message.getRepeatedFieldCount(field); i++) {
+        message.setRepeatedField(field, i, maskedValue(message.getRepeatedField(field, i)));
+      }
+    } else if (message.hasField(field)) {
+      message.setField(field, maskedValue(message.getField(field)));
+    }
+  }
+
+  private static Object maskedValue(Object value) {
+    return value instanceof Message message ? masked(message) : mask((String) value);
+  }
+
+  /** See {@link #mask(Message.Builder)}. */
+  @SuppressWarnings("unchecked") // a builder makes its own type
+  public static <M extends Message> M masked(M message) {
+    Message.Builder masked = message.toBuilder();
+    mask(masked);
+    return (M) masked.build();
   }
 
   /** With its keys as {@link LoggedKeys} shows them. */

@@ -7,6 +7,7 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.router.FeatureLevel;
+import io.silkkv.router.MapOutline;
 import io.silkkv.router.Plural;
 import io.silkkv.router.ShardMap;
 import java.time.Duration;
@@ -138,7 +139,13 @@ public final class MapBootstrap {
     Slice key = Slice.wrap(MAP_KEY.toByteArray());
     UUID id = Objects.requireNonNullElseGet(maps.foundingId(), loop.platform()::newId);
     ShardMap first = maps.map().foundedAs(id);
-    var stored = first.toProto().toBuilder().setPolicy(endowment.policy().toProto()).build();
+    // With access rules, clients must be able to tell the map from an outline.
+    long version = endowment.records().isEmpty() ? first.version() : MapOutline.VERSION + 1;
+    var stored =
+        first.toProto().toBuilder()
+            .setVersion(version)
+            .setPolicy(endowment.policy().toProto())
+            .build();
     WriteBatch batch = new WriteBatch().put(key, Slice.wrap(stored.toByteArray()));
     endowment
         .records()

@@ -83,7 +83,7 @@ class AccessControlTest {
       """
       nobody - / /livez /readyz
       watcher - /status /events /metrics
-      root - /slow /console/admin /console/past-admin
+      root - /slow
       watcher - /console/cluster /console/shards /console/past
       watcher silkkv.v1.Diagnostics/ GetRecording
       node silkkv.v1.Console/ GetVitals
@@ -241,6 +241,14 @@ class AccessControlTest {
     assertThat(ofN1.apply("root").getSettingsMap()).containsEntry("node.id", "n1");
     assertThat(ofN1.apply("watcher").getKeysShown()).isFalse();
     assertThat(ofN1.apply("watcher").getSettingsMap()).isEmpty();
+  }
+
+  @Test
+  void aUserWithoutKeysIsNotToldOfShardsByARefusal() {
+    StreamCall empty = Protos.call("scan {header {shard_id: 2} start: 'a' end: 'a'}");
+
+    assertThatThrownBy(() -> streamed("guest", 0, empty))
+        .hasMessageContaining("needs read or write on some prefix");
   }
 
   @Test

@@ -3,6 +3,8 @@ package io.silkkv.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.router.tls.NodeTls;
+import io.silkkv.v1.GetEventsResponse;
+import io.silkkv.v1.NodeStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,8 +38,8 @@ class AdminHttpTest {
         http.show(
             new AdminHttp.Pages(
                 health::get,
-                () -> "{\"nodeId\": \"n1\"}",
-                () -> "{\"events\": []}",
+                () -> NodeStatus.newBuilder().setNodeId("n1").build(),
+                GetEventsResponse::getDefaultInstance,
                 () -> "call=get\n",
                 names -> out -> out.write("asked for " + new TreeSet<>(names) + "\n")));
   }

@@ -9,6 +9,9 @@ import io.silkkv.router.tls.Peer;
 import io.silkkv.router.tls.TestAuthority;
 import io.silkkv.router.tls.TestAuthority.Issued;
 import io.silkkv.router.tls.TlsMode;
+import io.silkkv.v1.Event;
+import io.silkkv.v1.GetEventsResponse;
+import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.Reason;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -50,18 +53,28 @@ class AdminHttpsTest {
         AdminHttp.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4096, tls)) {
       http.guard(
           (route, peer, authorization, remote) ->
-              peer.equals(new Peer.Client("bob"))
-                  ? KvErrors.refused(Reason.PERMISSION_DENIED, "not " + route)
-                  : null);
+              new AdminHttp.Verdict(
+                  peer.equals(new Peer.Client("bob"))
+                      ? KvErrors.refused(Reason.PERMISSION_DENIED, "not " + route)
+                      : null,
+                  peer.equals(new Peer.Client("root"))));
+      Event.Builder split = Event.newBuilder();
+      split.addDetailsBuilder().setValue("split shard 2 at \"secret\"");
       http.show(
           new AdminHttp.Pages(
-              () -> new Health(null, List.of()),
-              () -> "{}",
-              () -> "{}",
+              () -> new Health(null, List.of(new Health.Check("shard 2", true, "at \"secret\""))),
+              () -> NodeStatus.newBuilder().setFault("cannot read \"secret\"").build(),
+              () -> GetEventsResponse.newBuilder().addEvents(split).build(),
               () -> "",
               names -> out -> {}));
       assertThat(get(http, null, "/readyz")).startsWith("200");
-      assertThat(get(http, clients.issue("ada"), "/status")).startsWith("200");
+      assertThat(get(http, null, "/readyz?verbose")).contains("shard 2").doesNotContain("secret");
+      for (String page : List.of("/status", "/events")) {
+        assertThat(get(http, clients.issue("ada"), page))
+            .startsWith("200")
+            .doesNotContain("secret");
+        assertThat(get(http, clients.issue("root"), page)).contains("secret");
+      }
       assertThat(get(http, clients.issue("bob"), "/status")).startsWith("403 not /status");
       assertThat(get(http, null, "/metrics")).startsWith("401 no client certificate");
       assertThat(get(http, clients.issueExpired("ada"), "/events"))

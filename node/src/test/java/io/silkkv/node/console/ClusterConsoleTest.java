@@ -1,24 +1,29 @@
 package io.silkkv.node.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.node.diagnosis.Intervals;
-import io.silkkv.node.recorder.Recorder;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.Absence;
 import io.silkkv.v1.ConsoleEvent;
 import io.silkkv.v1.ConsoleNode;
+import io.silkkv.v1.ConsoleSilence;
 import io.silkkv.v1.ConsoleView;
-import io.silkkv.v1.Curve;
 import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.PlacementStep;
+import io.silkkv.v1.Recording;
+import io.silkkv.v1.Sighting;
 import io.silkkv.v1.Vitals;
 import java.io.IOException;
-import java.time.InstantSource;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +32,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a node gathers for its pages, and what that costs the others. */
 class ClusterConsoleTest implements ClusterConsole.Sources {
@@ -42,9 +49,14 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
   private final Map<String, CompletableFuture<Vitals>> answers = new HashMap<>();
   private final List<String> asked = new ArrayList<>();
   private CompletableFuture<PlacementReport> plan = refused();
+  private List<Sighting> sightings = List.of();
   private long nanos;
   private final ClusterConsole console =
-      new ClusterConsole("a", () -> map, this, InstantSource.system(), () -> nanos);
+      new ClusterConsole("a", () -> map, this, () -> Instant.ofEpochMilli(now()), () -> nanos);
+
+  private long now() {
+    return 1_700_000_000_000L + nanos / 1_000_000;
+  }
 
   private static <T> CompletableFuture<T> refused() {
     return CompletableFuture.failedFuture(Status.UNAVAILABLE.withDescription("gone").asException());
@@ -62,15 +74,29 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
   }
 
   @Override
+  public List<Sighting> sightings() {
+    return sightings;
+  }
+
+  @Override
   public Inquiry.Source recordings() {
     return (node, request) -> refused();
   }
 
+  /** With five minutes of one value, by a clock that is wrong. */
   private void answer(String nodeId, boolean leads, float value) {
-    Curve curve = Curve.newBuilder().addValues(value).build();
-    Vitals.Builder vitals =
-        Vitals.newBuilder().putCurves("reads", curve).putCurves("read_p99", curve);
-    vitals.addSlowCalls("time=1 call=get key=\"secret\" total_ms=1");
+    long own = now() + 3_600_000L * (nodeId.charAt(0) - 'a');
+    Vitals.Builder vitals = Vitals.newBuilder();
+    Recording.Builder recent = vitals.getRecentBuilder().setNowMillis(own);
+    for (long end = own - ClusterConsole.LIVE.toMillis(); end <= own; end += 2_000) {
+      recent
+          .addIntervalsBuilder()
+          .setEndMillis(end)
+          .setMillis(2_000)
+          .setReads(value)
+          .setReadP99(value);
+    }
+    recent.addSlowCallsBuilder().setUnixMillis(own).setLine("call=get key=\"secret\" total_ms=1");
     for (var group : map.groups()) {
       vitals
           .getStatusBuilder()
@@ -82,13 +108,17 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
   }
 
   private ConsoleView view() throws IOException {
+    return view("");
+  }
+
+  private ConsoleView view(String chosen) throws IOException {
     ConsoleView.Builder view = ConsoleView.newBuilder();
-    JsonFormat.parser().merge(console.cluster("b", true), view);
+    JsonFormat.parser().merge(console.cluster(chosen, true), view);
     return view.build();
   }
 
-  private static List<Float> end(Curve curve, int values) {
-    return curve.getValuesList().subList(Recorder.KEPT - values, Recorder.KEPT);
+  private static List<Float> values(ConsoleView view, String curve) {
+    return view.getRecent().getCurvesOrThrow(curve).getValuesList();
   }
 
   @Test
@@ -114,21 +144,61 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
     answer("b", false, 2);
     answer("c", false, 4);
     ConsoleView healthy = view();
-    assertThat(end(healthy.getCurvesOrThrow("reads"), 1)).containsExactly(7f);
-    assertThat(end(healthy.getCurvesOrThrow("read_p99"), 1)).containsExactly(4f);
-    assertThat(end(healthy.getNodeCurvesOrThrow("reads"), 1)).containsExactly(2f);
+    assertThat(values(healthy, "reads")).containsOnly(7f);
+    assertThat(values(healthy, "read_p99")).containsOnly(4f);
+    assertThat(values(view("b"), "reads")).containsOnly(2f);
+    assertThat(healthy.getRecent().getGapsList()).isEmpty();
     assertThat(healthy.getNodesList()).extracting(ConsoleNode::getLeads).containsExactly(2, 0, 0);
     assertThat(healthy.getDegradedShards() + healthy.getLeaderlessShards()).isZero();
 
     answers.remove("c");
-    nanos += PERIOD;
-    assertThat(end(view().getCurvesOrThrow("reads"), 2)).containsExactly(4f, 3f);
+    long died = now();
+    nanos += 10 * PERIOD;
+    answer("a", true, 1);
+    answer("b", false, 2);
+    assertThat(values(view(), "reads")).startsWith(7f).endsWith(3f);
+    assertThat(values(view("c"), "reads")).startsWith(4f).endsWith(Float.NaN);
+    assertThat(view().getRecent().getGapsList())
+        .extracting(Absence::getNodeId, Absence::getFromMillis)
+        .containsExactly(tuple("c", died));
+    assertThat(view().getNodes(2).getNowMap()).isEmpty();
     assertThat(view().getDegradedShards()).isEqualTo(2);
 
     answers.remove("a");
     nanos += PERIOD;
     assertThat(view().getLeaderlessShards()).isEqualTo(2);
     assertThat(view().getMetaLeaderless()).isTrue();
+  }
+
+  /** This console heard c 45 s ago, if at all, and has failed to for 10 s. */
+  @ParameterizedTest
+  @CsvSource({
+    "true, round: 1 millis_ago: 12000 down_at: 'b', CONFIRMED b 12000",
+    "true, round: 1 millis_ago: 12000, AT_MOST b 12000",
+    "true, round: 1 millis_ago: 1000, HEARD_ELSEWHERE b 1000",
+    "true, round: 1 millis_ago: 90000, AT_MOST a 45000",
+    "false, round: 1 millis_ago: 132000 down_at: 'b', CONFIRMED b 132000",
+    "false, millis_ago: 20000, AT_LEAST b 20000",
+    "false, millis_ago: 5000, AT_LEAST a 10000"
+  })
+  void aSilenceCountsFromWhoeverHeardTheNodeLast(boolean heardHere, String seen, String expected)
+      throws IOException {
+    if (heardHere) {
+      answer("c", false, 1);
+    }
+    view();
+    answers.remove("c");
+    nanos += Duration.ofSeconds(35).toNanos();
+    for (int round = 0; round < 5; round++) {
+      view();
+      nanos += PERIOD;
+    }
+    sightings = List.of(TextFormat.parse("node_id: 'c' witness: 'b' " + seen, Sighting.class));
+
+    ConsoleSilence silence = view().getNodes(2).getSilence();
+
+    assertThat(silence.getKind() + " " + silence.getWitness() + " " + silence.getMillisAgo())
+        .isEqualTo(expected);
   }
 
   @Test
@@ -146,6 +216,7 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
 
     assertThat(console.cluster("", false)).doesNotContain("secret").contains("is hot", "total_ms");
     assertThat(console.cluster("", true)).contains("secret");
+    assertThat(console.shards(false)).contains("shardId").doesNotContain("bQ==");
   }
 
   @Test
@@ -153,21 +224,22 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
     List<String> leaders = List.of("a", "b", "a");
     for (String node : List.of("a", "b", "c")) {
       Vitals.Builder vitals = Vitals.newBuilder();
+      Recording.Builder recent = vitals.getRecentBuilder().setNowMillis(now());
       for (int i = 0; i < leaders.size(); i++) {
-        vitals
+        recent
             .addEventsBuilder()
-            .setUnixMillis(1_000L * i + node.charAt(0))
+            .setUnixMillis(now() - 5_000 + 1_000L * i + node.charAt(0))
             .setKind("leader_changed")
             .setShardId(2)
             .addDetailsBuilder()
             .setName("leader")
             .setValue(leaders.get(i));
       }
-      vitals.addEventsBuilder().setKind("damaged").setShardId(2);
+      recent.addEventsBuilder().setUnixMillis(now() - 9_000).setKind("damaged").setShardId(2);
       answers.put(node, CompletableFuture.completedFuture(vitals.build()));
     }
 
-    assertThat(view().getEventsList())
+    assertThat(view().getRecent().getEventsList())
         .extracting(ConsoleEvent::getEvent)
         .extracting(
             event ->
@@ -178,6 +250,6 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
   @Test
   void withoutTheCoordinatorTheMapShowsTheShards() throws IOException {
     assertThat(view().getPlacementProblem()).isEqualTo("gone");
-    assertThat(console.shards()).contains("\"start\":\"bQ==\"", "\"measured\":false");
+    assertThat(console.shards(true)).contains("\"start\":\"bQ==\"", "\"measured\":false");
   }
 }

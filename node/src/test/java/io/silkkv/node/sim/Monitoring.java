@@ -39,8 +39,8 @@ record Monitoring(SimulatedCluster cluster) implements Workload {
         Writer out = Writer.nullWriter()) {
       core.bindTo(metrics);
       AdminHttp.Pages pages = core.pages(metrics);
-      out.write(pages.status().get());
-      out.write(pages.events().get());
+      out.write(pages.status().get().toString());
+      out.write(pages.events().get().toString());
       pages.metrics().apply(Set.of()).writeTo(out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -1,5 +1,6 @@
 package io.silkkv.ops.admin;
 
+import io.silkkv.router.MapOutline;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -29,12 +30,12 @@ final class MapSurvey {
 
   MapSurvey(GetShardMapResponse first) {
     firstKnowsLeader = first.getLeadersCount() > 0;
-    newest = ShardMap.fromProto(first.getMap());
+    newest = MapOutline.shown(first);
     add(first);
   }
 
   void add(GetShardMapResponse answer) {
-    ShardMap map = ShardMap.fromProto(answer.getMap());
+    ShardMap map = MapOutline.shown(answer);
     answered.add(answer.getNodeId());
     if (map.version() > newest.version()) {
       newest = map;

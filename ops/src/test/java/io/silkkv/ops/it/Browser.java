@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 
 /** One tab of headless Chromium, driven through its DevTools protocol. For one thread. */
@@ -37,7 +38,9 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
   private @Nullable String session;
   private int lastCall;
 
-  Browser(Path profile) throws IOException {
+  Browser() throws IOException {
+    // Not a temporary directory: the browser's children may write to it while it is deleted.
+    Path profile = Files.createTempDirectory(Path.of("target"), "chromium").toAbsolutePath();
     process =
         new ProcessBuilder(
                 "chromium",
@@ -50,7 +53,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
                 "--no-proxy-server",
                 "--hide-scrollbars",
                 "--remote-debugging-port=0",
-                "--user-data-dir=" + Files.createDirectories(profile),
+                "--user-data-dir=" + profile,
                 "about:blank")
             .redirectErrorStream(true)
             .redirectOutput(profile.resolve("chromium.log").toFile())
@@ -100,11 +103,14 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
   }
 
   /**
-   * Tests make calls of the API fail, but never an asset. Chromium drops its requests when the
-   * host's network changes, so no container may start or end beside it.
+   * Tests make calls of the API fail, but never an asset, and none is malformed. Chromium drops its
+   * requests when the host's network changes, so no container may start or end beside it.
    */
   private static boolean isComplaint(String event) {
-    boolean failedCall = event.contains("\"source\":\"network\"") && !event.contains("/assets/");
+    boolean failedCall =
+        event.contains("\"source\":\"network\"")
+            && !event.contains("/assets/")
+            && !event.contains("status of 400");
     return event.contains("Runtime.exceptionThrown")
         || (event.contains("\"level\":\"error\"") && !failedCall);
   }
@@ -159,11 +165,16 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
   }
 
   void awaitText(String selector, String... parts) {
+    await(() -> assertThat(text(selector)).contains(parts));
+  }
+
+  /** Until the assertions of a check hold. */
+  void await(ThrowingRunnable check) {
     TestCluster.within(LIMIT)
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(250))
         .failFast(() -> assertThat(complaints).isEmpty())
-        .untilAsserted(() -> assertThat(text(selector)).contains(parts));
+        .untilAsserted(check);
   }
 
   void click(String selector) {
@@ -173,6 +184,37 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
   void type(String selector, String text) {
     evaluate(element(selector) + ".value = " + GSON.toJson(text));
     evaluate(element(selector) + ".dispatchEvent(new Event('input'))");
+  }
+
+  /** Chooses a value of a list or a date field. */
+  void choose(String selector, String value) {
+    evaluate(element(selector) + ".value = " + GSON.toJson(value));
+    evaluate(element(selector) + ".dispatchEvent(new Event('change'))");
+  }
+
+  /**
+   * Does something with the real mouse at the middle of an element, which another may cover.
+   *
+   * @param type mouseMoved, mousePressed or mouseReleased
+   */
+  void useMouse(String selector, String type) {
+    evaluate(element(selector) + ".scrollIntoView({block: 'nearest'})");
+    JsonObject box =
+        GSON.fromJson(
+            evaluate("JSON.stringify(" + element(selector) + ".getBoundingClientRect())"),
+            JsonObject.class);
+    double x = box.get("x").getAsDouble() + box.get("width").getAsDouble() / 2;
+    double y = box.get("y").getAsDouble() + box.get("height").getAsDouble() / 2;
+    String button = type.equals("mouseMoved") ? "none" : "left";
+    call(
+        "Input.dispatchMouseEvent",
+        Map.of("type", type, "x", x, "y", y, "button", button, "clickCount", 1));
+  }
+
+  /** Lets the requests fail whose URLs match one of these patterns, and no others. */
+  void block(String... patterns) {
+    call("Network.enable", Map.of());
+    call("Network.setBlockedURLs", Map.of("urls", List.of(patterns)));
   }
 
   /** Drags the mouse across an element, between two parts of its width. */

@@ -3,29 +3,24 @@ package io.silkkv.ops.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.Needs;
-import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Tool;
 import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.console.ClusterConsole;
-import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** The web console in Chromium. The pictures stay in {@code target/console}. */
+/**
+ * The web console of a made-up cluster, in Chromium. The pictures stay in {@code target/console}.
+ */
 @Tag("system")
 @Needs(Tool.CHROMIUM)
 class ConsoleIT {
@@ -33,9 +28,7 @@ class ConsoleIT {
 
   @BeforeAll
   static void start() throws IOException {
-    // Not a temporary directory: the browser's children may write to it while it is deleted.
-    browser =
-        new Browser(Files.createTempDirectory(Path.of("target"), "chromium").toAbsolutePath());
+    browser = new Browser();
   }
 
   @AfterAll
@@ -68,14 +61,17 @@ class ConsoleIT {
       checkMarkup();
       checkKeySpace();
       checkPast();
+      checkTimesThatAreNone();
 
       browser.click("#nodes button");
       browser.awaitText("#charts", "900");
+      browser.awaitText("#scope", "Background I/O is limited to 200 MB/s");
 
       cluster.down.add("n2");
       browser.prefer("dark");
       browser.awaitText("#summary", "Degraded", "n2: down", "2 of 3");
-      browser.awaitText("#nodes", "Connection refused");
+      browser.awaitText("#nodes", "Connection refused", "n1 last heard it at");
+      browser.awaitText("#summary", "≥ 2,000", "no figures from n2");
       browser.awaitText("#alarms", "Too many nodes are silent");
       assertThat(browser.evaluate("getComputedStyle(document.body).backgroundColor"))
           .isEqualTo("rgb(14, 16, 22)");
@@ -88,7 +84,7 @@ class ConsoleIT {
     browser.resize(1440, 900);
     browser.awaitText("#stale", "does not answer", "These figures are from");
     assertThat(browser.evaluate("document.querySelector('#stale a').href"))
-        .isEqualTo("http://127.0.0.1:31/");
+        .isEqualTo("http://127.0.0.1:31/?node=n1");
     browser.photograph("stale");
   }
 
@@ -112,106 +108,56 @@ class ConsoleIT {
 
   private static void checkPast() throws IOException {
     browser.awaitText("#why", "No slow period");
-    browser.evaluate("document.querySelector('#length').value = 900000");
-    browser.evaluate("document.querySelector('#length').dispatchEvent(new Event('change'))");
+    browser.choose("#length", "15m");
     browser.awaitText(
         "#why", "Slow disk on n1", "Fsyncs of the log took 200 ms", StagedCluster.MARKUP);
     browser.awaitText("#events", "Node n1 is slow (disk)");
     browser.awaitText("#charts", "Fsync time", "Longest GC pause", "CPUs");
     assertThat(browser.evaluate("document.querySelectorAll('main img').length")).isEqualTo("0");
 
-    browser.click("#why .chip");
-    browser.awaitText("#now", "Now");
-    assertThat(browser.evaluate("document.querySelector('#length').value")).isEqualTo("300000");
-    browser.awaitText("#why", "Slow disk on n1");
+    browser.useMouse(".triangle", "mouseMoved");
+    browser.awaitText(".tip", "Node n1 is slow (disk)");
+    browser.photograph("tooltip");
+
+    // The page is drawn again while the button is down.
+    browser.useMouse(".bar", "mousePressed");
+    String read = browser.text("#why-count");
+    browser.await(() -> assertThat(browser.text("#why-count")).isNotEqualTo(read));
+    browser.useMouse(".bar", "mouseReleased");
+    browser.awaitText("#live", "History until");
+    browser.choose("#chosen", "n2");
+
+    String link = browser.evaluate("location.href");
+    browser.open("about:blank");
+    browser.open(link);
+    browser.awaitText("#why .chosen", "Slow disk on n1");
+    browser.awaitText("#nodes .chosen", "n2");
+    assertThat(browser.evaluate("document.querySelector('#length').value")).isEqualTo("5m");
     browser.photograph("past");
+    browser.choose("#chosen", "");
     browser.click("#now");
     browser.awaitText("#why", "No slow period");
+    assertThat(browser.evaluate("location.search")).isEmpty();
+  }
+
+  /** A year begins as 0002 while it is typed. */
+  private static void checkTimesThatAreNone() {
+    browser.choose("#until", "0002-01-01T00:00");
+    assertThat(browser.evaluate("location.search")).isEmpty();
+    browser.open(browser.evaluate("origin") + "/?until=soon&length=ever&from=-1&node=nobody");
+    browser.await(() -> assertThat(browser.evaluate("location.search")).isEmpty());
+    browser.awaitText("#why", "No slow period");
+    browser.awaitText("#live", "Live");
   }
 
   private static void checkKeySpace() {
     browser.type("#find", "customer/01234/orders/7");
     browser.awaitText("#shard-count", "1 of 4,000");
-    browser.awaitText("#shards", "customer/01234/");
+    browser.awaitText("#shards", "customer/01234/", "n1 (leads)");
     browser.type("#find", "");
     browser.drag("#key-charts .u-over", 0.6, 0.64);
     browser.awaitText("#shard-count", " of 4,000");
     browser.awaitText("#shards", "customer/024");
     assertThat(browser.text("#shards")).doesNotContain("customer/03");
-  }
-
-  @Test
-  void aTokenOpensARealClusterAndOnlyAnAdminSeesKeys(@TempDir Path dir) throws Exception {
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 2).withTls();
-    try (TestCluster cluster = TestCluster.inThisJvm(dir, wish, "requests.slow-millis=1ms")) {
-      browser.resize(1440, 1100);
-      browser.prefer("light");
-      browser.open("https://" + cluster.local().spec().httpAddress("n2") + "/");
-      browser.awaitText("#sign-in", "Paste a token");
-      signIn("wrong");
-      browser.awaitText("#refusal", "malformed");
-      browser.photograph("sign-in");
-
-      signIn(token(cluster, dir, "monitor"));
-      browser.awaitText("#summary", "Healthy", "3 of 3", "2 shards");
-      browser.awaitText("#events", "leads group 2", "the group begins with 2 shards");
-      assertThat(browser.text("#shards")).doesNotContain("pinned");
-      browser.photograph("empty");
-      TestCluster.within(Duration.ofMinutes(2))
-          .until(
-              () -> {
-                cluster.client().put("secret" + StagedCluster.MARKUP, "x".repeat(500_000));
-                return browser.text("#slow").contains("write");
-              });
-      assertThat(browser.evaluate("document.body.outerHTML")).doesNotContain("secret");
-
-      browser.click("#sign-out");
-      browser.awaitText("#sign-in", "Paste a token");
-      signIn(token(cluster, dir, "admin"));
-      browser.awaitText("#slow", "secret" + StagedCluster.MARKUP);
-      browser.awaitText("#why", " on n", "slow, the slowest");
-      assertThat(slowCalls(cluster, dir, "admin")).contains("secret");
-      assertThat(slowCalls(cluster, dir, "monitor")).contains("write").doesNotContain("secret");
-
-      cluster.embedded().stop("n1");
-      browser.awaitText("#summary", "Degraded", "n1: down");
-      browser.awaitText("#nodes", "connection refused");
-      browser.awaitText("#events", "Node n1 is down");
-      browser.photograph("node-down");
-      cluster.embedded().stop("n3");
-      browser.awaitText("#summary", "Unavailable", "1 of 3");
-      browser.photograph("no-quorum");
-    }
-  }
-
-  /** What the commands tell a user of that role. */
-  private static String slowCalls(TestCluster cluster, Path dir, String role) {
-    Map<String, String> user =
-        Map.of(
-            "SILKKV_CACERT",
-                Objects.requireNonNull(cluster.credentials().fileVariables().get("SILKKV_CACERT")),
-            "SILKKV_TOKEN_FILE", dir.resolve(role + ".token").toString());
-    Invocation why = Invocation.run(user, "why", "--json", cluster);
-    why.ends(0, "periods");
-    return why.out() + Invocation.run(user, "slow", "--limit", 2000, "--json", cluster).out();
-  }
-
-  private static void signIn(String token) {
-    browser.type("#token", token);
-    browser.click("#sign-in button");
-  }
-
-  private static String token(TestCluster cluster, Path dir, String role) throws IOException {
-    var root = cluster.credentials().fileVariables();
-    Path file = dir.resolve(role + ".token");
-    TestCluster.within(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
-              // An attempt that timed out may have added the user.
-              Invocation.run(root, "user", "add", "an-" + role, "--role", role, cluster);
-              Invocation.run(root, "token", "create", "an-" + role, "--out", file, cluster)
-                  .ends(0, "");
-            });
-    return Files.readString(file).strip();
   }
 }

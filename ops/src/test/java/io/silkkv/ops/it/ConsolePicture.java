@@ -7,7 +7,6 @@ import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.LocalCluster;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +48,7 @@ class ConsolePicture {
     List<String> splitAt =
         IntStream.range(1, SHARDS).mapToObj(shard -> user(shard * USERS / SHARDS)).toList();
     ClusterWish wish = new ClusterWish(3, TestPorts.inARow(30), null, splitAt, UUID::randomUUID);
-    Path profile = Files.createTempDirectory(Path.of("target"), "chromium").toAbsolutePath();
-    try (Browser browser = new Browser(profile);
+    try (Browser browser = new Browser();
         LocalCluster cluster =
             LocalCluster.open(dir, wish, TestCluster.launcher(), System::nanoTime);
         KvClient client = KvClient.builder().endpoints(cluster.spec().endpoints()).build()) {

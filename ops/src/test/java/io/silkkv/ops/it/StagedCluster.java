@@ -9,10 +9,11 @@ import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.Curve;
+import io.silkkv.v1.GetRecordingRequest;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.Recording;
+import io.silkkv.v1.Sighting;
 import io.silkkv.v1.Vitals;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -35,11 +36,14 @@ final class StagedCluster implements ClusterConsole.Sources {
 
   private static final String VITALS =
       """
-      status {ready: true uptime_millis: 7300000 disk {total_bytes: 900000000000 free_bytes: 500000000000}}
-      problems: 'MARKUP'
-      events {unix_millis: 1700000000000 kind: 'leader_changed' shard_id: 2
-              details {name: 'leader' value: 'MARKUP'}}
-      slow_calls: 'time=2023-11-14T22:13:20Z call=write key="MARKUP" outcome=ok total_ms=180.0 log_sync_ms=170.0 other_ms=10.0'
+      status {ready: true uptime_millis: 7300000 problems: 'MARKUP' io {policy: 'fixed:200000000'}
+              disk {total_bytes: 900000000000 free_bytes: 500000000000}}
+      """;
+
+  private static final String LATELY =
+      """
+      events {kind: 'leader_changed' shard_id: 2 details {name: 'leader' value: 'MARKUP'}}
+      slow_calls {line: 'call=write key="MARKUP" outcome=ok total_ms=180.0 log_sync_ms=170.0 other_ms=10.0'}
       """;
 
   private static final String PLAN =
@@ -118,35 +122,44 @@ final class StagedCluster implements ClusterConsole.Sources {
                       .setRole("LEADER")
                       .setWhole(true));
     }
-    return CompletableFuture.completedFuture(
-        vitals
-            .putCurves("reads", Curve.newBuilder().addValues(700).addValues(900).build())
-            .putCurves("writes", Curve.newBuilder().addValues(200).addValues(100).build())
-            .putCurves("write_p99", Curve.newBuilder().addValues(0.002f).addValues(0.004f).build())
-            .build());
+    var request = GetRecordingRequest.newBuilder().setFromMillisAgo(300_000).build();
+    Recording.Builder recent = recording(nodeId, request).clearEvents();
+    read(LATELY, recent);
+    recent.getEventsBuilder(0).setUnixMillis(incidentMillis + 590_000);
+    recent.getSlowCallsBuilder(0).setUnixMillis(incidentMillis + 590_000);
+    return CompletableFuture.completedFuture(vitals.setRecent(recent).build());
   }
 
-  /** Ten minutes ago, n1's disk was slow for 20 s, and a key was busy. */
+  @Override
+  public List<Sighting> sightings() {
+    return List.of();
+  }
+
   @Override
   public Inquiry.Source recordings() {
     return (node, request) -> {
-      long now = InstantSource.system().millis();
-      Recording.Builder recording = Recording.newBuilder().setNowMillis(now).setKeysShown(true);
-      long step = Math.max(2_000, request.getFromMillisAgo() / 1_000);
-      long from = (now - request.getFromMillisAgo()) / step * step;
-      for (long end = from; end <= now - Math.max(0, request.getToMillisAgo()); end += step) {
-        Interval.Builder interval =
-            recording.addIntervalsBuilder().setEndMillis(end).setMillis(step);
-        read(CALM, interval);
-        if (node.equals("n1") && Math.abs(end - incidentMillis) <= 10_000) {
-          read(SLOW, interval);
-        }
-      }
-      if (node.equals("n1")) {
-        read(MARKED, recording.addEventsBuilder().setUnixMillis(incidentMillis));
-      }
-      return CompletableFuture.completedFuture(new Inquiry.Answer(recording.build(), now));
+      Recording found = recording(node, request).build();
+      return CompletableFuture.completedFuture(new Inquiry.Answer(found, found.getNowMillis()));
     };
+  }
+
+  /** Ten minutes ago, n1's disk was slow for 20 s, and a key was busy. */
+  private Recording.Builder recording(String node, GetRecordingRequest request) {
+    long now = InstantSource.system().millis();
+    Recording.Builder recording = Recording.newBuilder().setNowMillis(now).setKeysShown(true);
+    long step = Math.max(2_000, request.getFromMillisAgo() / 1_000);
+    long from = (now - request.getFromMillisAgo()) / step * step;
+    for (long end = from; end <= now - Math.max(0, request.getToMillisAgo()); end += step) {
+      Interval.Builder interval = recording.addIntervalsBuilder().setEndMillis(end).setMillis(step);
+      read(CALM, interval);
+      if (node.equals("n1") && Math.abs(end - incidentMillis) <= 10_000) {
+        read(SLOW, interval);
+      }
+    }
+    if (node.equals("n1")) {
+      read(MARKED, recording.addEventsBuilder().setUnixMillis(incidentMillis));
+    }
+    return recording;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.silkkv.node;
 
 import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.admin.NodeMetrics;
+import io.silkkv.node.api.Meters;
 import io.silkkv.node.boot.AddressCheck;
 import io.silkkv.node.boot.Arrival;
 import io.silkkv.node.boot.Closers;
@@ -22,7 +23,6 @@ import io.silkkv.node.founding.FirstStart;
 import io.silkkv.node.output.StandardStreams;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.tls.TlsWatch;
-import io.silkkv.node.transport.ClientMeters;
 import io.silkkv.node.transport.Connections;
 import io.silkkv.node.transport.GrpcEndpoint;
 import io.silkkv.node.warmup.CompilerPriority;
@@ -117,10 +117,7 @@ public final class KvNode implements AutoCloseable {
             Arrival.await(given, machine, prelude.quiet(), early), given.self().id(), List.of());
     core = new NodeCore(config, machine, faults, closers, early);
     NodeMetrics metrics = closers.add("metrics", new NodeMetrics(core.replicas()));
-    metrics.counter(
-        "silkkv.tables.reopens",
-        "SST and blob files opened again because the limit of open files is too low for all",
-        machine::reopenedFiles);
+    metrics.of(machine::reopenedFiles).counter("tables_reopens", Long::doubleValue);
     StandardStreams.bindTo(metrics.registry(), "silkkv.log.dropped.lines");
     machine.tls().onRefusal(core.access()::refused);
     TlsWatch.start(machine.tls(), config.get(Setting.TLS_RELOAD_MILLIS), core.loop())
@@ -181,7 +178,7 @@ public final class KvNode implements AutoCloseable {
   private void listen(NodeMetrics metrics) throws IOException {
     NodeConfig.Member listen = config.listen();
     Connections connections = new Connections(Options.clients(config));
-    new ClientMeters(connections).bindTo(metrics.registry());
+    new Meters(metrics).add(connections);
     Listening.on(
         "address",
         listen.address(),

@@ -1,5 +1,6 @@
 package io.silkkv.node;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
@@ -18,9 +19,8 @@ import io.silkkv.node.api.HealthService;
 import io.silkkv.node.api.Meters;
 import io.silkkv.node.api.NodeFacts;
 import io.silkkv.node.api.PlacementService;
+import io.silkkv.node.api.SampleMeters;
 import io.silkkv.node.api.StatusReport;
-import io.silkkv.node.api.Traffic;
-import io.silkkv.node.api.VolumeMeters;
 import io.silkkv.node.backup.BackupService;
 import io.silkkv.node.backup.LastBackups;
 import io.silkkv.node.boot.Closers;
@@ -49,6 +49,7 @@ import io.silkkv.node.control.NodeListener;
 import io.silkkv.node.control.NodeState;
 import io.silkkv.node.control.Readiness;
 import io.silkkv.node.control.ServerReplicas;
+import io.silkkv.node.diagnosis.RecordedEvents;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.figures.LoadSampler;
 import io.silkkv.node.founding.OwnFounding;
@@ -75,6 +76,7 @@ import io.silkkv.node.recorder.RecordingFiles;
 import io.silkkv.node.rpc.DataPlane;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.runtime.Machine;
+import io.silkkv.node.sample.Sampler;
 import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.Migration;
@@ -95,9 +97,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +148,7 @@ public final class NodeCore implements AutoCloseable {
   private final DiskRoom room;
   private final HealthMonitor health;
   private final NodeState state;
+  private final LeaderContact contact;
   private final Readiness readiness;
   private final Placer placer;
   private final Migration migration;
@@ -155,11 +158,13 @@ public final class NodeCore implements AutoCloseable {
   private final WatchService watches;
   private final AccessControl access;
   private final LastBackups backups;
+  private final Sampler sampler;
   private final StatusReport status;
   private final Successors successors;
   private final HealthService grpcHealth;
   private final VitalsService vitals;
-  private final DiagnosticsService diagnostics;
+  private final Recorder recorder;
+  private final Pulse pulse;
   private final List<BindableService> services;
 
   /** Set by {@link #start}. */
@@ -189,6 +194,7 @@ public final class NodeCore implements AutoCloseable {
 
     loop = closers.add("control loop", new ControlLoop(platform));
     events = new EventLog(platform.wallClock());
+    noteFirstStart();
     resources = volumes.startEngines();
     channels =
         closers.add(
@@ -208,7 +214,7 @@ public final class NodeCore implements AutoCloseable {
     peers = new ClusterView(client, nanoTime);
     keeper = openGroups();
 
-    LeaderContact contact = leaderContact();
+    contact = leaderContact();
     var catchUp =
         new CatchUp(peerId, maps, replicas, CatchUp.asking(peers, maps), contact::isOut, nanoTime);
     room =
@@ -225,13 +231,14 @@ public final class NodeCore implements AutoCloseable {
     watches = closers.add("watches", watchService());
     access = closers.add("access control", accessControl(faults));
     backups = new LastBackups(data.meta(), loop);
+    sampler = closers.add("sampler", sampler());
     status = new StatusReport(facts(), replicas, maps, state, contact::leaderless, data, nanoTime);
     successors = new Successors(maps, peers::recent, loop);
     listener.choose(successors);
-    Recorder recorder = recorder();
+    recorder = recorder();
     grpcHealth = new HealthService(state::health);
     vitals = new VitalsService(data.counters(), status, events::recent, recorder);
-    diagnostics = diagnosticsService(recorder);
+    pulse = new Pulse(recorder, data.counters(), data.loads().hotKeys(), health.roundTrips(), loop);
     services = allServices();
   }
 
@@ -315,33 +322,27 @@ public final class NodeCore implements AutoCloseable {
   }
 
   private HealthMonitor healthMonitor() {
-    var disk =
-        new Sensors.Disk(
-            listener.syncTimes(),
-            disks::figures,
-            disks::takeReads,
-            () -> Traffic.diskBytes(volumes.io(), server),
-            () -> resources.io().deviceRate(),
-            resources::iops);
-    // The request path is made later, but before the first sample.
-    BooleanSupplier overloaded = () -> data().overload().isOverloaded();
     return new HealthMonitor(
         nodeId,
         config.get(Setting.NODE_SLOW_MILLIS),
-        new Sensors(
-            disk,
-            cpu(),
-            config.capacity().processors(),
-            overloaded,
-            machine.eventLoops()::takeLongestLagNanos),
         maps,
         client,
         (kind, details) -> events.add(kind, 0, details),
-        loop.platform());
+        nanoTime);
   }
 
-  private Sensors.Cpu cpu() {
-    return new Sensors.Cpu(machine.processCpu(), machine.idleCpu(), machine.cpuLimit());
+  private Sampler sampler() {
+    return new Sampler(
+        new Sampler.Sources(
+            machine,
+            config.capacity().processors(),
+            data.counters(),
+            replicas,
+            server,
+            resources,
+            volumes.io(),
+            disks,
+            listener.syncTimes()));
   }
 
   private DataPlane dataPlane() {
@@ -383,11 +384,9 @@ public final class NodeCore implements AutoCloseable {
     return new NodeFacts(
         nodeId,
         peerId,
-        resources::io,
-        resources::iops,
-        () -> Traffic.of(volumes.io(), server),
+        sampler::last,
+        sampler::now,
         events::recent,
-        resources::dueBytes,
         engine,
         config.capacity().processors(),
         backups);
@@ -405,17 +404,17 @@ public final class NodeCore implements AutoCloseable {
     return made;
   }
 
-  private DiagnosticsService diagnosticsService(Recorder recorder) {
-    var meters =
-        new Pulse.Meters(
-            status::withIo,
-            data.counters(),
-            data.loads().hotKeys(),
-            cpu(),
-            listener.syncTimes(),
-            health.roundTrips());
-    return new DiagnosticsService(
-        recorder, new Pulse(meters), () -> disks.figures().full(), config::describe, loop);
+  /** Tells the recording that it lacks nothing before: no node of this name has run. */
+  private void noteFirstStart() {
+    AtomicBoolean known = new AtomicBoolean(maps.confirmed());
+    boolean founder = volumes.data().identity().isFounder();
+    maps.onUpdate(
+        map -> {
+          if (!known.getAndSet(true) && (founder || map.findNode(nodeId) == null)) {
+            String as = founder ? RecordedEvents.FOUNDER : "joiner";
+            events.add(RecordedEvents.FIRST_START, 0, Map.of(RecordedEvents.AS, as));
+          }
+        });
   }
 
   private List<BindableService> allServices() throws IOException {
@@ -426,7 +425,7 @@ public final class NodeCore implements AutoCloseable {
     all.addAll(List.of(health, watches, watches.historyService(), vitals, founding.service()));
     all.add(grpcHealth);
     all.add(relay.around(access.service()));
-    all.add(relay.around(diagnostics));
+    all.add(relay.around(new DiagnosticsService(recorder, config::describe, loop)));
     all.add(relay.around(server.transferService()));
     all.add(relay.around(closers.add("ingest", ingestService())));
     all.add(relay.around(closers.add("backups", backupService())));
@@ -476,9 +475,9 @@ public final class NodeCore implements AutoCloseable {
     var polls = new ForegroundPolls(nodeId, maps, peers::recent, data.background().foreground());
     loop.every("foreground", ForegroundPolls.PERIOD, polls::tick);
     watchHealth();
+    sampler.start(health::isComparing, List.of(health::read, pulse::read));
     access.start();
     backups.start();
-    diagnostics.start();
   }
 
   private MemberTasks.Parts parts() {
@@ -507,23 +506,29 @@ public final class NodeCore implements AutoCloseable {
             () -> Evacuation.isDue(health.verdict()),
             evacuation::step);
     listener.tellAbdications(health::abdicated);
-    health.watch(replicas);
     state.require("disks and engines", "keep up", health::problem);
+    var sensors =
+        new Sensors(
+            data.counters().waits().pauses(),
+            disks::takeReads,
+            machine.eventLoops()::takeLongestLagNanos,
+            replicas::replicas,
+            config.capacity().processors());
+    LongSupplier calls = data.background().foreground()::calls;
     health.start(
-        data.background().foreground()::calls, steps::wake, data.counters().waits().pauses());
+        new HealthMonitor.Feed(sampler.thread(), sensors, calls, contact::isLost, steps::wake));
   }
 
   /** Registers the meters of all parts. */
   public void bindTo(NodeMetrics metrics) {
-    Meters.add(metrics, resources);
-    Meters.addIo(metrics, resources);
-    Meters.add(metrics, volumes.io(), server);
-    Meters.add(metrics, server);
-    Meters.add(metrics, data);
-    Meters.add(metrics, state, List.of(volumes.data().root(), volumes.logs().root()));
-    VolumeMeters.add(metrics, state.volumes());
+    SampleMeters.add(metrics.of(sampler::now));
+    Meters meters = new Meters(metrics);
+    meters.add(resources, volumes.io());
+    meters.add(server);
+    meters.add(data);
+    meters.add(state, ImmutableSet.of(volumes.data().root(), volumes.logs().root()));
     access.bindTo(metrics.registry());
-    new PlacementMeters(placer).bindTo(metrics.registry());
+    new PlacementMeters(placer).bindTo(metrics);
     watches.bindTo(metrics.registry());
     backups.bindTo(metrics.registry());
   }
@@ -615,11 +620,12 @@ public final class NodeCore implements AutoCloseable {
     try {
       new GracefulShutdown(replicas, maps, successors, loop)
           .run(config.get(Setting.NODE_SHUTDOWN_MILLIS), data::beginShutdown);
-      diagnostics.finish();
+      pulse.finish(sampler.now());
     } catch (RuntimeException e) {
       // After a fault, groups close by themselves meanwhile.
       LOG.info("handing over failed; the stop goes on: {}", e.toString());
     }
+    sampler.close();
     // Before the connections: whoever still waits is told why.
     data.close();
     // Before the parts that its reconcilers use.

@@ -1,43 +1,37 @@
 package io.silkkv.node.admin;
 
+import com.google.common.collect.Iterables;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.EngineStats.Backlog;
+import io.silkkv.engine.api.EngineStats.Level;
 import io.silkkv.engine.api.EngineStats.Stall;
 import io.silkkv.engine.api.EngineStats.Written;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.replica.Replica;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
-import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Meters of the engines of a node. */
+/** The metrics of a node's engines. */
 final class EngineMeters {
   private static final Logger LOG = LoggerFactory.getLogger(EngineMeters.class);
   private static final int LEVELS = 7;
 
-  private final Families<EngineStats> all;
+  private EngineMeters() {}
 
-  private EngineMeters(ReplicaDirectory replicas) {
-    all = new Families<>("shard", () -> read(replicas));
-    addStats();
-    addBlobs();
-    addAmplifications();
-    addWriteRate();
-    addReads();
+  static void add(NodeMetrics metrics, ReplicaDirectory replicas) {
+    Families<EngineStats> all = metrics.by("shard", () -> read(replicas));
+    addFiles(all);
+    addWork(all);
     for (int level = 0; level < LEVELS; level++) {
-      addLevel(level);
-      addWritten(level);
+      addLevel(all, level);
     }
-  }
-
-  static Families<EngineStats> of(ReplicaDirectory replicas) {
-    return new EngineMeters(replicas).all;
   }
 
   private static Map<Long, EngineStats> read(ReplicaDirectory replicas) {
@@ -52,180 +46,71 @@ final class EngineMeters {
     return now;
   }
 
-  private void addStats() {
-    all.gauge("silkkv.engine.memtable.bytes", "Bytes in memtables", EngineStats::memtableBytes);
-    all.gauge(
-        "silkkv.engine.memtables.waiting",
-        "Memtables that wait for their flush",
-        EngineStats::waitingMemtables);
-    all.gauge("silkkv.engine.views", "Open read views", EngineStats::openViews);
-    all.gauge(
-        "silkkv.engine.obsolete.bytes",
-        "Bytes in files that only views or checkpoints still need",
-        EngineStats::obsoleteBytes);
-    all.gauge(
-        "silkkv.engine.debt.bytes",
-        "Bytes that compaction has to write until no level is due for its size",
-        EngineStats::debtBytes);
-    all.gauge(
-        "silkkv.engine.space.amplification",
-        "Bytes on disk for each byte of keys and values that is alive, an estimate",
-        EngineStats::spaceAmplification);
-    all.gauge(
-        "silkkv.engine.base.level", "The level that L0 is merged into", EngineStats::baseLevel);
-    all.gauge(
-        "silkkv.engine.damaged.tables",
-        "Files with a part that cannot be read; restore this replica from a healthy one",
-        EngineStats::damagedTables);
-    all.counter(
-        "silkkv.engine.scrubbed.bytes",
-        "Bytes verified in the background",
-        EngineStats::scrubbedBytes);
-    all.counter("silkkv.engine.flushes", "Flushes", EngineStats::flushes);
-    all.counter(
-        "silkkv.engine.flushed.bytes", "Bytes written by flushes", EngineStats::flushedBytes);
-    all.counter("silkkv.engine.compactions", "Compactions", EngineStats::compactions);
-    all.counter(
-        "silkkv.engine.compacted.bytes",
-        "Bytes written by compactions",
-        EngineStats::compactedBytes);
+  private static void addFiles(Families<EngineStats> all) {
+    all.gauge("engine_memtable_bytes", EngineStats::memtableBytes);
+    all.gauge("engine_memtables_waiting", EngineStats::waitingMemtables);
+    all.gauge("engine_views", EngineStats::openViews);
+    all.gauge("engine_obsolete_bytes", EngineStats::obsoleteBytes);
+    all.gauge("engine_debt_bytes", EngineStats::debtBytes);
+    all.gauge("engine_idle_debt_bytes", EngineStats::idleDebtBytes);
+    all.gauge("engine_space_amplification", EngineStats::spaceAmplification);
+    all.gauge("engine_write_amplification", EngineStats::writeAmplification);
+    all.gauge("engine_read_amplification", EngineStats::readAmplification);
+    all.gauge("engine_base_level", EngineStats::baseLevel);
+    all.gauge("engine_damaged_tables", EngineStats::damagedTables);
+    all.gauge("engine_blob_files", now -> now.blobs().files());
+    all.gauge("engine_blob_bytes", now -> now.blobs().bytes());
+    all.gauge("engine_blob_garbage_bytes", now -> now.blobs().garbageBytes());
   }
 
-  private void addBlobs() {
-    all.gauge("silkkv.engine.blob.files", "Blob files", stats -> stats.blobs().files());
-    all.gauge(
-        "silkkv.engine.blob.bytes",
-        "Bytes of blob files on disk, which the levels include",
-        stats -> stats.blobs().bytes());
-    all.gauge(
-        "silkkv.engine.blob.garbage.bytes",
-        "Bytes of dead values in blob files",
-        stats -> stats.blobs().garbageBytes());
-  }
-
-  private void addAmplifications() {
-    all.gauge(
-        "silkkv.engine.idle.debt.bytes",
-        "Bytes that move towards the last level once nothing has been flushed for a while",
-        EngineStats::idleDebtBytes);
-    all.gauge(
-        "silkkv.engine.write.amplification",
-        "Bytes written to files for each byte that was flushed",
-        EngineStats::writeAmplification);
-    all.gauge(
-        "silkkv.engine.read.amplification",
-        "Files that a lookup of a key may have to ask",
-        EngineStats::readAmplification);
+  private static void addWork(Families<EngineStats> all) {
+    all.counter("engine_scrubbed_bytes", EngineStats::scrubbedBytes);
+    all.counter("engine_flushes", EngineStats::flushes);
+    all.counter("engine_flushed_bytes", EngineStats::flushedBytes);
+    all.counter("engine_compactions", EngineStats::compactions);
+    all.counter("engine_compacted_bytes", EngineStats::compactedBytes);
+    all.with("source", "memtable").counter("engine_reads", now -> now.reads().memtable());
+    all.with("source", "absent").counter("engine_reads", now -> now.reads().absent());
+    all.counter("engine_reads_cached", now -> now.reads().cached());
     for (EngineStats.StallCause cause : EngineStats.StallCause.values()) {
-      Map<String, String> labels = Map.of("cause", cause.name().toLowerCase(Locale.ROOT));
-      all.counter(
-          "silkkv.engine.stalls",
-          "How often the engine began to refuse new writes",
-          labels,
-          stall(cause, Stall::count));
-      all.counter(
-          "silkkv.engine.stall.seconds",
-          "How long the engine refused new writes",
-          labels,
-          now -> stall(cause, Stall::nanos).applyAsDouble(now) / 1e9);
+      Families<EngineStats> one = all.with("cause", cause);
+      Function<EngineStats, Stream<Stall>> stalls =
+          now -> now.stalls().stream().filter(stall -> stall.cause() == cause);
+      one.counter("engine_stalls", sum(stalls, Stall::count));
+      one.counter("engine_stall_seconds", sum(stalls, stall -> stall.nanos() / 1e9));
     }
-  }
-
-  private void addWriteRate() {
     for (Backlog backlog : EnumSet.complementOf(EnumSet.of(Backlog.NONE))) {
-      all.gauge(
-          "silkkv.engine.write.rate.bytes",
-          "Bytes a second that the engine may take, if this backlog allows the least; else 0",
-          Map.of("backlog", backlog.name().toLowerCase(Locale.ROOT)),
-          now ->
-              now.writeRate().limitedBy() == backlog
-                  ? (double) now.writeRate().bytesPerSecond()
-                  : 0);
+      all.with("backlog", backlog)
+          .gauge(
+              "engine_write_rate_bytes",
+              now -> now.writeRate().limitedBy() == backlog ? now.writeRate().bytesPerSecond() : 0);
     }
   }
 
-  private void addReads() {
-    readCounter("memtable", EngineStats.Reads::memtable);
-    readCounter("absent", EngineStats.Reads::absent);
-    for (int level = 0; level < LEVELS; level++) {
-      int at = level;
-      readCounter("l" + level, reads -> at < reads.levels().size() ? reads.levels().get(at) : 0);
-    }
-    all.counter(
-        "silkkv.engine.reads.cached",
-        "Lookups that no memtable answered and that needed no read of a file",
-        now -> now.reads().cached());
+  private static void addLevel(Families<EngineStats> engines, int number) {
+    engines
+        .with("source", "l" + number)
+        .counter("engine_reads", now -> Iterables.get(now.reads().levels(), number, 0L));
+    Families<EngineStats> all = engines.with("level", number);
+    Function<EngineStats, Stream<Level>> level =
+        now -> now.levels().stream().filter(each -> each.level() == number);
+    all.gauge("engine_level_files", sum(level, Level::files));
+    all.gauge("engine_level_bytes", sum(level, Level::bytes));
+    all.gauge("engine_level_target_bytes", sum(level, Level::targetBytes));
+    all.gauge("engine_level_raw_bytes", sum(level, Level::rawBytes));
+    all.gauge("engine_level_entries", sum(level, Level::entries));
+    all.gauge("engine_level_deletions", sum(level, Level::deletions));
+    // As in "Optimizing Space Amplification in RocksDB" (CIDR 2017), figures 6 to 11.
+    Function<EngineStats, Stream<Written>> written = now -> level.apply(now).map(Level::compacted);
+    all.counter("engine_level_compactions", sum(written, Written::jobs));
+    String name = "engine_level_written_bytes";
+    all.with("kind", "new").counter(name, sum(written, Written::fresh));
+    all.with("kind", "updated").counter(name, sum(written, Written::updated));
+    all.with("kind", "copied").counter(name, sum(written, Written::copied));
   }
 
-  private void readCounter(String source, ToLongFunction<EngineStats.Reads> value) {
-    all.counter(
-        "silkkv.engine.reads",
-        "Lookups of single keys by where they found their answer",
-        Map.of("source", source),
-        now -> value.applyAsLong(now.reads()));
-  }
-
-  private static ToDoubleFunction<EngineStats> stall(
-      EngineStats.StallCause cause, ToLongFunction<Stall> value) {
-    return now ->
-        now.stalls().stream().filter(stall -> stall.cause() == cause).mapToLong(value).sum();
-  }
-
-  /** As in "Optimizing Space Amplification in RocksDB" (CIDR 2017), figures 6 to 11. */
-  private void addWritten(int level) {
-    all.counter(
-        "silkkv.engine.level.compactions",
-        "Compactions into a level",
-        Map.of("level", Integer.toString(level)),
-        ofLevel(level, each -> each.compacted().jobs()));
-    addWritten(level, "new", Written::fresh);
-    addWritten(level, "updated", Written::updated);
-    addWritten(level, "copied", Written::copied);
-  }
-
-  private void addWritten(int level, String kind, ToLongFunction<Written> value) {
-    all.counter(
-        "silkkv.engine.level.written.bytes",
-        "Bytes that compactions wrote to a level, by what they are to it",
-        Map.of("level", Integer.toString(level), "kind", kind),
-        ofLevel(level, each -> value.applyAsLong(each.compacted())));
-  }
-
-  private void addLevel(int level) {
-    levelGauge(level, "silkkv.engine.level.files", "Files of a level", EngineStats.Level::files);
-    levelGauge(
-        level, "silkkv.engine.level.bytes", "Bytes of a level on disk", EngineStats.Level::bytes);
-    levelGauge(
-        level,
-        "silkkv.engine.level.target.bytes",
-        "Bytes that a level may have; 0 for the first and the last level, and for one that is"
-            + " to be emptied",
-        EngineStats.Level::targetBytes);
-    levelGauge(
-        level,
-        "silkkv.engine.level.raw.bytes",
-        "Bytes of the keys and values of a level before compression",
-        EngineStats.Level::rawBytes);
-    levelGauge(
-        level,
-        "silkkv.engine.level.entries",
-        "Entries of a level, all versions of a key counted",
-        EngineStats.Level::entries);
-    levelGauge(
-        level,
-        "silkkv.engine.level.deletions",
-        "Deletions among the entries of a level",
-        EngineStats.Level::deletions);
-  }
-
-  private void levelGauge(
-      int level, String name, String description, ToLongFunction<EngineStats.Level> value) {
-    all.gauge(name, description, Map.of("level", Integer.toString(level)), ofLevel(level, value));
-  }
-
-  private static ToDoubleFunction<EngineStats> ofLevel(
-      int level, ToLongFunction<EngineStats.Level> value) {
-    return now ->
-        now.levels().stream().filter(each -> each.level() == level).mapToLong(value).sum();
+  private static <P> ToDoubleFunction<EngineStats> sum(
+      Function<EngineStats, Stream<P>> parts, ToDoubleFunction<P> figure) {
+    return now -> parts.apply(now).mapToDouble(figure).sum();
   }
 }

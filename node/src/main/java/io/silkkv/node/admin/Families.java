@@ -1,25 +1,46 @@
 package io.silkkv.node.admin;
 
+import com.google.common.collect.Maps;
+import io.silkkv.node.latency.LatencyHistogram;
+import io.silkkv.node.latency.LatencyHistogram.Counts;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Metrics that each shard or group has, in Prometheus' text format. A thousand shards have over
- * 100,000 series, too many for a registry in a small heap. So these are declared once, and a scrape
- * streams them from one snapshot per owner. Thread-safe once all are declared.
+ * Metrics that are read from one snapshot, or from one of each owner, such as a shard. A thousand
+ * shards have over 100,000 series, too many for a registry in a small heap. So they are declared
+ * once, and a scrape streams them in Prometheus' text format. Names get the prefix {@code silkkv_},
+ * and those of counters the suffix {@code _total}. Each needs its line in {@code
+ * metrics.properties}.
  *
- * @param <T> the snapshot of one owner
+ * <p>Thread-safe once all are declared.
+ *
+ * @param <T> the snapshot
  */
-final class Families<T> {
+public final class Families<T> {
+  /** Stands for the owner while a line is put together. */
+  private static final String OWNER = "\0";
+
+  private static final Properties HELP = help();
+
   private record Family(String name, String type, String help) {
     boolean isAmong(Set<String> names) {
       return names.isEmpty()
@@ -28,58 +49,104 @@ final class Families<T> {
     }
   }
 
-  /** A line is {@code head}, the owner's id, {@code tail}, and the value. */
-  private record Series<T>(String head, String tail, Function<T, String> value) {}
+  /** A line is {@code head}, the owner, {@code tail}, and the value; there is none without that. */
+  private record Series<T>(String head, String tail, Function<T, @Nullable Number> value) {}
 
-  private final String ownerLabel;
-  private final Supplier<Map<Long, T>> owners;
-  private final Map<Family, List<Series<T>>> families = new LinkedHashMap<>();
+  private final Supplier<Map<?, T>> owners;
+  private final Map<String, String> labels;
+  private final Map<Family, List<Series<T>>> families;
 
   /**
-   * @param owners their snapshots by id, as of now
+   * @param ownerLabel empty if there is only one owner, which is empty too
+   * @param owners their snapshots, as of now
    */
-  Families(String ownerLabel, Supplier<Map<Long, T>> owners) {
-    this.ownerLabel = ownerLabel;
+  Families(String ownerLabel, Supplier<Map<?, T>> owners) {
+    this(
+        owners, ownerLabel.isEmpty() ? Map.of() : Map.of(ownerLabel, OWNER), new LinkedHashMap<>());
+  }
+
+  private Families(
+      Supplier<Map<?, T>> owners, Map<String, String> labels, Map<Family, List<Series<T>>> all) {
     this.owners = owners;
+    this.labels = labels;
+    this.families = all;
   }
 
-  void gauge(String name, String help, ToDoubleFunction<T> value) {
-    gauge(name, help, Map.of(), value);
+  /** Declares series with one more label. A constant of an enum is shown in lower case. */
+  public Families<T> with(String label, Object value) {
+    Map<String, String> more = new TreeMap<>(labels);
+    more.put(label, text(value));
+    return new Families<>(owners, more, families);
   }
 
-  void gauge(String name, String help, Map<String, String> labels, ToDoubleFunction<T> value) {
-    add(new Family(name.replace('.', '_'), "gauge", help), "", labels, text(value));
+  private static Family family(String name, String type) {
+    return new Family("silkkv_" + name, type, Objects.requireNonNull(HELP.getProperty(name), name));
   }
 
-  void counter(String name, String help, ToDoubleFunction<T> value) {
-    counter(name, help, Map.of(), value);
+  private static Properties help() {
+    Properties texts = new Properties();
+    try (InputStream in = Families.class.getResourceAsStream("metrics.properties")) {
+      texts.load(in);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return texts;
   }
 
-  void counter(String name, String help, Map<String, String> labels, ToDoubleFunction<T> value) {
-    add(new Family(name.replace('.', '_') + "_total", "counter", help), "", labels, text(value));
+  private static String text(Object label) {
+    return label instanceof Enum<?> constant
+        ? constant.name().toLowerCase(Locale.ROOT)
+        : label.toString().replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
   }
 
-  void timer(String name, String help, ToDoubleFunction<T> count, ToDoubleFunction<T> nanos) {
-    Family family = new Family(name.replace('.', '_') + "_seconds", "summary", help);
-    add(family, "_count", Map.of(), now -> Long.toString((long) count.applyAsDouble(now)));
-    add(family, "_sum", Map.of(), text(now -> nanos.applyAsDouble(now) / 1e9));
+  /** A figure that grows and shrinks. */
+  public void gauge(String name, ToDoubleFunction<T> value) {
+    add(family(name, "gauge"), "", "", value::applyAsDouble);
   }
 
-  private Function<T, String> text(ToDoubleFunction<T> value) {
-    return now -> Double.toString(value.applyAsDouble(now));
+  /** A gauge of 1 or 0. */
+  public void flag(String name, Predicate<T> holds) {
+    gauge(name, now -> holds.test(now) ? 1 : 0);
   }
 
-  /** Labels are sorted, like those of the registry. */
-  private void add(
-      Family family, String suffix, Map<String, String> labels, Function<T, String> value) {
-    StringBuilder head = new StringBuilder(family.name() + suffix + "{");
-    StringBuilder tail = new StringBuilder("\"");
-    TreeMap<String, String> sorted = new TreeMap<>(labels);
-    sorted.headMap(ownerLabel).forEach((key, text) -> head.append(key + "=\"" + text + "\","));
-    sorted.tailMap(ownerLabel).forEach((key, text) -> tail.append("," + key + "=\"" + text + "\""));
+  /** A figure that only grows. */
+  public void counter(String name, ToDoubleFunction<T> value) {
+    add(family(name + "_total", "counter"), "", "", value::applyAsDouble);
+  }
+
+  void timer(String name, ToDoubleFunction<T> count, ToDoubleFunction<T> nanos) {
+    Family family = family(name + "_seconds", "summary");
+    add(family, "_count", "", now -> (long) count.applyAsDouble(now));
+    add(family, "_sum", "", now -> nanos.applyAsDouble(now) / 1e9);
+  }
+
+  /** Times in buckets. A series is left out while its times are null. */
+  public void histogram(String name, Function<T, @Nullable Counts> times) {
+    Family family = family(name, "histogram");
+    for (int bucket = 0; bucket < LatencyHistogram.BUCKETS; bucket++) {
+      int at = bucket;
+      String le = "le=\"" + LatencyHistogram.bound(at) + '"';
+      add(family, "_bucket", le.replace("Infinity", "+Inf"), of(times, all -> all.upTo(at)));
+    }
+    add(family, "_count", "", of(times, Counts::count));
+    add(family, "_sum", "", of(times, Counts::sumSeconds));
+  }
+
+  private Function<T, @Nullable Number> of(
+      Function<T, @Nullable Counts> times, Function<Counts, Number> figure) {
+    return now -> Optional.ofNullable(times.apply(now)).map(figure).orElse(null);
+  }
+
+  private void add(Family family, String suffix, String last, Function<T, @Nullable Number> value) {
+    StringJoiner all = new StringJoiner(",", "{", "}").setEmptyValue("");
+    labels.forEach((label, text) -> all.add(label + "=\"" + text + '"'));
+    String line = family.name + suffix + (last.isEmpty() ? all : all.add(last)) + " ";
+    int owner = Math.max(0, line.indexOf(OWNER));
     families
         .computeIfAbsent(family, first -> new ArrayList<>())
-        .add(new Series<>(head + ownerLabel + "=\"", tail + "} ", value));
+        .add(
+            new Series<>(
+                line.substring(0, owner), line.substring(owner).replace(OWNER, ""), value));
   }
 
   /**
@@ -88,25 +155,28 @@ final class Families<T> {
    * @param names of those that are wanted; all when there is none
    */
   Scrape scrape(Set<String> names) {
-    boolean wanted = families.keySet().stream().anyMatch(family -> family.isAmong(names));
-    Map<Long, T> now = wanted ? owners.get() : Map.of();
+    Map<Family, List<Series<T>>> wanted = Maps.filterKeys(families, each -> each.isAmong(names));
+    Map<?, T> now = wanted.isEmpty() ? Map.of() : owners.get();
     return out -> {
-      for (var family : families.entrySet()) {
-        if (!now.isEmpty() && family.getKey().isAmong(names)) {
+      if (!now.isEmpty()) {
+        for (var family : wanted.entrySet()) {
           write(out, family.getKey(), family.getValue(), now);
         }
       }
     };
   }
 
-  private void write(Writer out, Family family, List<Series<T>> series, Map<Long, T> now)
+  private void write(Writer out, Family family, List<Series<T>> series, Map<?, T> now)
       throws IOException {
-    out.write("# HELP " + family.name() + " " + family.help() + "\n");
-    out.write("# TYPE " + family.name() + " " + family.type() + "\n");
+    out.write("# HELP " + family.name + " " + family.help + "\n");
+    out.write("# TYPE " + family.name + " " + family.type + "\n");
     for (var owner : now.entrySet()) {
+      String name = text(owner.getKey());
       for (Series<T> line : series) {
-        String value = line.value().apply(owner.getValue());
-        out.write(line.head() + owner.getKey() + line.tail() + value + "\n");
+        Number value = line.value.apply(owner.getValue());
+        if (value != null) {
+          out.write(line.head + name + line.tail + value + "\n");
+        }
       }
     }
   }

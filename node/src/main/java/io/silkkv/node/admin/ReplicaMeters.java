@@ -6,83 +6,79 @@ import io.silkkv.raftsm.WriteRate;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 
-/** Meters of the replicas of a node. */
+/** The metrics of a node's Raft groups, and of its replicas of their shards. */
 final class ReplicaMeters {
-  /** A replica at one scrape. */
-  record Figures(long group, ReplicaState state, WriteRate writeRate) {}
+  private record Shard(long group, ReplicaState state, WriteRate rate) {}
 
   private ReplicaMeters() {}
 
-  static Families<Figures> of(ReplicaDirectory replicas) {
-    Families<Figures> all = new Families<>("shard", () -> read(replicas));
-    for (ReplicaState.Role role : ReplicaState.Role.values()) {
-      all.gauge(
-          "silkkv.replica.role",
-          "1 for the part that this replica has in its shard",
-          Map.of("role", role.name().toLowerCase(Locale.ROOT)),
-          now -> now.state().role() == role ? 1 : 0);
-    }
-    all.gauge(
-        "silkkv.replica.group", "Number of the Raft group that carries the shard", Figures::group);
-    all.gauge("silkkv.replica.term", "Raft term", now -> now.state().term());
-    all.gauge(
-        "silkkv.replica.committed.index",
-        "Last log entry known to be committed",
-        now -> now.state().committedIndex());
-    all.gauge(
-        "silkkv.replica.applied.index",
-        "Last log entry in the engine",
-        now -> now.state().appliedIndex());
-    all.gauge(
-        "silkkv.replica.flushed.index",
-        "Last log entry in the engine's files",
-        now -> now.state().flushedIndex());
-    all.gauge(
-        "silkkv.replica.log.start.index",
-        "First log entry that is still kept",
-        now -> now.state().logStartIndex());
-    all.gauge(
-        "silkkv.replica.damaged",
-        "1 while a file of this replica cannot be read; it takes a copy of a healthy replica",
-        now -> now.state().repair().damage().isEmpty() ? 0 : 1);
-    all.counter(
-        "silkkv.replica.repairs",
-        "Copies of healthy replicas that replaced damaged files",
-        now -> now.state().repair().repairs());
-    all.counter(
-        "silkkv.replica.installs",
-        "Checkpoints of leaders that were installed",
-        now -> now.state().installedCheckpoints());
-    all.gauge(
-        "silkkv.replica.lag",
-        "Committed log entries that are not applied yet",
-        now -> Math.max(0, now.state().committedIndex() - now.state().appliedIndex()));
-    all.gauge(
-        "silkkv.replica.sessions",
-        "Clients whose writes are remembered",
-        now -> now.state().sessions());
-    all.gauge(
-        "silkkv.replica.write.rate.bytes",
-        "Bytes per second to which this leader has just held the shard's writes; 0 if it has not",
-        now -> now.writeRate().isLimited() ? now.writeRate().bytesPerSecond() : 0);
-    all.counter(
-        "silkkv.replica.proposed.commands",
-        "Commands put into the log here",
-        now -> now.state().proposedCommands());
-    return all;
+  static void add(NodeMetrics metrics, ReplicaDirectory replicas) {
+    addProgress(metrics.by("group", () -> byGroup(replicas, Group::state)), "group_", now -> now);
+    addGroups(metrics.by("group", () -> byGroup(replicas, group -> group)));
+    addLogs(metrics.by("shard", () -> byGroup(replicas, Group::state)));
+    addShards(metrics.by("shard", () -> byShard(replicas)));
   }
 
-  private static Map<Long, Figures> read(ReplicaDirectory replicas) {
-    Map<Long, Figures> now = new LinkedHashMap<>();
-    for (Replica replica : replicas.replicas()) {
-      Group group = replica.group();
-      now.put(
-          replica.shardId(),
-          new Figures(group.number(), replica.state(), group.writeRate(replica.shardId())));
+  private static <T> Map<Long, T> byGroup(ReplicaDirectory replicas, Function<Group, T> figures) {
+    Map<Long, T> now = new LinkedHashMap<>();
+    replicas.groups().forEach(group -> now.put(group.number(), figures.apply(group)));
+    return now;
+  }
+
+  private static Map<Long, Shard> byShard(ReplicaDirectory replicas) {
+    Map<Long, Shard> now = new LinkedHashMap<>();
+    for (Replica each : replicas.replicas()) {
+      long id = each.shardId();
+      now.put(id, new Shard(each.group().number(), each.state(), each.group().writeRate(id)));
     }
     return now;
+  }
+
+  /** What groups and shards both have. */
+  private static <T> void addProgress(Families<T> all, String of, Function<T, ReplicaState> state) {
+    for (ReplicaState.Role role : ReplicaState.Role.values()) {
+      all.with("role", role).flag(of + "role", now -> state.apply(now).role() == role);
+    }
+    all.gauge(of + "term", now -> state.apply(now).term());
+    all.gauge(of + "committed_index", now -> state.apply(now).committedIndex());
+    all.gauge(of + "applied_index", now -> state.apply(now).appliedIndex());
+    all.gauge(of + "flushed_index", now -> state.apply(now).flushedIndex());
+    all.gauge(of + "log_start_index", now -> state.apply(now).logStartIndex());
+    all.counter(of + "proposed_commands", now -> state.apply(now).proposedCommands());
+  }
+
+  private static void addGroups(Families<Group> all) {
+    all.gauge("group_stalled_seconds", group -> group.stalled().toMillis() / 1e3);
+    all.gauge("group_apply_lag_seconds", group -> group.applyLag().toMillis() / 1e3);
+    all.gauge("group_shards", group -> group.shards().size());
+    all.gauge(
+        "group_shards_lacking", group -> Math.max(0, group.shards().size() - group.held().size()));
+    all.counter("group_proposed_entries", group -> group.state().proposedEntries());
+  }
+
+  /** These appear once per group, with its number as the shard, so their sums do not grow. */
+  private static void addLogs(Families<ReplicaState> all) {
+    all.gauge("replica_log_unflushed_bytes", ReplicaState::unflushedLogBytes);
+    all.counter("replica_proposed_entries", ReplicaState::proposedEntries);
+    all.counter("replica_barrier_waits", now -> now.barrierWaits().count());
+    all.counter("replica_barrier_waited_seconds", now -> now.barrierWaits().totalNanos() / 1e9);
+    all.gauge(
+        "replica_barrier_longest_wait_seconds", now -> now.barrierWaits().longestNanos() / 1e9);
+  }
+
+  private static void addShards(Families<Shard> all) {
+    addProgress(all, "replica_", Shard::state);
+    all.gauge("replica_group", Shard::group);
+    all.flag("replica_damaged", now -> !now.state.repair().damage().isEmpty());
+    all.counter("replica_repairs", now -> now.state.repair().repairs());
+    all.counter("replica_installs", now -> now.state.installedCheckpoints());
+    all.gauge(
+        "replica_lag", now -> Math.max(0, now.state.committedIndex() - now.state.appliedIndex()));
+    all.gauge("replica_sessions", now -> now.state.sessions());
+    all.gauge(
+        "replica_write_rate_bytes", now -> now.rate.isLimited() ? now.rate.bytesPerSecond() : 0);
   }
 }

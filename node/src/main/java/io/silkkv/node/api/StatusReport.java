@@ -8,10 +8,10 @@ import io.silkkv.engine.api.IopsFigures;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.volume.VolumeFigures;
 import io.silkkv.node.admission.Foreground;
-import io.silkkv.node.admission.Overload;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.rpc.DataPlane;
 import io.silkkv.node.rpc.wait.NodeHealth;
+import io.silkkv.node.sample.NodeSample;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DiskFigures;
@@ -66,7 +66,6 @@ public final class StatusReport {
   private final LongFunction<Duration> leaderless;
   private final Supplier<List<RequestFigures>> requests;
   private final Foreground foreground;
-  private final Overload overload;
   private final LongSupplier nanoTime;
   private final long startNanos;
 
@@ -88,13 +87,16 @@ public final class StatusReport {
     this.leaderless = leaderless;
     this.requests = data::requests;
     this.foreground = data.background().foreground();
-    this.overload = data.overload();
     this.nanoTime = nanoTime;
     this.startNanos = nanoTime.getAsLong();
   }
 
   /** The node and its groups: what other nodes poll. Asks no engine. */
   NodeStatus brief() {
+    return brief(facts.lastSample().get()).build();
+  }
+
+  private NodeStatus.Builder brief(NodeSample sample) {
     ShardMap map = maps.map();
     List<String> problems = health.problems();
     String fault = health.fault();
@@ -111,26 +113,28 @@ public final class StatusReport {
             .setShardMapVersion(maps.confirmed() ? map.version() : 0)
             .setFault(fault)
             .setHealth(health.verdict())
-            .setOverloaded(overload.isOverloaded())
-            .setTurn(TurnStatus.newBuilder().setDueBytes(facts.dueBytes().getAsLong()))
+            .setOverloaded(sample.overloaded())
+            .setTurn(TurnStatus.newBuilder().setDueBytes(sample.disk().dueBytes()))
             .setForegroundCallsPerSecond((int) foreground.rateHere())
             .setForegroundPressure(foreground.pressureHere())
             .setDisk(diskStatus(health.disk()));
     replicas.groups().forEach(group -> status.addGroups(groupStatus(map, group)));
-    return status.build();
+    return status;
   }
 
   /** The same with the scheduler's figures, and the dates of backups. */
   public NodeStatus withIo() {
-    NodeStatus.Builder status = brief().toBuilder();
+    return withIo(facts.lastSample().get()).build();
+  }
+
+  private NodeStatus.Builder withIo(NodeSample sample) {
+    NodeStatus.Builder status = brief(sample);
     facts.backups().addTo(status);
-    return status
-        .setIo(ioStatus(facts.io().get(), facts.iops().get(), facts.traffic().get()))
-        .build();
+    return status.setIo(ioStatus(sample.disk()));
   }
 
   public NodeStatus now() {
-    NodeStatus.Builder status = withIo().toBuilder();
+    NodeStatus.Builder status = withIo(facts.newSample().get());
     EngineOptions options = facts.engine().now();
     for (EngineOption<?> option : EngineOption.CATALOG.all()) {
       status.putEngineOptions(option.key(), options.text(option));
@@ -191,7 +195,9 @@ public final class StatusReport {
         .build();
   }
 
-  private static IoStatus ioStatus(IoFigures figures, IopsFigures iops, List<Traffic> traffic) {
+  private static IoStatus ioStatus(NodeSample.Disk disk) {
+    IoFigures figures = disk.io();
+    IopsFigures iops = disk.iops();
     IoStatus.Builder status =
         IoStatus.newBuilder()
             .setPolicy(figures.policy())
@@ -219,10 +225,10 @@ public final class StatusReport {
               .setWaitedMicros(requests.waitedNanos() / NANOS_PER_MICRO)
               .setWaiting(requests.waiting()));
     }
-    for (Traffic each : traffic) {
+    for (NodeSample.Traffic each : disk.traffic()) {
       status.addTraffic(
           IoTraffic.newBuilder()
-              .setName(each.name())
+              .setName(each.why().name())
               .setReadBytes(each.readBytes())
               .setWrittenBytes(each.writtenBytes()));
     }

@@ -108,6 +108,11 @@ public final class LeaderContact {
     return problem;
   }
 
+  /** Whether the node has had no contact for longer than an election takes, or none yet. */
+  public boolean isLost() {
+    return !problem.isEmpty();
+  }
+
   /** For how long this voter has known no leader of a group; zero while an election explains it. */
   public Duration leaderless(long group) {
     long ticks = leaderless.getOrDefault(group, 0L);

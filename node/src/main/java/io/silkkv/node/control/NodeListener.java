@@ -3,7 +3,7 @@ package io.silkkv.node.control;
 import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.health.Successors;
-import io.silkkv.node.health.SyncTimes;
+import io.silkkv.node.latency.SyncTimes;
 import io.silkkv.raftsm.FoundingCheck;
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.ReplicaListener;

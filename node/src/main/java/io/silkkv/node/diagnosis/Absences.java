@@ -3,6 +3,7 @@ package io.silkkv.node.diagnosis;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
+import com.google.common.primitives.Longs;
 import io.silkkv.v1.Absence;
 import io.silkkv.v1.Interval;
 import java.util.ArrayList;
@@ -89,7 +90,9 @@ final class Absences {
     }
     for (Past.Reported each : past.events(Long.MIN_VALUE, endMillis)) {
       if ((each.is("node_down") || each.is("node_up")) && each.detail("node").equals(node)) {
-        alive.put(each.event().getUnixMillis(), each.is("node_up"));
+        Long silent = Longs.tryParse(each.detail("silent_millis"));
+        long since = each.is("node_down") && silent != null ? silent : 0;
+        alive.put(each.event().getUnixMillis() - since, each.is("node_up"));
       }
     }
     RangeSet<Long> silence = TreeRangeSet.create();

@@ -6,7 +6,6 @@ import static io.silkkv.node.diagnosis.Suspect.time;
 import io.silkkv.node.diagnosis.Tally.Vote;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.v1.Cause;
-import io.silkkv.v1.Finding;
 import io.silkkv.v1.HotKey;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.SlowPeriod;
@@ -61,32 +60,7 @@ final class Diagnosis {
         periods.add(figures(past, incident.stretch()).addAllCauses(incident.findings()).build());
       }
     }
-    if (past.symptoms().findAny().isEmpty()) {
-      periods.addAll(leaderChanges(past));
-    }
     periods.sort(Comparator.comparingLong(SlowPeriod::getFromMillis));
-    return periods;
-  }
-
-  /** Where nodes have nothing but events, these are all that is known to have held calls up. */
-  private static List<SlowPeriod> leaderChanges(Past past) {
-    List<SlowPeriod> periods = new ArrayList<>();
-    long until = Long.MIN_VALUE;
-    for (Past.Reported each : past.events(Long.MIN_VALUE, Long.MAX_VALUE)) {
-      long time = each.event().getUnixMillis();
-      if (EventRules.changesLeader(each) && time > until) {
-        until = time + Stretch.GAP_MILLIS;
-        Finding.Builder cause =
-            Finding.newBuilder()
-                .setCause(Cause.LEADER_CHANGE)
-                .setNodeId(each.detail(RecordedEvents.PREVIOUS))
-                .addNodeIds(each.detail(RecordedEvents.PREVIOUS))
-                .setShare(1)
-                .setEvidence("the lead went to " + each.detail("leader") + "; no latency is known");
-        periods.add(
-            SlowPeriod.newBuilder().setFromMillis(time).setToMillis(time).addCauses(cause).build());
-      }
-    }
     return periods;
   }
 
@@ -94,10 +68,12 @@ final class Diagnosis {
     List<Interval> all = past.during(stretch.fromMillis(), stretch.toMillis());
     List<Interval> bad = stretch.symptoms().stream().map(Symptoms::interval).toList();
     Interval sum = bad.isEmpty() ? Interval.getDefaultInstance() : Intervals.merge(bad);
-    double slow = stretch.symptoms().stream().mapToDouble(Symptoms::slowCalls).sum();
+    // The node that took a call has counted it too, but its recording may be missing.
+    double forOthers = Intervals.count(all, Interval::getSlowForOthers);
+    double slow = Math.max(forOthers, Intervals.count(all, Interval::getSlowCalls) - forOthers);
     double refused = bad.stream().mapToDouble(Intervals::refusals).sum();
-    // A call that is forwarded may be slow, but is no read or write of its node.
-    double calls = Math.max(slow, refused + all.stream().mapToDouble(Intervals::calls).sum());
+    double calls = Math.max(Math.max(slow, refused), Intervals.calls(all));
+    double slowest = all.stream().mapToDouble(Interval::getSlowest).max().orElse(0);
     double leastWork = Rise.LEAST_WORK * (double) Intervals.length(stretch.span()) / 1e3;
     return SlowPeriod.newBuilder()
         .setFromMillis(stretch.fromMillis())
@@ -105,7 +81,7 @@ final class Diagnosis {
         .setCalls(Math.round(calls))
         .setSlowCalls(Math.round(slow))
         .setRefusedCalls(Math.round(refused))
-        .setSlowestMillis(Math.round(1e3 * sum.getSlowest()))
+        .setSlowestMillis(Math.round(1e3 * slowest))
         .setPauseMillis(Math.round(1e3 * Intervals.standstill(sum)))
         .addAllClients(
             Clients.heaviest(all).stream()
@@ -191,7 +167,8 @@ final class Diagnosis {
 
   /** Where a good part of all writes are conflicts, their retries are the load. */
   private Optional<Suspect> overload(Symptoms symptoms) {
-    double writes = Intervals.count(symptoms.interval(), symptoms.interval().getWrites());
+    Interval served = Intervals.asServed(symptoms.interval());
+    double writes = Intervals.count(served, served.getWrites());
     Optional<Suspect> fight =
         symptoms
             .hotKey()
@@ -250,19 +227,15 @@ final class Diagnosis {
 
   private static Suspect undecided(Symptoms symptoms) {
     Interval slow = symptoms.interval();
-    String evidence = "no measurement explains calls of " + time(slow.getSlowest());
-    if (slow.hasCpuWait()) {
-      double roundTrip = slow.getRoundTripsMap().values().stream().reduce(0f, Math::max);
-      evidence +=
-          ": fsyncs took "
-              + time(slow.getFsync())
-              + ", round trips "
-              + time(roundTrip)
-              + ", waits for a CPU up to "
-              + time(slow.getLongestCpuWait())
-              + ", and GC pauses up to "
-              + time(slow.getLongestGc());
-    }
+    String evidence =
+        ("no measurement explains calls of %s: fsyncs took %s, round trips %s,"
+                + " waits for a CPU up to %s, and GC pauses up to %s")
+            .formatted(
+                time(slow.getSlowest()),
+                time(slow.getFsync()),
+                time(slow.getRoundTripsMap().values().stream().reduce(0f, Math::max)),
+                time(slow.getLongestCpuWait()),
+                time(slow.getLongestGc()));
     return new Suspect(Cause.UNDECIDED, symptoms.node(), 0, evidence);
   }
 }

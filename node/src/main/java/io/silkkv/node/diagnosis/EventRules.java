@@ -44,7 +44,7 @@ final class EventRules {
   }
 
   /** Whether a group that serves clients has got another leader. */
-  static boolean changesLeader(Reported reported) {
+  private static boolean changesLeader(Reported reported) {
     String previous = reported.detail(RecordedEvents.PREVIOUS);
     return reported.is(RecordedEvents.LEADER_CHANGED)
         && reported.event().getShardId() != ShardMap.META_SHARD_ID

@@ -2,6 +2,7 @@ package io.silkkv.node.diagnosis;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.silkkv.v1.Interval;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 
@@ -14,22 +15,26 @@ public enum Figure {
   READ_P99(true),
   WRITE_P50(true),
   WRITE_P99(true),
+  SLOWEST(true),
   DEVICE_RATE(false),
   CLIENT_RATE(false),
   INTERNAL_RATE(false),
   BACKGROUND_RATE(false),
-  COPY_RATE(false),
   DEBT(false),
   CPU_USED(false),
   CPU_LIMIT(false),
   CPU_WAIT(true),
   GC(true),
-  LONGEST_CPU_WAIT(true),
   LONGEST_GC(true),
   FSYNC(true),
   DISK_PROBE(true),
+  // Not drawn:
+  SERVED_READS(false),
+  SERVED_WRITES(false),
+  COPY_RATE(false),
+  LONGEST_CPU_WAIT(true),
   SLOW_CALLS(false),
-  SLOWEST(true),
+  SLOW_FOR_OTHERS(false),
   SHED(false),
   STALLED(false),
   LEADERLESS(false),
@@ -38,27 +43,7 @@ public enum Figure {
   OVERLOADED(true);
 
   /** Those that the console draws. */
-  public static final List<Figure> DRAWN =
-      List.of(
-          READS,
-          WRITES,
-          FAILURES,
-          READ_P50,
-          READ_P99,
-          WRITE_P50,
-          WRITE_P99,
-          DEVICE_RATE,
-          CLIENT_RATE,
-          INTERNAL_RATE,
-          BACKGROUND_RATE,
-          DEBT,
-          CPU_USED,
-          CPU_LIMIT,
-          CPU_WAIT,
-          GC,
-          LONGEST_GC,
-          FSYNC,
-          DISK_PROBE);
+  public static final List<Figure> DRAWN = List.copyOf(EnumSet.range(READS, DISK_PROBE));
 
   private final boolean peak;
 

@@ -5,6 +5,7 @@ import com.google.common.collect.RangeSet;
 import io.silkkv.router.CallFailures;
 import io.silkkv.v1.Absence;
 import io.silkkv.v1.Cause;
+import io.silkkv.v1.Event;
 import io.silkkv.v1.GetRecordingRequest;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.Recording;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -99,7 +101,7 @@ public final class Inquiry {
     periods.removeIf(each -> !overlaps(each, fromMillis, toMillis));
     periods.sort(Comparator.comparingLong(Inquiry::harm).reversed());
     List<Interval> all = past.during(fromMillis, toMillis);
-    return coverage(absences, outages, asked)
+    return coverage(overview, absences, outages, asked)
         .setFromMillis(fromMillis)
         .setToMillis(toMillis)
         .addAllPeriods(
@@ -109,7 +111,7 @@ public final class Inquiry {
                 .toList())
         .setOmittedPeriods(
             Math.max(0, suspect.size() - MOST_PERIODS) + Math.max(0, periods.size() - MOST_PERIODS))
-        .setCalls(Math.round(all.stream().mapToDouble(Intervals::calls).sum()))
+        .setCalls(Math.round(Intervals.calls(all)))
         .addAllBusiest(Intervals.hottest(all.stream().flatMap(i -> i.getBusiestList().stream())))
         .setKeysShown(overview.values().stream().anyMatch(Recording::getKeysShown))
         .addAllNotes(notes())
@@ -121,17 +123,50 @@ public final class Inquiry {
     Range<Long> asked = Range.closedOpen(fromMillis, toMillis);
     Range<Long> around = around(asked);
     Map<String, Recording> overview = intervals(members.nodes(), around);
-    return coverage(
-            new Absences(holes(overview, around), new Past(overview), around), List.of(), asked)
-        .build();
+    Absences absences = new Absences(holes(overview, around), new Past(overview), around);
+    return coverage(overview, absences, List.of(), asked).build();
   }
 
-  private WhyReport.Builder coverage(Absences absences, List<Outage> outages, Range<Long> asked) {
-    List<Absence> during = absences.during(asked);
+  /** When a node first ran, if its recording has that moment; else the least number. */
+  public static long beganMillis(Recording recording) {
+    return firstStarts(recording).mapToLong(Event::getUnixMillis).min().orElse(Long.MIN_VALUE);
+  }
+
+  /** When the cluster was founded, if all these recordings reach back to that. */
+  public static OptionalLong foundedMillis(Map<String, Recording> recordings) {
+    if (recordings.values().stream().anyMatch(each -> beganMillis(each) == Long.MIN_VALUE)) {
+      return OptionalLong.empty();
+    }
+    return recordings.values().stream()
+        .flatMap(Inquiry::firstStarts)
+        .filter(
+            each -> RecordedEvents.detail(each, RecordedEvents.AS).equals(RecordedEvents.FOUNDER))
+        .mapToLong(Event::getUnixMillis)
+        .min();
+  }
+
+  private static Stream<Event> firstStarts(Recording recording) {
+    return recording.getEventsList().stream()
+        .filter(each -> each.getKind().equals(RecordedEvents.FIRST_START));
+  }
+
+  /** Nothing is missing of a node or a cluster that did not exist yet. */
+  private WhyReport.Builder coverage(
+      Map<String, Recording> overview, Absences absences, List<Outage> outages, Range<Long> asked) {
+    List<Absence> during = new ArrayList<>(absences.during(asked));
+    overview.forEach(
+        (node, recording) -> {
+          long began = beganMillis(recording);
+          during.removeIf(each -> each.getNodeId().equals(node) && each.getToMillis() <= began);
+        });
     WhyReport.Builder report =
         WhyReport.newBuilder()
             .setComplete(failures.isEmpty() && during.stream().allMatch(Absences::isRestart));
     RangeSet<Long> unknown = absences.ofAll(members.nodes(), asked);
+    foundedMillis(overview).ifPresent(report::setFoundedMillis);
+    if (report.hasFoundedMillis()) {
+      unknown.remove(Range.lessThan(report.getFoundedMillis()));
+    }
     outages.forEach(each -> unknown.remove(each.span()));
     during.stream()
         .filter(each -> each.getKind() != Absence.Kind.UNRECORDED || isNews(each, unknown))

@@ -1,17 +1,23 @@
 package io.silkkv.node.diagnosis;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.Range;
 import io.silkkv.v1.Curve;
 import io.silkkv.v1.HotKey;
 import io.silkkv.v1.Interval;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** Arithmetic on {@link Interval}s. */
@@ -36,6 +42,10 @@ public final class Intervals {
     return rate * (double) interval.getMillis() / 1e3;
   }
 
+  static double count(List<Interval> intervals, ToDoubleFunction<Interval> rate) {
+    return intervals.stream().mapToDouble(each -> count(each, rate.applyAsDouble(each))).sum();
+  }
+
   static Range<Long> span(Interval interval) {
     return Range.closedOpen(start(interval), interval.getEndMillis());
   }
@@ -57,9 +67,40 @@ public final class Intervals {
     return longest >= 1 ? longest : 0;
   }
 
-  /** Calls that were answered. */
-  static double calls(Interval interval) {
-    return count(interval, interval.getReads() + interval.getWrites());
+  /** The interval with the calls that its node served, in place of those that it took. */
+  static Interval asServed(Interval interval) {
+    return interval.hasServedReads()
+        ? interval.toBuilder()
+            .setReads(interval.getServedReads())
+            .setWrites(interval.getServedWrites())
+            .build()
+        : interval;
+  }
+
+  /** Calls per second whose work the node did. */
+  static double served(Interval interval) {
+    return interval.hasServedReads()
+        ? interval.getServedReads() + interval.getServedWrites()
+        : interval.getReads() + interval.getWrites();
+  }
+
+  /** Calls that the node answered: to its clients or to other nodes, whichever are more. */
+  static double answered(Interval interval) {
+    double taken = interval.getReads() + interval.getWrites() - interval.getFailures();
+    return count(interval, Math.max(taken, served(interval)));
+  }
+
+  /** All calls of some nodes, each once. */
+  static double calls(List<Interval> intervals) {
+    return areAsTaken(intervals)
+        ? count(intervals, each -> each.getReads() + each.getWrites())
+        : count(intervals, Intervals::served)
+            + intervals.stream().mapToDouble(Intervals::refusals).sum();
+  }
+
+  /** A node of 0.5.0 counts only what it serves. In a sum with it, all nodes must do the same. */
+  private static boolean areAsTaken(List<Interval> intervals) {
+    return intervals.stream().allMatch(each -> each.hasServedReads() || !each.hasReads());
   }
 
   /** Calls that were refused for a reason that passes. */
@@ -136,61 +177,57 @@ public final class Intervals {
   }
 
   /**
-   * The curves of one or more nodes. A point has the values of the interval that it lies in.
+   * The curves of one or more nodes. A point has the values of the intervals that it lies in, and
+   * NaN without any. The curve {@code nodes} has their number: a sum of fewer nodes than there are
+   * is only a lower bound. While a node's interval is under way, even that number is not known yet.
    *
    * @param nodes the intervals of each
    * @param endMillis the time of the last point
    */
   public static Map<String, Curve> curves(
       Collection<List<Interval>> nodes, long endMillis, long stepMillis, int points) {
-    Map<String, Curve> curves = new HashMap<>();
-    long firstMillis = endMillis - (points - 1) * stepMillis;
-    for (Figure figure : Figure.DRAWN) {
-      float[] all = none(points);
-      for (List<Interval> node : nodes) {
-        float[] own = curve(node, figure, firstMillis, stepMillis, points);
-        for (int at = 0; at < points; at++) {
-          all[at] = figure.combine(all[at], own[at]);
-        }
+    // Half a step: intervals end a little after their time, and must neither collide nor part.
+    long origin = endMillis - (points - 1) * stepMillis - stepMillis / 2;
+    ListMultimap<Long, Interval> byPoint = ArrayListMultimap.create();
+    long known = points;
+    for (List<Interval> node : nodes) {
+      Multimaps.asMap(byPoint(node, origin, stepMillis, points))
+          .forEach((point, parts) -> byPoint.put(point, merge(parts)));
+      Interval newest = Iterables.getLast(node, Interval.getDefaultInstance());
+      if (endMillis - newest.getEndMillis() <= Gaps.SLACK_MILLIS && !newest.getStopped()) {
+        known = Math.min(known, 1 + Math.floorDiv(newest.getEndMillis() - origin, stepMillis));
       }
-      Curve.Builder curve = Curve.newBuilder();
-      for (float value : all) {
-        curve.addValues(value);
-      }
-      curves.put(figure.key(), curve.build());
     }
-    return curves;
+    Map<String, Curve.Builder> curves = new HashMap<>();
+    BiConsumer<String, Float> add =
+        (name, value) -> curves.computeIfAbsent(name, first -> Curve.newBuilder()).addValues(value);
+    for (long point = 0; point < points; point++) {
+      List<Interval> found = point < known ? byPoint.get(point) : List.of();
+      List<Interval> alike =
+          areAsTaken(found) ? found : found.stream().map(Intervals::asServed).toList();
+      for (Figure figure : Figure.DRAWN) {
+        add.accept(figure.key(), alike.stream().map(figure::of).reduce(Float.NaN, figure::combine));
+      }
+      add.accept("nodes", point < known ? found.size() : Float.NaN);
+    }
+    return Map.copyOf(Maps.transformValues(curves, Curve.Builder::build));
   }
 
-  private static float[] curve(
-      List<Interval> intervals, Figure figure, long firstMillis, long stepMillis, int points) {
-    float[] values = none(points);
-    for (Interval interval : intervals) {
-      // Half a step: intervals end a little after their time, and must neither collide nor part.
-      long origin = firstMillis - stepMillis / 2;
-      long last = Math.floorDiv(interval.getEndMillis() - origin, stepMillis);
-      long first = Math.min(last, Math.floorDiv(start(interval) - origin, stepMillis) + 1);
-      float value = figure.of(interval);
-      for (int at = (int) Math.max(0, first); at <= Math.min(last, points - 1); at++) {
-        values[at] = figure.isPeak() ? figure.combine(values[at], value) : value;
+  private static ListMultimap<Long, Interval> byPoint(
+      List<Interval> intervals, long originMillis, long stepMillis, int points) {
+    ListMultimap<Long, Interval> byPoint = ArrayListMultimap.create();
+    long previous = 0;
+    for (Interval each : intervals) {
+      // Intervals follow each other only to within their rounding.
+      long start =
+          Math.abs(start(each) - previous) < PERIOD.toMillis() / 4 ? previous : start(each);
+      long last = Math.floorDiv(each.getEndMillis() - originMillis, stepMillis);
+      long first = Math.min(last, Math.floorDiv(start - originMillis, stepMillis) + 1);
+      for (long point = Math.max(0, first); point <= Math.min(last, points - 1); point++) {
+        byPoint.put(point, each);
       }
+      previous = each.getEndMillis();
     }
-    // The interval that is under way at the end is missing, so a sum would lack some of its nodes.
-    if (!intervals.isEmpty()) {
-      Interval newest = intervals.get(intervals.size() - 1);
-      long behind = firstMillis + (points - 1) * stepMillis - newest.getEndMillis();
-      if (behind <= 2 * PERIOD.toMillis() && !newest.getStopped()) {
-        for (int at = (int) Math.max(0, points - 1 - behind / stepMillis); at < points; at++) {
-          values[at] = Float.isNaN(values[at]) ? figure.of(newest) : values[at];
-        }
-      }
-    }
-    return values;
-  }
-
-  private static float[] none(int points) {
-    float[] values = new float[points];
-    Arrays.fill(values, Float.NaN);
-    return values;
+    return byPoint;
   }
 }

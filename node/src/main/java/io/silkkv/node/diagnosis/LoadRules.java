@@ -62,7 +62,7 @@ final class LoadRules {
             past.nodes().stream()
                 .map(node -> past.during(node, beforeMillis - BEFORE_MILLIS, beforeMillis))
                 .toList(),
-            each -> each.getReads() + each.getWrites());
+            Intervals::served);
     this.stalled =
         past.during(fromMillis, toMillis).stream().anyMatch(each -> each.getStalled() > 0);
     this.rateDuring = rate(fromMillis, toMillis);
@@ -82,7 +82,7 @@ final class LoadRules {
     double rate = 0;
     for (String node : past.nodes()) {
       Interval all = past.around(node, fromMillis, toMillis);
-      rate += all == null ? 0 : all.getReads() + all.getWrites();
+      rate += all == null ? 0 : Intervals.served(all);
     }
     return rate;
   }
@@ -122,7 +122,7 @@ final class LoadRules {
 
   /** Whether they are enough for their rise to mean anything. The first ones meet cold code. */
   private boolean hasManyCalls(Interval slow) {
-    double offered = Math.max(rateDuring, slow.getReads() + slow.getWrites()) + slow.getShed();
+    double offered = Math.max(rateDuring, Intervals.served(slow)) + slow.getShed();
     double least = rateBefore < IDLE_RATE ? EASY_RATE : Rise.LEAST_WORK;
     return offered >= least * (slow.getCpuLimit() > 0 ? Math.min(1, slow.getCpuLimit()) : 1);
   }
@@ -180,11 +180,7 @@ final class LoadRules {
   }
 
   static String started(Interval figures) {
-    return "it had begun to serve "
-        + time((double) figures.getUptimeMillis() / 1e3)
-        + " before"
-        + (figures.hasCpuWait()
-            ? "; threads waited for a CPU " + percent(figures.getCpuWait()) + " of the time"
-            : "");
+    return "it had begun to serve %s before; threads waited for a CPU %s of the time"
+        .formatted(time((double) figures.getUptimeMillis() / 1e3), percent(figures.getCpuWait()));
   }
 }

@@ -7,6 +7,12 @@ import java.util.Map;
 
 /** Prepares the events of one node for its recording, in their order. Not thread-safe. */
 public final class RecordedEvents {
+  /** No node of this name has run before. Its detail {@link #AS} says how it came in. */
+  public static final String FIRST_START = "first_start";
+
+  public static final String AS = "as";
+  public static final String FOUNDER = "founder";
+
   static final String LEADER_CHANGED = "leader_changed";
 
   /** The detail of {@link #LEADER_CHANGED} that names the leader before, if the node knew one. */

@@ -116,8 +116,7 @@ final class ResourceRules {
         new Suspect(Cause.LACK_OF_CPU, node, cpu * symptoms.reach(Stage.CPU), processors(figures)),
         ownWork ? figures : Interval.getDefaultInstance());
 
-    // A recording of 0.3.0 has the disk only in the stages.
-    double disk = figures.hasCpuWait() ? explains(diskDelay(figures)) : seen(Stage.LOG_SYNC);
+    double disk = explains(diskDelay(figures));
     double reach = symptoms.reach(Stage.LOG_SYNC, Stage.FILE_READ, Stage.APPLY);
     addUnlessBackground(
         new Suspect(
@@ -266,14 +265,9 @@ final class ResourceRules {
             : "");
   }
 
-  private String collector(Interval figures) {
-    return figures.hasGc()
-        ? "the collector paused the node for up to "
-            + time(figures.getLongestGc())
-            + ", and for "
-            + percent(figures.getGc())
-            + " of the time"
-        : spentIn(Stage.GC);
+  private static String collector(Interval figures) {
+    return "the collector paused the node for up to %s, and for %s of the time"
+        .formatted(time(figures.getLongestGc()), percent(figures.getGc()));
   }
 
   private static String processors(Interval figures) {
@@ -287,20 +281,11 @@ final class ResourceRules {
 
   private String disk(Interval figures) {
     if (symptoms.share(Stage.FILE_READ) > symptoms.share(Stage.LOG_SYNC)) {
-      return spentIn(Stage.FILE_READ);
-    }
-    if (!figures.hasCpuWait()) {
-      return spentIn(Stage.LOG_SYNC);
+      return "slow calls spent %s of their time in the stage file_read"
+          .formatted(percent(symptoms.share(Stage.FILE_READ)));
     }
     return figures.getFsync() >= figures.getDiskProbe() / WAITS_PER_CALL
         ? "fsyncs of the log took " + time(figures.getFsync())
         : "a probe of the disk took " + time(figures.getDiskProbe());
-  }
-
-  private String spentIn(Stage stage) {
-    return "slow calls spent "
-        + percent(symptoms.share(stage))
-        + " of their time in the stage "
-        + stage.label();
   }
 }

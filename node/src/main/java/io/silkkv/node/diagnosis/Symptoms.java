@@ -32,7 +32,7 @@ record Symptoms(String node, Interval interval) {
   /** Whether clients had reason to complain. */
   boolean areBad() {
     double suffered = slowCalls() + Intervals.refusals(interval);
-    return (suffered > 0 && suffered >= TAIL * Intervals.calls(interval))
+    return (suffered > 0 && suffered >= TAIL * Intervals.answered(interval))
         || hotKey().isPresent()
         || unseenSeconds() > 0;
   }
@@ -46,7 +46,7 @@ record Symptoms(String node, Interval interval) {
 
   /** A node that stands still cannot measure the calls that wait for it; their clients move on. */
   private double unseenSeconds() {
-    return Intervals.calls(interval) > 0 ? Intervals.standstill(interval) : 0;
+    return Intervals.answered(interval) > 0 ? Intervals.standstill(interval) : 0;
   }
 
   double slowCalls() {

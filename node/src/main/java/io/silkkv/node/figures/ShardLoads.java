@@ -21,17 +21,24 @@ public final class ShardLoads {
 
   /** A read, with its first key. */
   public void read(Shard shard, ByteString key) {
-    hotKeys.called(of(shard).read(() -> Stream.of(key)), key);
+    called(shard, of(shard).read(() -> Stream.of(key)), key);
   }
 
   /** A read of one key or more. */
   public void read(Shard shard, List<ByteString> keys) {
-    hotKeys.called(of(shard).read(keys::stream), keys.get(0));
+    called(shard, of(shard).read(keys::stream), keys.get(0));
   }
 
   /** A write of one key or more. */
   public void written(Shard shard, WriteRequest write) {
-    hotKeys.called(of(shard).written(() -> Routing.keys(write)), Routing.homeKey(write));
+    called(shard, of(shard).written(() -> Routing.keys(write)), Routing.homeKey(write));
+  }
+
+  /** Only nodes call the meta shard, and its keys mean nothing to an application. */
+  private void called(Shard shard, long serial, ByteString key) {
+    if (shard.shardId() != ShardMap.META_SHARD_ID) {
+      hotKeys.called(serial, key);
+    }
   }
 
   public HotKeys hotKeys() {

@@ -2,11 +2,8 @@ package io.silkkv.node.health;
 
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.cluster.PeerClient;
-import io.silkkv.node.latency.Pauses;
-import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.sample.NodeSample;
 import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.raftsm.runtime.PeriodicTask;
-import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.DelayReport;
@@ -17,36 +14,49 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Feeds this node's {@link Judge}, and publishes its verdicts. It asks the neighbours only while
- * one of them or this node has work, or looks slow.
- *
- * <p>It has its own thread, because it measures how late that thread wakes, and must go on while a
- * disk holds up the others. Thread-safe.
+ * Feeds this node's {@link Judge} with samples, and publishes its verdicts. It asks the neighbours
+ * only while one of them or this node has work, looks slow, or reaches no leader. It works on the
+ * thread of the {@link Sampler}. Thread-safe.
  */
 public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     implements AutoCloseable {
-  /** Meets all phases of a CPU quota, whose period is usually 100 ms. */
-  private static final long TICK_NANOS = Judge.PERIOD.toNanos() / 8;
-
   /** Longer than it takes to find a cut link, which may be why the work has stopped. */
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final int MOST_NEIGHBOURS = 32;
+
+  /**
+   * What it works with once the node runs.
+   *
+   * @param thread that of the samples
+   * @param calls counts the calls of clients
+   * @param alone whether the node reaches no leader
+   * @param whenUnfit runs after each verdict by which leads should move; must not wait
+   */
+  public record Feed(
+      Executor thread,
+      Sensors sensors,
+      LongSupplier calls,
+      BooleanSupplier alone,
+      Runnable whenUnfit) {}
 
   private final String nodeId;
   private final ShardMapHolder maps;
   private final PeerClient peers;
   private final BiConsumer<String, Map<String, String>> events;
   private final LongSupplier nanoTime;
-  private final ScheduledExecutorService thread;
   private final RoundTrips roundTrips = new RoundTrips();
-  private final Runnable tick = new PeriodicTask("the health monitor", this::tick);
+
+  /** Null before the start, and after the end. */
+  private volatile @Nullable Feed feed;
 
   /** Written by the thread. */
   private volatile DelayReport report = DelayReport.getDefaultInstance();
@@ -59,14 +69,9 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
 
   // Below: confined to the thread, once started.
   private final Judge judge;
-  private final Sensors sensors;
-  private LongSupplier calls = () -> 0;
-  private Runnable whenUnfit = () -> {};
-  private Pauses pauses = new Pauses(now -> 0);
+  private @Nullable NodeSample last;
   private List<String> neighbours = List.of();
   private long mapVersion = -1;
-  private long tickDue;
-  private long sampledAt;
   private long activeUntil;
   private long lastCalls;
   private boolean asked;
@@ -77,42 +82,28 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
   public HealthMonitor(
       String nodeId,
       int floorMillis,
-      Sensors sensors,
       ShardMapHolder maps,
       PeerClient peers,
       BiConsumer<String, Map<String, String>> events,
-      Platform platform) {
+      LongSupplier nanoTime) {
     this.nodeId = nodeId;
     this.judge = new Judge(nodeId, floorMillis);
-    this.sensors = sensors;
     this.maps = maps;
     this.peers = peers;
     this.events = events;
-    this.nanoTime = platform.nanoTime();
-    this.thread = platform.timer("silkkv-health");
+    this.nanoTime = nanoTime;
     this.wantedUntil = nanoTime.getAsLong();
+    this.activeUntil = wantedUntil;
   }
 
-  /** From its {@link #start} on, it compares which writes these replicas refuse. */
-  public void watch(ReplicaDirectory replicas) {
-    sensors.watch(replicas::replicas);
+  /** From now on it judges the samples that it gets. */
+  public void start(Feed given) {
+    feed = given;
   }
 
-  /**
-   * Begins to judge.
-   *
-   * @param calls counts the calls of clients
-   * @param whenUnfit runs after each verdict by which leads should move; must not wait
-   * @param pauses gets the ticks of this monitor's timer
-   */
-  public void start(LongSupplier calls, Runnable whenUnfit, Pauses pauses) {
-    this.pauses = pauses;
-    this.calls = calls;
-    this.whenUnfit = whenUnfit;
-    tickDue = nanoTime.getAsLong();
-    sampledAt = tickDue;
-    activeUntil = tickDue;
-    thread.execute(tick);
+  /** Whether it compares this node with others at present. For the thread of the samples. */
+  public boolean isComparing() {
+    return asked;
   }
 
   /** The latest verdict. */
@@ -131,7 +122,10 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
 
   /** A leader here gave up because its log stalled. Returns at once. */
   public void abdicated() {
-    thread.execute(() -> judge.abdicated(nanoTime.getAsLong()));
+    Feed fed = feed;
+    if (fed != null) {
+      fed.thread.execute(() -> judge.abdicated(nanoTime.getAsLong()));
+    }
   }
 
   @Override
@@ -143,33 +137,30 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     out.onCompleted();
   }
 
-  private void tick() {
-    long now = nanoTime.getAsLong();
-    // Each tick that a pause has swallowed counts, like each call that came meanwhile.
-    do {
-      sensors.ticked(Math.max(0, now - tickDue));
-      tickDue += TICK_NANOS;
-    } while (now - tickDue >= 0);
-    var unused = thread.schedule(tick, tickDue - now, TimeUnit.NANOSECONDS);
-    pauses.ticked(now, tickDue);
-    long length = now - sampledAt;
-    if (length > Judge.PERIOD.toNanos() - TICK_NANOS / 2) {
-      sampledAt = now;
-      round(now, sensors.sample(length, asked));
+  /** Judges the time since the sample before. */
+  public void read(NodeSample sample) {
+    Feed fed = feed;
+    NodeSample before = last;
+    last = sample;
+    if (fed != null && before != null) {
+      round(fed, sample.nanos(), fed.sensors.between(before, sample));
     }
   }
 
-  private void round(long now, Sample sample) {
+  private void round(Feed fed, long now, Sample sample) {
     followMap();
     HealthStatus before = verdict();
     report = judge.judge(now, sample, asked);
     problem = judge.problem();
     if (Evacuation.isDue(verdict())) {
-      whenUnfit.run();
+      fed.whenUnfit.run();
     }
     announce(before, verdict());
-    long called = calls.getAsLong();
-    if (called != lastCalls || sample.logSync() != Sample.NONE || judge.isSuspect()) {
+    long called = fed.calls.getAsLong();
+    if (called != lastCalls
+        || sample.logSync() != Sample.NONE
+        || judge.isSuspect()
+        || fed.alone.getAsBoolean()) {
       activeUntil = now + LINGER_NANOS;
     }
     lastCalls = called;
@@ -177,12 +168,12 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     asked = active || now - wantedUntil < 0;
     if (asked) {
       GetDelaysRequest request = GetDelaysRequest.newBuilder().setMeasureLinks(active).build();
-      neighbours.forEach(neighbour -> ask(neighbour, request));
+      neighbours.forEach(neighbour -> ask(neighbour, request, fed.thread));
     }
   }
 
   /** The call's deadline bounds how many are under way. A failure counts as silence. */
-  private void ask(String neighbour, GetDelaysRequest request) {
+  private void ask(String neighbour, GetDelaysRequest request, Executor thread) {
     long sent = nanoTime.getAsLong();
     var unused =
         peers
@@ -237,6 +228,6 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    feed = null;
   }
 }

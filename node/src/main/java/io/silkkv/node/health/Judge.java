@@ -2,6 +2,7 @@ package io.silkkv.node.health;
 
 import io.silkkv.node.health.Delays.Pattern;
 import io.silkkv.node.runtime.Probation;
+import io.silkkv.node.sample.Sampler;
 import io.silkkv.v1.DelayReport;
 import io.silkkv.v1.HealthStatus;
 import java.time.Duration;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Judge {
   /** The time between two calls of {@link #judge}. */
-  static final Duration PERIOD = Duration.ofMillis(500);
+  static final Duration PERIOD = Sampler.PERIOD;
 
   static final int TIMES = 4;
 

@@ -4,7 +4,7 @@ import io.silkkv.node.runtime.ReadTimes;
 import java.util.Map;
 
 /**
- * What a node has measured of itself in half a second. Delays are in milliseconds.
+ * What the {@link Judge} needs of the half second between two samples. Delays are in milliseconds.
  *
  * @param timer how late its timer fired on average
  * @param pause how late it fired at most

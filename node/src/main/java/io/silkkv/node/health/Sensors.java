@@ -2,25 +2,26 @@ package io.silkkv.node.health;
 
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.IopsFigures;
+import io.silkkv.engine.io.IoClass;
 import io.silkkv.node.health.Refusals.Refused;
+import io.silkkv.node.latency.Pauses;
 import io.silkkv.node.runtime.ReadTimes;
+import io.silkkv.node.sample.NodeSample;
 import io.silkkv.node.storage.DiskFigures;
 import io.silkkv.raftsm.WriteRate;
 import io.silkkv.raftsm.replica.Replica;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.DoubleSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a node's counters into {@link Sample}s. Never waits for a disk. Not thread-safe. */
+/** Makes a {@link Sample} of each two {@link NodeSample}s. Not thread-safe. */
 public final class Sensors {
   /** From this share of a disk or of the processors on, a node's own work causes delays. */
   private static final double LOADED = 0.25;
@@ -40,30 +41,6 @@ public final class Sensors {
   private static final long MOST_MILLIS = TimeUnit.HOURS.toMillis(1);
 
   /**
-   * The node's disks.
-   *
-   * @param reads those of SST and blob files since it was last asked, so many nanoseconds ago
-   * @param bytes read and written since the start
-   * @param bandwidth in bytes per second; 0 when unknown
-   */
-  public record Disk(
-      SyncTimes syncs,
-      Supplier<DiskFigures> figures,
-      LongFunction<ReadTimes.Figures> reads,
-      LongSupplier bytes,
-      LongSupplier bandwidth,
-      Supplier<IopsFigures> iops) {}
-
-  /**
-   * The node's CPUs.
-   *
-   * @param process nanoseconds that the process has used; below 0 when unknown
-   * @param idle nanoseconds that the machine has left idle; below 0 when unknown
-   * @param limit how many CPUs the process may use now; 0 when unknown
-   */
-  public record Cpu(LongSupplier process, LongSupplier idle, DoubleSupplier limit) {}
-
-  /**
    * What a replica has applied.
    *
    * @param peak the most bytes a second since its engine's rate has been limited
@@ -80,83 +57,55 @@ public final class Sensors {
     }
   }
 
-  private final Disk disk;
-  private final Cpu cpu;
-  private final int processors;
-  private final BooleanSupplier overloaded;
+  private final Pauses pauses;
+  private final LongFunction<ReadTimes.Figures> reads;
   private final LongSupplier loopLag;
+  private final Supplier<Collection<Replica>> replicas;
+  private final int processors;
 
-  private Supplier<Collection<Replica>> replicas = List::of;
-
-  // Of the sample under way.
-  private long lateNanos;
-  private long latestNanos;
-  private long ticks;
-
-  // As of the last sample.
-  private long bytes;
   private Map<Long, Intake> intakes = Map.of();
-  private long usedNanos;
-  private long idleNanos = -1;
-  private double allowedCpus;
   private double highestRate = LEAST_BANDWIDTH;
 
   /**
+   * @param reads those of SST and blob files since it was last asked, so many nanoseconds ago
    * @param loopLag the longest lag of an event loop since it was last asked, in nanoseconds
    */
   public Sensors(
-      Disk disk, Cpu cpu, int processors, BooleanSupplier overloaded, LongSupplier loopLag) {
-    this.disk = disk;
-    this.cpu = cpu;
-    this.processors = processors;
-    this.overloaded = overloaded;
+      Pauses pauses,
+      LongFunction<ReadTimes.Figures> reads,
+      LongSupplier loopLag,
+      Supplier<Collection<Replica>> replicas,
+      int processors) {
+    this.pauses = pauses;
+    this.reads = reads;
     this.loopLag = loopLag;
-    this.bytes = disk.bytes().getAsLong();
+    this.replicas = replicas;
+    this.processors = processors;
   }
 
   static int millis(long nanos) {
     return (int) Math.min(MOST_MILLIS, TimeUnit.NANOSECONDS.toMillis(nanos));
   }
 
-  void watch(Supplier<Collection<Replica>> served) {
-    replicas = served;
-  }
-
-  /** A tick of the timer was served this late. */
-  void ticked(long late) {
-    lateNanos += late;
-    latestNanos = Math.max(latestNanos, late);
-    ticks++;
-  }
-
-  /**
-   * Ends a sample.
-   *
-   * @param nanos its length
-   * @param withMachine whether to ask for the machine's idle time and the limit of CPUs, which
-   *     reads files of the kernel
-   */
-  Sample sample(long nanos, boolean withMachine) {
-    DiskFigures figures = disk.figures().get();
+  Sample between(NodeSample before, NodeSample now) {
+    long nanos = now.nanos() - before.nanos();
+    DiskFigures figures = now.disk().figures();
     DiskFigures.Hang hang = figures.hang();
     // A full disk is not probed.
     long probeNanos = figures.full() ? 0 : figures.probeNanos();
-    Sample sample =
-        new Sample(
-            millis(lateNanos / Math.max(1, ticks)),
-            millis(latestNanos),
-            millis(loopLag.getAsLong()),
-            disk.syncs().takeMillis(),
-            millis(hang == null ? probeNanos : Math.max(probeNanos, hang.time().toNanos())),
-            figures.slow(),
-            disk.reads().apply(nanos),
-            load(nanos, withMachine),
-            hang == null ? "" : hang.toString(),
-            groups(figures.full(), nanos));
-    lateNanos = 0;
-    latestNanos = 0;
-    ticks = 0;
-    return sample;
+    double syncNanos = now.disk().syncs().averageNanosSince(before.disk().syncs());
+    Pauses.Lateness timer = pauses.latenessSince(before.nanos());
+    return new Sample(
+        millis(timer.meanNanos()),
+        millis(timer.longestNanos()),
+        millis(loopLag.getAsLong()),
+        Double.isNaN(syncNanos) ? Sample.NONE : millis((long) syncNanos),
+        millis(hang == null ? probeNanos : Math.max(probeNanos, hang.time().toNanos())),
+        figures.slow(),
+        reads.apply(nanos),
+        load(before, now, nanos),
+        hang == null ? "" : hang.toString(),
+        groups(figures.full(), nanos));
   }
 
   /** A group fares as the worst of its shards. */
@@ -198,30 +147,22 @@ public final class Sensors {
     }
   }
 
-  private Sample.Load load(long nanos, boolean withMachine) {
-    long moved = disk.bytes().getAsLong();
-    long used = cpu.process().getAsLong();
-    long idle = withMachine ? cpu.idle().getAsLong() : -1;
-    if (withMachine || allowedCpus == 0) {
-      double limit = cpu.limit().getAsDouble();
-      allowedCpus = limit > 0 ? limit : processors;
-    }
-    double rate = (moved - bytes) * 1e9 / nanos;
+  private Sample.Load load(NodeSample before, NodeSample now, long nanos) {
+    Predicate<IoClass> ofDisks = why -> why != IoClass.REPLICATION;
+    double rate = (now.disk().bytes(ofDisks) - before.disk().bytes(ofDisks)) * 1e9 / nanos;
     highestRate = Math.max(highestRate, rate);
-    double bandwidth = (double) disk.bandwidth().getAsLong();
-    IopsFigures iops = disk.iops().get();
-    Sample.Load load =
-        new Sample.Load(
-            rate >= LOADED * (bandwidth > 0 ? bandwidth : highestRate)
-                || iops.clientIops() > LOADED_IOPS * iops.deviceIops(),
-            used - usedNanos >= Math.max(LEAST_CORES, LOADED * processors) * nanos,
-            idle >= 0 && idleNanos >= 0 && idle - idleNanos < SATURATED * processors * nanos,
-            overloaded.getAsBoolean(),
-            (double) (used - usedNanos) / nanos,
-            allowedCpus);
-    bytes = moved;
-    usedNanos = used;
-    idleNanos = idle;
-    return load;
+    double bandwidth = (double) now.disk().io().deviceRate();
+    IopsFigures iops = now.disk().iops();
+    long used = now.cpu().usedNanos() - before.cpu().usedNanos();
+    long idle = now.cpu().idleNanos();
+    long idleBefore = before.cpu().idleNanos();
+    return new Sample.Load(
+        rate >= LOADED * (bandwidth > 0 ? bandwidth : highestRate)
+            || iops.clientIops() > LOADED_IOPS * iops.deviceIops(),
+        used >= Math.max(LEAST_CORES, LOADED * processors) * nanos,
+        idle >= 0 && idleBefore >= 0 && idle - idleBefore < SATURATED * processors * nanos,
+        now.overloaded(),
+        (double) used / nanos,
+        now.cpu().limit());
   }
 }

@@ -1,10 +1,8 @@
 package io.silkkv.node.latency;
 
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.DoubleStream;
 
 /**
  * Counts of times in fixed buckets, so that the figures of several nodes can be added up. Recording
@@ -15,7 +13,9 @@ public final class LatencyHistogram {
   private static final int DECADES = 5;
   private static final long[] BOUNDS_NANOS = bounds();
 
-  private final LongAdder[] counts = new LongAdder[BOUNDS_NANOS.length + 1];
+  public static final int BUCKETS = BOUNDS_NANOS.length + 1;
+
+  private final LongAdder[] counts = new LongAdder[BUCKETS];
   private final LongAdder nanos = new LongAdder();
 
   public LatencyHistogram() {
@@ -41,22 +41,61 @@ public final class LatencyHistogram {
     nanos.add(elapsedNanos);
   }
 
-  /** Upper bounds of the buckets in seconds; the last is infinite. */
-  public static List<Double> boundsSeconds() {
-    return DoubleStream.concat(
-            Arrays.stream(BOUNDS_NANOS).mapToDouble(nanos -> nanos / 1e9),
-            DoubleStream.of(Double.POSITIVE_INFINITY))
-        .boxed()
-        .toList();
+  /** The upper bound of a bucket in seconds; that of the last is infinite. */
+  public static double bound(int bucket) {
+    return bucket < BOUNDS_NANOS.length ? BOUNDS_NANOS[bucket] / 1e9 : Double.POSITIVE_INFINITY;
   }
 
-  /** How many times fell into each bucket and into none below. */
-  public List<Long> counts() {
-    return Arrays.stream(counts).map(LongAdder::sum).toList();
+  /** All times so far. */
+  public Counts counts() {
+    long[] upTo = new long[BUCKETS];
+    Arrays.setAll(upTo, bucket -> counts[bucket].sum() + (bucket == 0 ? 0 : upTo[bucket - 1]));
+    return new Counts(upTo, nanos.sum());
   }
 
-  /** Sum of all times in seconds. */
-  public double sumSeconds() {
-    return nanos.sum() / 1e9;
+  /** The times of a histogram at one moment. Immutable. */
+  public static final class Counts {
+    public static final Counts NONE = new Counts(new long[BUCKETS], 0);
+
+    private final long[] upTo;
+    private final long nanos;
+
+    private Counts(long[] upTo, long nanos) {
+      this.upTo = upTo;
+      this.nanos = nanos;
+    }
+
+    /** Those in a bucket and in all below it. */
+    public long upTo(int bucket) {
+      return upTo[bucket];
+    }
+
+    public long count() {
+      return upTo[BUCKETS - 1];
+    }
+
+    public double sumSeconds() {
+      return nanos / 1e9;
+    }
+
+    /** With those of another one added so many times; -1 takes them out. */
+    public Counts plus(int times, Counts other) {
+      long[] sums = new long[BUCKETS];
+      Arrays.setAll(sums, bucket -> upTo[bucket] + times * other.upTo[bucket]);
+      return new Counts(sums, nanos + times * other.nanos);
+    }
+
+    /** In seconds, interpolated within its bucket as Prometheus does it; NaN without a time. */
+    public double quantile(double part) {
+      double rank = part * (double) count();
+      int bucket = 0;
+      while (upTo[bucket] < rank) {
+        bucket++;
+      }
+      long below = bucket == 0 ? 0 : upTo[bucket - 1];
+      double low = bucket == 0 ? 0 : bound(bucket - 1);
+      double high = bucket == BUCKETS - 1 ? low : bound(bucket);
+      return low + (high - low) * (rank - (double) below) / (double) (upTo[bucket] - below);
+    }
   }
 }

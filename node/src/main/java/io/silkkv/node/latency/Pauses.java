@@ -1,24 +1,36 @@
 package io.silkkv.node.latency;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.LongUnaryOperator;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * When the process could not run lately, for want of a CPU or for the garbage collector. A timer
- * tells by how late it fires, so this is a sample: it misses a pause that falls between two ticks.
- * One thread ticks, and any may ask.
+ * tells by how late it fires, so it misses a wait for a CPU that falls between two ticks. The
+ * collector's counters are asked, because its notifications come after the paused calls are
+ * answered. One thread ticks, and any may ask.
  */
 public final class Pauses {
-  /** Some seconds of the health monitor's ticks; a long pause takes only one. */
+  /** The timer's period. It meets all phases of a CPU quota, whose period is usually 100 ms. */
+  public static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1) / 16;
+
+  /** Some seconds; a long pause takes only one. */
   private static final int TICKS = 128;
+
+  /** The collector counts whole milliseconds, so its answer is good for one. */
+  private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /** A timer of a machine with idle CPUs is this late at times. */
   private static final long PUNCTUAL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /** A call wakes several threads one after the other, and each waits as long as the timer did. */
   private static final int WAKEUPS = 4;
+
+  private static final Within NONE = new Within(0, 0, 0, 0);
 
   /**
    * Pauses within a stretch of time.
@@ -28,46 +40,82 @@ public final class Pauses {
    */
   public record Within(long cpuNanos, long gcNanos, long longestCpuNanos, long longestGcNanos) {}
 
-  private record Tick(
-      long fromNanos, long toNanos, long nextDueNanos, long gcTotalNanos, Within pauses) {}
+  /** How late the timer was, for whatever reason. */
+  public record Lateness(long meanNanos, long longestNanos) {}
 
-  private final LongUnaryOperator gcTotal;
+  private record Tick(
+      long fromNanos, long toNanos, long lateNanos, long gcTotalNanos, Within pauses) {
+    /** The ticks that a pause has swallowed are skipped. */
+    long nextDueNanos() {
+      return toNanos + TICK_NANOS - lateNanos % TICK_NANOS;
+    }
+  }
+
+  private final LongSupplier gcMillis;
   private final AtomicReferenceArray<@Nullable Tick> ring = new AtomicReferenceArray<>(TICKS);
 
   /** Written by the thread that ticks, after the ring. */
   private volatile long ticks;
 
+  // Threads that ask the collector at the same moment write the same.
+  private volatile long gcAskedNanos;
+  private volatile long gcTotalNanos;
+
   /**
-   * @param gcTotal all pauses of the collector up to a time that is now
+   * @param gcMillis all pauses of the collector so far
    */
-  public Pauses(LongUnaryOperator gcTotal) {
-    this.gcTotal = gcTotal;
+  public Pauses(LongSupplier gcMillis, long nowNanos) {
+    this.gcMillis = gcMillis;
+    this.gcAskedNanos = nowNanos - FRESH_NANOS;
+  }
+
+  /** Without the cycles of ZGC and Shenandoah, which run beside the program. */
+  public static Pauses ofThisProcess(long nowNanos) {
+    GarbageCollectorMXBean[] pausing =
+        ManagementFactory.getGarbageCollectorMXBeans().stream()
+            .filter(collector -> !collector.getName().endsWith("Cycles"))
+            .toArray(GarbageCollectorMXBean[]::new);
+    return new Pauses(() -> millis(pausing), nowNanos);
+  }
+
+  private static long millis(GarbageCollectorMXBean[] collectors) {
+    long sum = 0;
+    for (GarbageCollectorMXBean collector : collectors) {
+      sum += collector.getCollectionTime();
+    }
+    return sum;
   }
 
   /** All pauses of the collector so far. */
   public long gcNanos(long nowNanos) {
-    return gcTotal.applyAsLong(nowNanos);
+    if (nowNanos - gcAskedNanos >= FRESH_NANOS) {
+      gcTotalNanos = TimeUnit.MILLISECONDS.toNanos(gcMillis.getAsLong());
+      gcAskedNanos = nowNanos;
+    }
+    return gcTotalNanos;
   }
 
-  /** The timer has fired. */
-  public void ticked(long nowNanos, long nextDueNanos) {
+  /** The timer has fired. Returns when it is due next. */
+  @CanIgnoreReturnValue
+  public long ticked(long nowNanos) {
     long count = ticks;
     Tick last = at(count - 1);
-    long gc = gcNanos(nowNanos);
-    ring.set(
-        (int) (count % TICKS),
+    Tick tick =
         last == null
-            ? new Tick(nowNanos, nowNanos, nextDueNanos, gc, new Within(0, 0, 0, 0))
-            : new Tick(last.toNanos, nowNanos, nextDueNanos, gc, since(last, nowNanos, gc)));
+            ? new Tick(nowNanos, nowNanos, 0, gcNanos(nowNanos), NONE)
+            : after(last, nowNanos);
+    ring.set((int) (count % TICKS), tick);
     ticks = count + 1;
+    return tick.nextDueNanos();
   }
 
-  private static Within since(Tick last, long nowNanos, long gcTotalNanos) {
-    long gc = gcTotalNanos - last.gcTotalNanos;
-    long late = nowNanos - last.nextDueNanos - gc;
-    return late < PUNCTUAL_NANOS
-        ? new Within(0, gc, 0, gc)
-        : new Within(Math.min(nowNanos - last.toNanos - gc, WAKEUPS * late), gc, late, gc);
+  private Tick after(Tick last, long nowNanos) {
+    long gcTotal = gcNanos(nowNanos);
+    long gc = gcTotal - last.gcTotalNanos;
+    long late = Math.max(0, nowNanos - last.nextDueNanos());
+    long wait = late - gc < PUNCTUAL_NANOS ? 0 : late - gc;
+    long cpu = wait == 0 ? 0 : Math.min(nowNanos - last.toNanos - gc, WAKEUPS * wait);
+    return new Tick(last.toNanos, nowNanos, late, gcTotal, new Within(cpu, gc, wait, gc));
   }
 
   private @Nullable Tick at(long tick) {
@@ -78,10 +126,9 @@ public final class Pauses {
   public Within within(long fromNanos, long toNanos, long nowNanos) {
     long count = ticks;
     Tick tick = at(count - 1);
-    Within sum = new Within(0, 0, 0, 0);
-    if (tick != null && nowNanos - tick.nextDueNanos >= PUNCTUAL_NANOS) {
-      Tick open = new Tick(tick.toNanos, nowNanos, 0, 0, since(tick, nowNanos, gcNanos(nowNanos)));
-      sum = plus(sum, open, fromNanos, toNanos);
+    Within sum = NONE;
+    if (tick != null && nowNanos - tick.nextDueNanos() >= PUNCTUAL_NANOS) {
+      sum = plus(sum, after(tick, nowNanos), fromNanos, toNanos);
     }
     // The oldest slot may be overwritten meanwhile.
     for (long back = 2; back < TICKS && tick != null && tick.toNanos - fromNanos > 0; back++) {
@@ -89,6 +136,26 @@ public final class Pauses {
       tick = at(count - back);
     }
     return sum;
+  }
+
+  /**
+   * Of the ticks after a moment. Each that a pause has swallowed counts, like each call that came
+   * meanwhile. For the thread that ticks.
+   */
+  public Lateness latenessSince(long fromNanos) {
+    long due = 0;
+    long sum = 0;
+    long longest = 0;
+    Tick tick = at(ticks - 1);
+    for (long back = 2; back < TICKS && tick != null && tick.toNanos - fromNanos > 0; back++) {
+      for (long late = tick.lateNanos; late >= 0; late -= TICK_NANOS) {
+        sum += late;
+        due++;
+      }
+      longest = Math.max(longest, tick.lateNanos);
+      tick = at(ticks - back);
+    }
+    return new Lateness(sum / Math.max(1, due), longest);
   }
 
   /** A tick's pauses are taken to be spread evenly over its time. */

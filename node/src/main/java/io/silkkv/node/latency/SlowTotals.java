@@ -16,12 +16,14 @@ public final class SlowTotals {
   /**
    * The slow calls of a stretch of time.
    *
+   * @param forOthers those of them that another node had taken from its client
    * @param nanos their time together, in the stages that had any
    */
-  public record Sum(long calls, long slowestNanos, Map<Stage, Long> nanos) {}
+  public record Sum(long calls, long forOthers, long slowestNanos, Map<Stage, Long> nanos) {}
 
   private final long thresholdNanos;
   private final LongAdder calls = new LongAdder();
+  private final LongAdder forOthers = new LongAdder();
   private final LongAccumulator slowest = new LongAccumulator(Math::max, 0);
   private final LongAdder[] nanos = new LongAdder[Stage.ALL.size()];
 
@@ -37,8 +39,9 @@ public final class SlowTotals {
     return tookNanos >= thresholdNanos;
   }
 
-  public void add(Breakdown waits) {
+  public void add(Breakdown waits, boolean forAnotherNode) {
     calls.increment();
+    forOthers.add(forAnotherNode ? 1 : 0);
     slowest.accumulate(waits.totalNanos());
     for (Stage stage : Stage.ALL) {
       if (waits.nanos(stage) > 0) {
@@ -54,6 +57,6 @@ public final class SlowTotals {
       stages.put(stage, nanos[stage.ordinal()].sumThenReset());
     }
     stages.values().removeIf(time -> time == 0);
-    return new Sum(calls.sumThenReset(), slowest.getThenReset(), stages);
+    return new Sum(calls.sumThenReset(), forOthers.sumThenReset(), slowest.getThenReset(), stages);
   }
 }

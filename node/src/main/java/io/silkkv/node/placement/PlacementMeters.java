@@ -1,56 +1,30 @@
 package io.silkkv.node.placement;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.MeterBinder;
+import io.silkkv.node.admin.Families;
+import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.router.placement.Note;
-import java.util.function.ToLongFunction;
+import io.silkkv.router.placement.Plan;
+import java.util.Optional;
 
 /** The metrics of automatic placement. Its gauges are 0 on all nodes but the coordinator. */
-public record PlacementMeters(Placer placer) implements MeterBinder {
-  @Override
-  public void bindTo(MeterRegistry registry) {
-    gauge(
-        registry,
-        "alarms",
-        "Alarms that keep the coordinator from moving anything",
-        round -> round.plan().alarms().size());
-    gauge(
-        registry,
-        "paused",
-        "1 while automatic placement is paused",
-        round -> round.plan().next().policy().paused() ? 1 : 0);
-    gauge(
-        registry,
-        "oversized.shards",
-        "Shards over placement.split-bytes that are not being split; at most 100",
-        round ->
-            round.plan().notes().stream()
+public record PlacementMeters(Placer placer) {
+  public void bindTo(NodeMetrics metrics) {
+    Families<Optional<Plan>> all =
+        metrics.of(() -> Optional.ofNullable(placer.last()).map(Round::plan));
+    all.gauge("placement_alarms", now -> now.map(plan -> plan.alarms().size()).orElse(0));
+    all.flag(
+        "placement_paused", now -> now.filter(plan -> plan.next().policy().paused()).isPresent());
+    all.gauge(
+        "placement_oversized_shards",
+        now ->
+            now.stream()
+                .flatMap(plan -> plan.notes().stream())
                 .filter(note -> note.kind() == Note.Kind.TOO_LARGE)
                 .count());
+    Families<Journal> steps = metrics.of(placer::journal);
     for (String kind : StepMessages.KINDS) {
-      FunctionCounter.builder(
-              "silkkv.placement.steps", placer.journal(), journal -> (double) journal.count(kind))
-          .description("Steps that this node began as coordinator")
-          .tag("kind", kind)
-          .register(registry);
+      steps.with("kind", kind).counter("placement_steps", now -> now.count(kind));
     }
-    FunctionCounter.builder(
-            "silkkv.placement.moved.bytes", placer.journal(), journal -> (double) journal.bytes())
-        .description("Size of the replicas that those steps add")
-        .register(registry);
-  }
-
-  private void gauge(
-      MeterRegistry registry, String name, String description, ToLongFunction<Round> figure) {
-    Gauge.builder(
-            "silkkv.placement." + name,
-            () -> {
-              Round round = placer.last();
-              return round == null ? 0 : figure.applyAsLong(round);
-            })
-        .description(description)
-        .register(registry);
+    steps.counter("placement_moved_bytes", Journal::bytes);
   }
 }

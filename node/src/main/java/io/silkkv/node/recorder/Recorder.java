@@ -1,5 +1,6 @@
 package io.silkkv.node.recorder;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.node.diagnosis.Intervals;
 import io.silkkv.node.diagnosis.KeyMask;
@@ -30,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * <p>Only {@link #write} and {@link #read} wait for the disk. Thread-safe; the lock is a leaf.
  */
 public final class Recorder {
-  /** Intervals in memory. */
-  public static final int KEPT = 150;
+  /** Intervals in memory: five minutes, and the margins that an inquiry reads around them. */
+  public static final int KEPT = 180;
 
   private static final Logger LOG = LoggerFactory.getLogger(Recorder.class);
   private static final long PER_DAY = Duration.ofDays(1).dividedBy(Intervals.PERIOD);
@@ -68,6 +69,9 @@ public final class Recorder {
   @GuardedBy("this")
   private long savedBytes;
 
+  /** While it is, its reserve is left to compactions. Written under the lock. */
+  private volatile boolean diskFull;
+
   /** Written by the one thread that writes at a time. */
   private volatile boolean failing;
 
@@ -94,8 +98,14 @@ public final class Recorder {
     }
   }
 
-  /** Ends an interval, which takes the events and calls since the last. */
-  synchronized void end(Interval.Builder interval) {
+  /**
+   * Ends an interval, which takes the events and calls since the last.
+   *
+   * @return whether there is something to {@link #write}
+   */
+  @CanIgnoreReturnValue
+  synchronized boolean end(Interval.Builder interval, boolean onFullDisk) {
+    diskFull = onFullDisk;
     if (!withKeys) {
       KeyMask.mask(interval);
     }
@@ -123,16 +133,13 @@ public final class Recorder {
     }
     recent.addLast(record.build());
     unwritten = files.isOn() ? Math.min(KEPT, unwritten + 1) : 0;
+    return unwritten > 0 && !onFullDisk;
   }
 
   /** With the tag and the length of a field. A debt is forgiven, or no event would follow it. */
   @GuardedBy("this")
   private void spend(int bytes) {
     savedBytes = Math.max(-earnedBytes, savedBytes - bytes - 3);
-  }
-
-  synchronized boolean hasUnwritten() {
-    return unwritten > 0;
   }
 
   /**
@@ -172,6 +179,9 @@ public final class Recorder {
     inMemory.stream()
         .filter(record -> end(record) >= fromMillis && end(record) <= toMillis)
         .forEach(records);
+    if (diskFull) {
+      return "it keeps only five minutes while its disk is full";
+    }
     if (!files.isOn()) {
       return "it keeps only five minutes, because diagnostics.bytes is 0";
     }
@@ -179,6 +189,11 @@ public final class Recorder {
       return "it cannot write its recording; its log says why";
     }
     return whole ? "" : "a part of its recording is damaged, and was skipped";
+  }
+
+  /** Whether {@link #read} needs no file from this time on, even if an interval ends meanwhile. */
+  synchronized boolean remembers(long fromMillis) {
+    return recent.stream().skip(1).anyMatch(record -> end(record) <= fromMillis);
   }
 
   private static long end(RecordedInterval record) {

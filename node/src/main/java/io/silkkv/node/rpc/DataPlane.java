@@ -8,7 +8,6 @@ import io.silkkv.node.admission.Overload;
 import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.figures.ShardLoads;
-import io.silkkv.node.latency.GcPauses;
 import io.silkkv.node.latency.Pauses;
 import io.silkkv.node.latency.SlowLog;
 import io.silkkv.node.latency.SlowTotals;
@@ -250,7 +249,7 @@ public final class DataPlane implements AutoCloseable {
   private static CallCounters counters(
       RequestPathOptions options, Platform platform, ShardMapHolder maps) {
     SlowLog slowLog = new SlowLog(options.slowCall(), platform.wallClock());
-    Pauses pauses = new Pauses(GcPauses.ofThisProcess(platform.nanoTime().getAsLong())::totalNanos);
+    Pauses pauses = Pauses.ofThisProcess(platform.nanoTime().getAsLong());
     CallWaits waits = new CallWaits(pauses, slowLog, new SlowTotals(options.slowCall()), maps::map);
     return new CallCounters(waits, platform.nanoTime());
   }

@@ -178,6 +178,7 @@ final class StreamSession
     RequestHeader header = StreamCalls.header(call);
     String leader =
         header.getRead() == ReadMode.READ_LEADER ? path.otherLeader(header.getShardId()) : null;
+    counters.countReadTooLate(call, header, inbound.socketNanos());
     unsent.incrementAndGet();
     refusals.add(new Refusal(call.getCallId(), leader == null ? "" : leader));
     if (refusals.size() == REFUSALS_PER_MESSAGE) {
@@ -189,7 +190,7 @@ final class StreamSession
     if (refusals.isEmpty()) {
       return;
     }
-    ErrorDetail error = counters.countReadTooLate(refusals.size());
+    ErrorDetail error = counters.shedReadTooLate(refusals.size());
     // Encodes the text once for all replies.
     StreamReply.Builder reply =
         StreamReply.newBuilder()

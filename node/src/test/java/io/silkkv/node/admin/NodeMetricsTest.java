@@ -3,31 +3,52 @@ package io.silkkv.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.silkkv.node.latency.LatencyHistogram;
+import io.silkkv.node.latency.Stage;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.version.Version;
 import java.io.StringWriter;
-import java.lang.ref.WeakReference;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 class NodeMetricsTest {
   private final FakeReplicas replicas = new FakeReplicas();
 
   @Test
-  void countersGoOnAfterACollectionOfTheHeap() {
-    AtomicLong figure = new AtomicLong(1);
+  void aScrapeTakesOneSnapshotForAllItsFigures() {
+    AtomicLong snapshots = new AtomicLong();
     try (NodeMetrics metrics = new NodeMetrics(replicas)) {
-      metrics.counter("some.counter", "Counts", () -> figure.get());
-      metrics.gauge("some.gauge", "Shows", () -> figure.get());
-      assertThat(text(metrics.scrape(Set.of())))
-          .contains("some_counter_total 1.0", "some_gauge 1.0");
-      collect();
-      figure.set(2);
-      assertThat(text(metrics.scrape(Set.of())))
-          .contains("some_counter_total 2.0", "some_gauge 2.0");
+      Families<Long> all = metrics.of(snapshots::incrementAndGet);
+      all.counter("expired_keys", now -> now);
+      all.with("path", "a\\\"b").gauge("views_open", now -> now);
+
+      assertThat(text(metrics.scrape(Set.of())).lines())
+          .contains("silkkv_expired_keys_total 1.0", "silkkv_views_open{path=\"a\\\\\\\"b\"} 1.0");
+      assertThat(text(metrics.scrape(Set.of()))).contains("silkkv_expired_keys_total 2.0");
+    }
+  }
+
+  @Test
+  void aHistogramHasCumulativeBucketsAndNoSeriesWithoutTimes() {
+    LatencyHistogram times = new LatencyHistogram();
+    times.record(50_000);
+    times.record(2_000_000_000);
+    try (NodeMetrics metrics = new NodeMetrics(replicas)) {
+      Families<LatencyHistogram.Counts> all = metrics.of(times::counts);
+      all.with("stage", Stage.LOG_SYNC).histogram("call_wait_seconds", now -> now);
+      all.with("stage", Stage.LOCK).histogram("call_wait_seconds", now -> null);
+
+      assertThat(text(metrics.scrape(Set.of("silkkv_call_wait_seconds"))))
+          .contains(
+              "# TYPE silkkv_call_wait_seconds histogram\n",
+              "silkkv_call_wait_seconds_bucket{stage=\"log_sync\",le=\"1.0E-4\"} 1\n",
+              "silkkv_call_wait_seconds_bucket{stage=\"log_sync\",le=\"1.5\"} 1\n",
+              "silkkv_call_wait_seconds_bucket{stage=\"log_sync\",le=\"+Inf\"} 2\n",
+              "silkkv_call_wait_seconds_count{stage=\"log_sync\"} 2\n",
+              "silkkv_call_wait_seconds_sum{stage=\"log_sync\"} 2.00005\n")
+          .doesNotContain("lock");
     }
   }
 
@@ -42,12 +63,16 @@ class NodeMetricsTest {
   @Test
   void onlyWhatIsNamedIsShown() {
     try (NodeMetrics metrics = new NodeMetrics(replicas)) {
-      metrics.counter("some.counter", "Counts", () -> 1);
-      metrics.gauge("some.gauge", "Shows", () -> 2);
-      metrics.gauge("other.gauge", "Shows", () -> 3);
-      assertThat(text(metrics.scrape(Set.of("some_counter_total", "some_gauge"))).lines())
+      Families<Integer> all = metrics.of(() -> 1);
+      all.counter("expired_keys", now -> 1);
+      all.gauge("views_open", now -> 2);
+      all.gauge("disk_full", now -> 3);
+
+      assertThat(
+              text(metrics.scrape(Set.of("silkkv_expired_keys_total", "silkkv_views_open")))
+                  .lines())
           .filteredOn(line -> !line.startsWith("#"))
-          .containsExactlyInAnyOrder("some_counter_total 1.0", "some_gauge 2.0");
+          .containsExactlyInAnyOrder("silkkv_expired_keys_total 1.0", "silkkv_views_open 2.0");
     }
   }
 
@@ -90,16 +115,5 @@ class NodeMetricsTest {
     StringWriter out = new StringWriter();
     assertThatNoException().isThrownBy(() -> scrape.writeTo(out));
     return out.toString();
-  }
-
-  /** Returns when what nobody holds is gone. */
-  private static void collect() {
-    WeakReference<Object> garbage = new WeakReference<>(new Object());
-    Awaitility.await()
-        .until(
-            () -> {
-              System.gc();
-              return garbage.get() == null;
-            });
   }
 }

@@ -2,9 +2,15 @@ package io.silkkv.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.api.IopsFigures;
+import io.silkkv.engine.io.IoClass;
+import io.silkkv.node.latency.Pauses;
+import io.silkkv.node.latency.SyncTimes;
 import io.silkkv.node.runtime.ReadTimes;
-import io.silkkv.node.storage.DiskFigures;
+import io.silkkv.node.sample.NodeSample;
+import io.silkkv.node.sample.Samples;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SensorsTest {
@@ -15,24 +21,21 @@ class SensorsTest {
   private IopsFigures iops = IopsFigures.NONE;
   private long used;
   private long idle;
-  private double limit;
-  private boolean overloaded;
   private final Sensors sensors =
-      new Sensors(
-          new Sensors.Disk(
-              syncs,
-              () -> DiskFigures.UNKNOWN,
-              length -> ReadTimes.Figures.NONE,
-              () -> bytes,
-              () -> 100_000_000,
-              () -> iops),
-          new Sensors.Cpu(() -> used, () -> idle, () -> limit),
-          4,
-          () -> overloaded,
-          () -> 0);
+      new Sensors(new Pauses(() -> 0, 0), length -> ReadTimes.Figures.NONE, () -> 0, List::of, 4);
+  private NodeSample last = sample(0);
+
+  private NodeSample sample(long nanos) {
+    var io = new IoFigures("", 100_000_000, 0, 0, 0, 0, 0, 0, 0, false, 0, 0, List.of());
+    var traffic = new NodeSample.Traffic(IoClass.LOG, 0, bytes);
+    var cpu = new NodeSample.Cpu(used, idle, 4);
+    return Samples.of(nanos, false, cpu, Samples.disk(syncs, io, iops, traffic));
+  }
 
   private Sample second() {
-    return sensors.sample(1_000 * MILLI, true);
+    NodeSample before = last;
+    last = sample(before.nanos() + 1_000 * MILLI);
+    return sensors.between(before, last);
   }
 
   @Test
@@ -47,6 +50,7 @@ class SensorsTest {
 
   @Test
   void loadIsAShareOfWhatTheNodeHas() {
+    idle += 4_000 * MILLI;
     assertThat(second().load()).isEqualTo(new Sample.Load(false, false, false, false, 0, 4));
     bytes += 30_000_000;
     used += 1_100 * MILLI;
@@ -56,16 +60,6 @@ class SensorsTest {
     used += 900 * MILLI;
     idle += 500 * MILLI;
     assertThat(second().load()).isEqualTo(new Sample.Load(false, false, false, false, 0.9, 4));
-  }
-
-  @Test
-  void aQuotaThatIsSetLaterIsReadOnceTheNodeHasWork() {
-    assertThat(sensors.sample(MILLI, false).load().allowedCpus()).isEqualTo(4);
-    limit = 0.15;
-    assertThat(sensors.sample(MILLI, false).load().allowedCpus()).isEqualTo(4);
-    used += 150 * MILLI;
-    overloaded = true;
-    assertThat(second().load()).isEqualTo(new Sample.Load(false, false, false, true, 0.15, 0.15));
   }
 
   @Test

@@ -1,20 +1,23 @@
 package io.silkkv.node.latency;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class PausesTest {
   private static final long MILLI = 1_000_000;
-  private static final long TICK = 60 * MILLI;
+  private static final long TICK = Pauses.TICK_NANOS;
 
   private long gc;
   private long now;
-  private final Pauses pauses = new Pauses(time -> gc);
+  private final Pauses pauses = new Pauses(() -> gc / MILLI, 0);
+  private long due = pauses.ticked(0);
 
   private void tick(long lateMillis) {
-    now += TICK + lateMillis * MILLI;
-    pauses.ticked(now, now + TICK);
+    now = due + lateMillis * MILLI;
+    due = pauses.ticked(now);
   }
 
   @Test
@@ -39,11 +42,34 @@ class PausesTest {
   void aPauseCountsOnlyForTheTimeThatItOverlaps() {
     tick(0);
     long began = now;
-    tick(940);
+    tick(1_000);
+    long ended = now;
     tick(0);
 
-    assertThat(pauses.within(began, now, now).cpuNanos()).isEqualTo(1_000 * MILLI);
-    assertThat(pauses.within(began + 750 * MILLI, now, now).cpuNanos()).isEqualTo(250 * MILLI);
-    assertThat(pauses.within(now - TICK, now, now).cpuNanos()).isZero();
+    assertThat(pauses.within(began, now, now).cpuNanos()).isEqualTo(1_000 * MILLI + TICK);
+    assertThat(pauses.within(ended - 250 * MILLI, now, now).cpuNanos())
+        .isCloseTo(250 * MILLI, within(1L));
+    assertThat(pauses.within(ended, now, now).cpuNanos()).isZero();
+  }
+
+  @Test
+  void eachTickThatAPauseHasSwallowedIsLateToo() {
+    tick(50);
+    long began = now;
+    tick(0);
+    tick(125);
+
+    assertThat(pauses.latenessSince(began))
+        .isEqualTo(new Pauses.Lateness((2 * TICK + TICK) / 4, 2 * TICK));
+    assertThat(due % TICK).as("the ticks stay in step").isZero();
+  }
+
+  @Test
+  void theCollectorsAreAskedOnceAMillisecond() {
+    Pauses counted = new Pauses(new AtomicLong(7)::getAndIncrement, -5);
+
+    assertThat(counted.gcNanos(-5)).isEqualTo(7_000_000);
+    assertThat(counted.gcNanos(999_994)).isEqualTo(7_000_000);
+    assertThat(counted.gcNanos(999_995)).isEqualTo(8_000_000);
   }
 }

@@ -3,7 +3,6 @@ package io.silkkv.node.latency;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.raftsm.EntryTimes;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -42,14 +41,5 @@ class TimelineTest {
         .isEqualTo("batch=1 log_sync=10 replication=4 apply=1 gc=30");
     assertThat(parts(timeline.end(146, 42, 0))).isEqualTo("batch=1 replication=2 apply=1 gc=42");
     assertThat(parts(timeline.end(146, 1_000, 0))).isEqualTo("gc=46");
-  }
-
-  @Test
-  void theCollectorsAreAskedOnceAMillisecond() {
-    AtomicLong millis = new AtomicLong(7);
-    GcPauses pauses = new GcPauses(millis::getAndIncrement, -5);
-    assertThat(pauses.totalNanos(-5)).isEqualTo(7_000_000);
-    assertThat(pauses.totalNanos(999_994)).isEqualTo(7_000_000);
-    assertThat(pauses.totalNanos(999_995)).isEqualTo(8_000_000);
   }
 }

@@ -1,9 +1,7 @@
 package io.silkkv.node.recorder;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
-import io.silkkv.node.latency.LatencyHistogram;
 import io.silkkv.node.runtime.LocalMount;
 import io.silkkv.v1.ClientLoad;
 import io.silkkv.v1.Event;
@@ -20,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -60,7 +57,8 @@ class RecorderTest {
               .setMillis(PERIOD)
               .setWrites(100)
               .setWriteP99(i == 7 ? 2 : 0.01f)
-              .addBusiest(HotKey.newBuilder().setKey("secret").setCount(10)));
+              .addBusiest(HotKey.newBuilder().setKey("secret").setCount(10)),
+          false);
       recorder.write();
     }
   }
@@ -114,7 +112,7 @@ class RecorderTest {
   void prefixesAreStoredWhereAnOlderReleaseDoesNotPassThemOn() throws IOException {
     ClientLoad load = ClientLoad.newBuilder().setPrefix("secret/").build();
     Recorder recorder = open(SIZE, true);
-    recorder.end(Interval.newBuilder().setEndMillis(now).addClients(load));
+    recorder.end(Interval.newBuilder().setEndMillis(now).addClients(load), false);
     recorder.write();
     byte[] file = Files.readAllBytes(files().get(0));
 
@@ -224,20 +222,25 @@ class RecorderTest {
   }
 
   @Test
-  void anIntervalHasTheRatesAndPercentilesOfItsOwnCalls() {
-    List<Long> none = Collections.nCopies(LatencyHistogram.boundsSeconds().size(), 0L);
-    List<Long> before = new ArrayList<>(none);
-    before.set(0, 1_000L);
-    List<Long> after = new ArrayList<>(before);
-    after.set(LatencyHistogram.boundsSeconds().indexOf(0.003), 100L);
-    Interval.Builder interval = Interval.newBuilder();
+  void onAFullDiskNothingIsWrittenAndTheAnswerSaysSo() {
+    Recorder recorder = open(SIZE, true);
 
-    new CallTotals(none, after, 0, 8, 0, 0)
-        .describeSince(new CallTotals(none, before, 0, 2, 0, 0), 2, interval);
+    assertThat(recorder.end(Interval.newBuilder().setEndMillis(now), true)).isFalse();
+    assertThat(read(recorder)).hasSize(1);
+    assertThat(gaps).contains("disk is full");
 
-    assertThat(interval.getWrites()).isEqualTo(50);
-    assertThat(interval.getShed()).isEqualTo(3);
-    assertThat(interval.getWriteP50()).isCloseTo(0.0025f, within(1e-6f));
-    assertThat(interval.hasReadP99()).isFalse();
+    record(recorder, 1, 0);
+    assertThat(read(open(SIZE, true))).hasSize(2);
+  }
+
+  @Test
+  void theLastFiveMinutesNeedNoFileUnlessTheNodeHasRestarted() {
+    Recorder recorder = open(SIZE, true);
+    record(recorder, 2 * Recorder.KEPT, 0);
+    assertThat(recorder.remembers(now - 300_000)).isTrue();
+
+    Recorder restarted = open(SIZE, true);
+    record(restarted, 10, 0);
+    assertThat(restarted.remembers(now - 300_000)).isFalse();
   }
 }

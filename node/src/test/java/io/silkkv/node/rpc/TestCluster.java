@@ -15,14 +15,17 @@ import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.node.api.AdminService;
 import io.silkkv.node.api.NodeFacts;
 import io.silkkv.node.api.StatusReport;
-import io.silkkv.node.api.Traffic;
 import io.silkkv.node.backup.LastBackups;
 import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.cluster.PeerClient;
+import io.silkkv.node.latency.SyncTimes;
 import io.silkkv.node.request.RequestOptions;
 import io.silkkv.node.rpc.call.RequestPathOptions;
 import io.silkkv.node.rpc.wait.NodeHealth;
 import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.sample.NodeSample;
+import io.silkkv.node.sample.NodeSample.Traffic;
+import io.silkkv.node.sample.Samples;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.ShardMapHolder;
@@ -83,7 +86,7 @@ public final class TestCluster implements AutoCloseable {
           List.of(new IoFigures.Requests(IoClass.DEEP, 9, 900, 8, 7_000, 1)));
 
   /** What every node says that it moved. */
-  static final Traffic TRAFFIC = new Traffic("LOG", 3, 700);
+  static final Traffic TRAFFIC = new Traffic(IoClass.LOG, 3, 700);
 
   final Map<Long, FakeShard> shards = new LinkedHashMap<>();
   final List<Node> nodes = new ArrayList<>();
@@ -213,15 +216,20 @@ public final class TestCluster implements AutoCloseable {
               options,
               new Health(),
               loop);
+      var iops = new IopsFigures(3_000, 1_000, 1_850, 0, 0, 0);
+      var sample =
+          Samples.of(
+              0,
+              false,
+              new NodeSample.Cpu(0, 0, 2),
+              Samples.disk(new SyncTimes(), IO, iops, TRAFFIC));
       var facts =
           new NodeFacts(
               nodeId,
               nodeId,
-              () -> IO,
-              () -> new IopsFigures(3_000, 1_000, 1_850, 0, 0, 0),
-              () -> List.of(TRAFFIC),
+              () -> sample,
+              () -> sample,
               GetEventsResponse::getDefaultInstance,
-              () -> 0,
               engine,
               2,
               new LastBackups(services.meta(), loop));

@@ -96,7 +96,7 @@ public final class ScriptedSimulation implements AutoCloseable {
   /** The calls that the running nodes have refused with {@code OVERLOADED}. */
   public long refusedCalls() {
     return cluster.running().stream()
-        .mapToLong(up -> up.core().data().counters().failed(Reason.OVERLOADED))
+        .mapToLong(up -> up.core().data().counters().totals().failedFor(Reason.OVERLOADED))
         .sum();
   }
 

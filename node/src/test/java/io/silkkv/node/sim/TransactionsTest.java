@@ -2,6 +2,7 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.node.latency.LatencyHistogram;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.rpc.call.CallKind;
 import io.silkkv.raftsm.command.Attempt;
@@ -128,16 +129,13 @@ class TransactionsTest extends TransactionFixture {
             cluster.running().stream()
                 .mapToLong(
                     up ->
-                        up
-                            .core()
+                        up.core()
                             .data()
                             .counters()
                             .waits()
-                            .histogram(CallKind.SHORT_READ, Stage.LOCK)
-                            .counts()
-                            .stream()
-                            .mapToLong(count -> count)
-                            .sum())
+                            .times(CallKind.SHORT_READ)
+                            .getOrDefault(Stage.LOCK, LatencyHistogram.Counts.NONE)
+                            .count())
                 .sum())
         .isPositive();
   }

@@ -50,6 +50,9 @@ public record WhyText(ZoneId zone) {
               + report.getOmittedPeriods()
               + " milder periods are left out; ask for a shorter time");
     }
+    if (report.hasFoundedMillis() && report.getFoundedMillis() > report.getFromMillis()) {
+      notes.add("the cluster was founded at " + time(pattern(report), report.getFoundedMillis()));
+    }
     notes.addAll(report.getNotesList());
     if (!report.getKeysShown()) {
       notes.add("keys are shown only to the role admin");
@@ -97,7 +100,9 @@ public record WhyText(ZoneId zone) {
           (report.getComplete() ? "Not every node was up" : "The recordings are incomplete")
               + range
               + ".",
-          "What is recorded (" + calls + ") was not slow, but the rest may have been.");
+          report.getCalls() > 0
+              ? "What is recorded (" + calls + ") was not slow, but the rest may have been."
+              : "No call is recorded, but there may have been calls, and slow ones.");
     }
     return report.getCalls() > 0
         ? List.of(

@@ -1,84 +1,123 @@
 package io.silkkv.node.rpc.count;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.silkkv.node.access.Caller;
 import io.silkkv.node.admission.Overload;
 import io.silkkv.node.admission.Shed;
 import io.silkkv.node.figures.ClientLoads;
 import io.silkkv.node.latency.LatencyHistogram;
+import io.silkkv.node.latency.LatencyHistogram.Counts;
 import io.silkkv.node.latency.SlowCall;
 import io.silkkv.node.rpc.call.CallKind;
 import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.rpc.call.PendingCall;
 import io.silkkv.router.Routing;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
+import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What became of the calls that clients and other nodes made here. Thread-safe. */
+/**
+ * What became of the calls that came here. A client's call is timed and counted by the node that
+ * took it from the client, whichever node did the work, so the sum of all nodes has it once. Its
+ * time is what the client waited, as far as the node can tell: with the wait in the socket, and
+ * whatever the answer was. Thread-safe.
+ */
+@SuppressWarnings("EnumOrdinal") // an index in memory only
 public final class CallCounters {
   private final LongSupplier nanoTime;
   private final CallWaits waits;
-
   private final Overload overload;
   private final ClientLoads clients = new ClientLoads();
-  private final LongAdder served = new LongAdder();
+  private final LongAdder answered = new LongAdder();
   private final LongAdder leaderless = new LongAdder();
   private final Map<Reason, LongAdder> failed = new EnumMap<>(Reason.class);
-  private final Map<CallKind, LatencyHistogram> latencies = new EnumMap<>(CallKind.class);
+  private final LatencyHistogram[] latencies = new LatencyHistogram[CallKind.values().length];
+
+  // Calls that were served here less those that were taken here, so the usual call needs no count.
+  private final LongAdder moreReads = new LongAdder();
+  private final LongAdder moreWrites = new LongAdder();
+
+  /**
+   * Calls since the node's start.
+   *
+   * @param latencies of those that it has taken from clients
+   * @param answered those of them without an error
+   * @param failed the others
+   * @param leaderless those of the foreground that failed for want of a leader
+   * @param shed whoever had sent them
+   * @param servedReads those whose work it has done, also for other nodes, but not in the meta
+   *     shard
+   */
+  public record Totals(
+      Map<CallKind, Counts> latencies,
+      long answered,
+      Map<Reason, Long> failed,
+      long leaderless,
+      Map<Shed, Long> shed,
+      long servedReads,
+      long servedWrites) {
+    /** Of all writes, or of all reads. */
+    public Counts latency(boolean ofWrites) {
+      return Maps.filterKeys(latencies, kind -> kind.isWrite() == ofWrites).values().stream()
+          .reduce(Counts.NONE, (sum, more) -> sum.plus(1, more));
+    }
+
+    public long failures() {
+      return failed.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    public long failedFor(Reason reason) {
+      return failed.getOrDefault(reason, 0L);
+    }
+
+    public long shedFor(Shed... reasons) {
+      return Stream.of(reasons).mapToLong(reason -> shed.getOrDefault(reason, 0L)).sum();
+    }
+  }
 
   public CallCounters(CallWaits waits, LongSupplier nanoTime) {
-
     this.waits = waits;
     this.nanoTime = nanoTime;
     this.overload = new Overload(nanoTime.getAsLong());
-    for (CallKind kind : CallKind.values()) {
-      latencies.put(kind, new LatencyHistogram());
-    }
+    Arrays.setAll(latencies, kind -> new LatencyHistogram());
     for (Reason reason : Reason.values()) {
       failed.put(reason, new LongAdder());
     }
   }
 
-  /** Calls that were answered, here or by the node that they were forwarded to. */
-  public long served() {
-    return served.sum();
+  public Totals totals() {
+    Map<CallKind, Counts> times = new EnumMap<>(CallKind.class);
+    long[] served = {moreReads.sum(), moreWrites.sum()};
+    for (CallKind kind : CallKind.values()) {
+      Counts counts = latencies[kind.ordinal()].counts();
+      times.put(kind, counts);
+      served[kind.isWrite() ? 1 : 0] += kind.isRefusal() ? 0 : counts.count();
+    }
+    return new Totals(
+        times,
+        answered.sum(),
+        new EnumMap<>(Maps.transformValues(failed, LongAdder::sum)),
+        leaderless.sum(),
+        Maps.toMap(EnumSet.allOf(Shed.class), overload::shed),
+        served[0],
+        served[1]);
   }
 
-  /** Calls that failed for a reason. */
-  public long failed(Reason reason) {
-    LongAdder count = failed.get(reason);
-    return count == null ? 0 : count.sum();
-  }
-
-  /** Calls that were shed for a reason. */
-  public long shed(Shed reason) {
-    return overload.shed(reason);
-  }
-
-  /** Foreground calls that failed because their group had no leader within reach. */
-  public long leaderless() {
-    return leaderless.sum();
-  }
-
-  /**
-   * How long calls took from their arrival to their answer, by kind. Those that ran into their
-   * deadline count too; refusals do not, because they are quick and would hide the others.
-   */
-  public Map<CallKind, LatencyHistogram> latencies() {
-    return Collections.unmodifiableMap(latencies);
-  }
-
-  /** Where the calls of {@link #latencies} waited. */
+  /** Where the calls waited that were served, forwarded, or ran into their deadline here. */
   public CallWaits waits() {
     return waits;
   }
@@ -94,26 +133,29 @@ public final class CallCounters {
 
   public void count(PendingCall call, @Nullable Caller caller, StreamReply.Builder reply) {
     @Nullable Reason reason = reply.hasError() ? reply.getError().getReason() : null;
+    RequestHeader header = call.header();
+    boolean taken = header.getHops() == 0 && call.priority().isClientLoad();
     boolean inForeground = call.priority().isForeground();
+    boolean refused = reason != null && reason != Reason.DEADLINE_EXCEEDED;
+    long now = nanoTime.getAsLong();
+    if (taken) {
+      CallKind kind = refused ? CallKind.refused(call.call()) : CallKind.of(call);
+      time(kind, now - call.arrivalNanos() + call.socketNanos(), reason);
+    }
     long queued = 0;
-    if (reason == null || reason == Reason.DEADLINE_EXCEEDED) {
-      long now = nanoTime.getAsLong();
-      LatencyHistogram latency = latencies.get(call.kind());
-      if (latency != null) {
-        latency.record(now - call.arrivalNanos());
+    if (!refused) {
+      boolean served =
+          call.kind() != CallKind.FORWARDED && header.getShardId() != ShardMap.META_SHARD_ID;
+      if (served != taken) {
+        (CallKind.of(call).isWrite() ? moreWrites : moreReads).add(served ? 1 : -1);
       }
       queued = waits.answered(call, caller, reason != null, now);
     }
     if (reason == null) {
-      served.increment();
       if (inForeground) {
         overload.served(queued);
       }
       return;
-    }
-    LongAdder count = failed.get(reason);
-    if (count != null) {
-      count.increment();
     }
     Shed shed = call.shedFor();
     if (shed != null || (reason == Reason.OVERLOADED && call.kind() != CallKind.FORWARDED)) {
@@ -122,10 +164,15 @@ public final class CallCounters {
     if (inForeground && shed != Shed.CLOSED) {
       overload.waited(queued);
       if (reason == Reason.NO_LEADER || reason == Reason.UNAVAILABLE) {
-        leaderless.increment();
-        waits.refused(call, caller, reason, nanoTime.getAsLong());
+        leaderless.add(taken ? 1 : 0);
+        waits.refused(call, caller, reason, now);
       }
     }
+  }
+
+  private void time(CallKind kind, long nanos, @Nullable Reason failure) {
+    latencies[kind.ordinal()].record(nanos);
+    (failure == null ? answered : Objects.requireNonNull(failed.get(failure))).increment();
   }
 
   /**
@@ -168,9 +215,15 @@ public final class CallCounters {
     return keys.isEmpty() ? ByteString.EMPTY : keys.get(0);
   }
 
-  /** Counts calls that a stream has shed as it read them, and returns their error. */
-  public ErrorDetail countReadTooLate(int calls) {
-    Objects.requireNonNull(failed.get(Reason.OVERLOADED)).add(calls);
+  /** Counts a call that a stream has shed as it read it. */
+  public void countReadTooLate(StreamCall call, RequestHeader header, long socketNanos) {
+    if (header.getHops() == 0) {
+      time(CallKind.refused(call), socketNanos, Reason.OVERLOADED);
+    }
+  }
+
+  /** So many such calls are answered now. Returns their error. */
+  public ErrorDetail shedReadTooLate(int calls) {
     overload.count(Shed.WAITING, calls, true);
     return Failures.readTooLate(overload.retryMillis(calls, nanoTime.getAsLong()));
   }

@@ -1,9 +1,11 @@
 package io.silkkv.node.rpc.count;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.silkkv.node.access.Caller;
 import io.silkkv.node.latency.Breakdown;
 import io.silkkv.node.latency.LatencyHistogram;
+import io.silkkv.node.latency.LatencyHistogram.Counts;
 import io.silkkv.node.latency.Pauses;
 import io.silkkv.node.latency.SlowCall;
 import io.silkkv.node.latency.SlowLog;
@@ -15,6 +17,7 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Reason;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +43,13 @@ public final class CallWaits {
     Arrays.setAll(histograms, i -> new LatencyHistogram());
   }
 
-  /** Of the calls of a kind that spent time in a stage. */
-  public LatencyHistogram histogram(CallKind kind, Stage stage) {
+  /** Of the calls of a kind, for the stages that they have met. Most pairs never occur. */
+  public Map<Stage, Counts> times(CallKind kind) {
+    return Maps.filterValues(
+        Maps.toMap(Stage.ALL, stage -> histogram(kind, stage).counts()), all -> all.count() > 0);
+  }
+
+  private LatencyHistogram histogram(CallKind kind, Stage stage) {
     return histograms[kind.ordinal() * Stage.ALL.size() + stage.ordinal()];
   }
 
@@ -74,7 +82,7 @@ public final class CallWaits {
     // A node that lacks CPU is overloaded too, so this leaves the waits for one in the queues.
     long queued = call.timeline().queuedNanos(nowNanos);
     Breakdown waits = breakdown(call, nowNanos);
-    CallKind kind = call.kind();
+    CallKind kind = CallKind.of(call);
     for (Stage stage : Stage.ALL) {
       if (waits.nanos(stage) > 0) {
         histogram(kind, stage).record(waits.nanos(stage));
@@ -122,7 +130,7 @@ public final class CallWaits {
         inside.withSocket(
             call.socketNanos(), pauses.within(arrival - call.socketNanos(), arrival, now));
     if (call.priority().isForeground()) {
-      slowTotals.add(waits);
+      slowTotals.add(waits, call.header().getHops() != 0);
     }
     if (slowLog.isSlow(waits.totalNanos())) {
       slowLog.add(

@@ -50,7 +50,7 @@ class CallWaitsTest {
     CallWaits waits = node.services.counters().waits();
     return Stage.ALL.stream()
         .filter(stage -> stage != Stage.GC && stage != Stage.CPU && stage != Stage.OTHER)
-        .filter(stage -> waits.histogram(kind, stage).sumSeconds() > 0)
+        .filter(stage -> waits.times(kind).containsKey(stage))
         .toList();
   }
 
@@ -89,7 +89,7 @@ class CallWaitsTest {
     }
     assertThat(stages(CallKind.DISK_READ))
         .containsExactly(Stage.QUEUE, Stage.REPLICATION, Stage.FILE_READ);
-    assertThat(stages(CallKind.FORWARDED)).containsExactly(Stage.FORWARD);
+    assertThat(stages(CallKind.SHORT_READ)).containsExactly(Stage.FORWARD);
   }
 
   @Test
@@ -104,7 +104,7 @@ class CallWaitsTest {
   @Test
   void theSlowLogLeavesOutReadsOfTheMetaShard() {
     SlowLog log = new SlowLog(Duration.ofSeconds(1), InstantSource.fixed(Instant.EPOCH));
-    CallWaits waits = waits(log, new Pauses(now -> 0));
+    CallWaits waits = waits(log, new Pauses(() -> 0, 0));
 
     waits.answered(getOfShard(ShardMap.META_SHARD_ID), null, false, TimeUnit.HOURS.toNanos(1));
     assertThat(log.calls()).isZero();
@@ -116,10 +116,10 @@ class CallWaitsTest {
   @Test
   void aPauseOfTheProcessIsNotBlamedOnTheStageThatItFellInto() {
     long milli = 1_000_000;
-    Pauses pauses = new Pauses(now -> 0);
+    Pauses pauses = new Pauses(() -> 0, 0);
     CallWaits waits = waits(new SlowLog(Duration.ofMillis(100), InstantSource.system()), pauses);
     PendingCall call = getOfShard(2);
-    pauses.ticked(0, 60 * milli);
+    pauses.ticked(0);
     call.timeline().enter(Stage.REPLICATION, 0);
 
     // The timer has not run yet after the pause.

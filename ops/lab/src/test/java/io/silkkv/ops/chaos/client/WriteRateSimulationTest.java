@@ -150,11 +150,15 @@ class WriteRateSimulationTest {
 
   /** The attempts that a node has admitted, and answered after more than half a second. */
   private long slowAttempts() {
-    long quick = LatencyHistogram.boundsSeconds().stream().filter(bound -> bound <= 0.5).count();
+    int quick =
+        (int)
+            IntStream.range(1, LatencyHistogram.BUCKETS)
+                .filter(bucket -> LatencyHistogram.bound(bucket) <= 0.5)
+                .count();
     return simulation.counters().stream()
-        .map(counters -> counters.latencies().get(CallKind.SHORT_WRITE))
-        .flatMap(histogram -> histogram.counts().stream().skip(quick))
-        .mapToLong(Long::longValue)
+        .flatMap(
+            counters -> Stream.ofNullable(counters.totals().latencies().get(CallKind.SHORT_WRITE)))
+        .mapToLong(times -> times.count() - times.upTo(quick))
         .sum();
   }
 

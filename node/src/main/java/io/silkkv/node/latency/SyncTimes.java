@@ -1,4 +1,4 @@
-package io.silkkv.node.health;
+package io.silkkv.node.latency;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 
@@ -12,9 +12,6 @@ public final class SyncTimes {
 
   @GuardedBy("this")
   private double squares;
-
-  @GuardedBy("this")
-  private Totals taken = new Totals(0, 0);
 
   /** All syncs up to some moment: the sum of their durations, and of the squares of those. */
   public record Totals(double nanos, double squares) {
@@ -32,16 +29,5 @@ public final class SyncTimes {
 
   public synchronized Totals totals() {
     return new Totals(nanos, squares);
-  }
-
-  /** The average since the last call; {@link Sample#NONE} without a sync. */
-  synchronized int takeMillis() {
-    Totals now = totals();
-    int millis =
-        now.nanos == taken.nanos
-            ? Sample.NONE
-            : Sensors.millis((long) now.averageNanosSince(taken));
-    taken = now;
-    return millis;
   }
 }

@@ -9,18 +9,18 @@ import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.node.diagnosis.Intervals;
 import io.silkkv.node.diagnosis.KeyMask;
 import io.silkkv.node.diagnosis.Members;
-import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ConsoleHistory;
 import io.silkkv.v1.ConsoleShards;
 import io.silkkv.v1.ConsoleView;
+import io.silkkv.v1.GetRecordingRequest;
+import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.PlacedShard;
 import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.Recording;
 import io.silkkv.v1.Sighting;
-import io.silkkv.v1.Vitals;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -54,7 +54,10 @@ public final class ClusterConsole implements ConsoleData {
 
   /** Where the figures come from. Each answer completes within seconds. */
   public interface Sources {
-    CompletableFuture<Vitals> vitals(String nodeId);
+    CompletableFuture<NodeStatus> status(String nodeId);
+
+    /** For the last minutes. */
+    CompletableFuture<Recording> recent(String nodeId, GetRecordingRequest request);
 
     CompletableFuture<PlacementReport> placement(boolean withShards);
 
@@ -64,6 +67,9 @@ public final class ClusterConsole implements ConsoleData {
     /** For one inquiry. */
     Inquiry.Source recordings();
   }
+
+  /** What a node is asked. It may answer while it cannot read its recording. */
+  private record Member(Polled<NodeStatus> status, Polled<Inquiry.Answer> recent) {}
 
   /** The shards as JSON. */
   private record KeySpace(String withKeys, String withoutKeys) {}
@@ -75,10 +81,7 @@ public final class ClusterConsole implements ConsoleData {
   private final LongSupplier nanoTime;
 
   /** One for each node of the map. */
-  private final Map<String, Polled<Vitals>> nodes = new ConcurrentHashMap<>();
-
-  /** By node: how far this clock was ahead of the node's at its last answer, in milliseconds. */
-  private final Map<String, Long> offsets = new ConcurrentHashMap<>();
+  private final Map<String, Member> nodes = new ConcurrentHashMap<>();
 
   private final Polled<PlacementReport> plan;
   private final Polled<PlacementReport> measured;
@@ -106,23 +109,28 @@ public final class ClusterConsole implements ConsoleData {
     ShardMap map = maps.get();
     Duration interval =
         Intervals.PERIOD.multipliedBy(1 + (map.nodes().size() - 1) / NODES_PER_PERIOD);
-    Map<String, Polled<Vitals>> polled = new TreeMap<>();
-    for (NodeInfo node : map.nodes()) {
-      polled.put(
-          node.nodeId(),
-          nodes.computeIfAbsent(node.nodeId(), id -> new Polled<>(() -> vitals(id), nanoTime)));
-    }
+    Map<String, Member> polled = new TreeMap<>();
+    map.nodes()
+        .forEach(
+            node -> polled.put(node.nodeId(), nodes.computeIfAbsent(node.nodeId(), this::member)));
     nodes.keySet().retainAll(polled.keySet());
-    offsets.keySet().retainAll(polled.keySet());
     List<CompletableFuture<Void>> answers = new ArrayList<>(List.of(plan.refresh(interval)));
-    polled.values().forEach(node -> answers.add(node.refresh(interval)));
+    for (Member node : polled.values()) {
+      answers.add(node.status.refresh(interval));
+      answers.add(node.recent.refresh(interval));
+    }
     answers.forEach(CompletableFuture::join);
 
-    Map<String, Reading<Vitals>> readings = new TreeMap<>();
-    polled.forEach((id, node) -> readings.put(id, node.reading(interval)));
+    Map<String, Reading<NodeStatus>> statuses = new TreeMap<>();
+    Map<String, Reading<Inquiry.Answer>> recordings = new TreeMap<>();
+    polled.forEach(
+        (id, node) -> {
+          statuses.put(id, node.status.reading(interval));
+          recordings.put(id, node.recent.reading(interval));
+        });
     Reading<PlacementReport> placement = plan.reading(interval);
     ConsoleView.Builder view =
-        Overview.of(self, map, readings, sources.sightings())
+        Overview.of(self, map, statuses, recordings, sources.sightings())
             .setUnixMillis(clock.millis())
             .setRefreshMillis((int) interval.toMillis())
             .setKeysShown(withKeys)
@@ -133,32 +141,38 @@ public final class ClusterConsole implements ConsoleData {
     if (!withKeys) {
       KeyMask.mask(view);
     }
-    return json(view.setRecent(recent(map, readings, chosenNode, withKeys)));
+    return json(view.setRecent(recent(map, recordings, chosenNode, withKeys)));
+  }
+
+  private Member member(String nodeId) {
+    return new Member(
+        new Polled<>(() -> sources.status(nodeId), nanoTime),
+        new Polled<>(() -> lastMinutes(nodeId), nanoTime));
   }
 
   /** Clocks count as equal unless the time of the call rules that out. */
-  private CompletableFuture<Vitals> vitals(String nodeId) {
+  private CompletableFuture<Inquiry.Answer> lastMinutes(String nodeId) {
     long sent = clock.millis();
     return sources
-        .vitals(nodeId)
+        .recent(nodeId, Series.wanted().setFromMillisAgo(LIVE.toMillis()).build())
         .thenApply(
-            vitals -> {
-              long theirs = vitals.getRecent().getNowMillis();
-              offsets.put(nodeId, Math.min(clock.millis(), Math.max(sent, theirs)) - theirs);
-              return vitals;
-            });
+            found ->
+                new Inquiry.Answer(
+                    found, Math.min(clock.millis(), Math.max(sent, found.getNowMillis()))));
   }
 
   /** A silent node's last answer still tells of the time before it. */
   private ConsoleHistory recent(
-      ShardMap map, Map<String, Reading<Vitals>> readings, String chosenNode, boolean withKeys) {
+      ShardMap map,
+      Map<String, Reading<Inquiry.Answer>> readings,
+      String chosenNode,
+      boolean withKeys) {
+    Inquiry.Answer none = new Inquiry.Answer(Recording.getDefaultInstance(), 0);
     Inquiry.Source answers =
-        (node, request) -> {
-          Vitals vitals = Objects.requireNonNull(readings.get(node)).value();
-          Recording recent = vitals == null ? Recording.getDefaultInstance() : vitals.getRecent();
-          long asked = recent.getNowMillis() + offsets.getOrDefault(node, 0L);
-          return CompletableFuture.completedFuture(new Inquiry.Answer(recent, asked));
-        };
+        (node, request) ->
+            CompletableFuture.completedFuture(
+                Objects.requireNonNullElse(
+                    Objects.requireNonNull(readings.get(node)).value(), none));
     long now = clock.millis();
     long age =
         readings.values().stream()

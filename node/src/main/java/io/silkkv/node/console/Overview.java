@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.silkkv.node.console.Polled.Reading;
 import io.silkkv.node.diagnosis.Figure;
+import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.node.diagnosis.Intervals;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
@@ -17,14 +18,13 @@ import io.silkkv.v1.Interval;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.Recording;
 import io.silkkv.v1.Sighting;
-import io.silkkv.v1.Vitals;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the vitals of all nodes together. */
+/** Puts the present of all nodes together. */
 final class Overview {
   static final int EVENTS = 50;
   static final int SLOW_CALLS = 30;
@@ -39,10 +39,15 @@ final class Overview {
 
   /**
    * @param readings by node id, of each node of the map
+   * @param recordings the same
    * @param sightings what this node has learned from coordinators
    */
   static ConsoleView.Builder of(
-      String self, ShardMap map, Map<String, Reading<Vitals>> readings, List<Sighting> sightings) {
+      String self,
+      ShardMap map,
+      Map<String, Reading<NodeStatus>> readings,
+      Map<String, Reading<Inquiry.Answer>> recordings,
+      List<Sighting> sightings) {
     Map<String, Sighting> seen = Maps.uniqueIndex(sightings, Sighting::getNodeId);
     Map<String, ConsoleNode.Builder> nodes = new HashMap<>();
     ConsoleView.Builder view =
@@ -51,7 +56,7 @@ final class Overview {
             .setClusterId(map.clusterId().toString())
             .setShards(map.shards().size());
     for (NodeInfo node : map.nodes()) {
-      Reading<Vitals> reading = Objects.requireNonNull(readings.get(node.nodeId()));
+      Reading<NodeStatus> reading = Objects.requireNonNull(readings.get(node.nodeId()));
       ConsoleNode.Builder row =
           view.addNodesBuilder()
               .setNodeId(node.nodeId())
@@ -62,8 +67,9 @@ final class Overview {
               .setAnswers(reading.current());
       nodes.put(node.nodeId(), row);
       if (reading.current()) {
-        describe(
-            row.setAgeMillis(reading.age().toMillis()), Objects.requireNonNull(reading.value()));
+        row.setAgeMillis(reading.age().toMillis())
+            .setStatus(withAilingGroupsOnly(Objects.requireNonNull(reading.value())));
+        addFigures(row, Objects.requireNonNull(recordings.get(node.nodeId())));
       } else if (!reading.failure().isEmpty()) {
         row.setSilence(silence(self, reading, seen.get(node.nodeId())));
       }
@@ -72,9 +78,11 @@ final class Overview {
     return view;
   }
 
-  private static void describe(ConsoleNode.Builder row, Vitals vitals) {
-    row.setStatus(withAilingGroupsOnly(vitals.getStatus()));
-    Recording recent = vitals.getRecent();
+  private static void addFigures(ConsoleNode.Builder row, Reading<Inquiry.Answer> reading) {
+    if (!reading.current()) {
+      return;
+    }
+    Recording recent = Objects.requireNonNull(reading.value()).recording();
     Interval newest = Iterables.getLast(recent.getIntervalsList(), null);
     if (newest != null && recent.getNowMillis() - newest.getEndMillis() <= FRESH_MILLIS) {
       Figure.DRAWN.forEach(figure -> row.putNow(figure.key(), figure.of(newest)));
@@ -83,7 +91,7 @@ final class Overview {
 
   /** The last that anybody is known to have heard of a node: a coordinator, or this console. */
   private static ConsoleSilence silence(
-      String self, Reading<Vitals> reading, @Nullable Sighting seen) {
+      String self, Reading<NodeStatus> reading, @Nullable Sighting seen) {
     long failing = reading.failing().toMillis();
     Kind heard = seen != null && !seen.getDownAt().isEmpty() ? Kind.CONFIRMED : Kind.AT_MOST;
     ConsoleSilence.Builder own =
@@ -119,16 +127,16 @@ final class Overview {
   }
 
   /** By group. A deposed leader may not know it yet, so the highest term counts. */
-  private static Map<Long, String> leaders(Map<String, Reading<Vitals>> readings) {
+  private static Map<Long, String> leaders(Map<String, Reading<NodeStatus>> readings) {
     Map<Long, String> leaders = new HashMap<>();
     Map<Long, Long> terms = new HashMap<>();
     readings.forEach(
         (nodeId, reading) -> {
-          Vitals vitals = reading.value();
-          if (vitals == null || !reading.current()) {
+          NodeStatus status = reading.value();
+          if (status == null || !reading.current()) {
             return;
           }
-          for (GroupStatus group : vitals.getStatus().getGroupsList()) {
+          for (GroupStatus group : status.getGroupsList()) {
             if (group.getRole().equals("LEADER")
                 && group.getTerm() >= terms.getOrDefault(group.getNumber(), 0L)) {
               terms.put(group.getNumber(), group.getTerm());

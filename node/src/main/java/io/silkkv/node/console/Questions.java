@@ -6,7 +6,10 @@ import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.node.placement.Attendance;
 import io.silkkv.router.Link;
 import io.silkkv.v1.ExplainPlacementRequest;
+import io.silkkv.v1.GetRecordingRequest;
+import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.PlacementReport;
+import io.silkkv.v1.Recording;
 import io.silkkv.v1.Sighting;
 import io.silkkv.v1.Vitals;
 import java.time.Duration;
@@ -22,25 +25,15 @@ public record Questions(
   private static final Duration READING = Duration.ofSeconds(10);
 
   @Override
-  public CompletableFuture<Vitals> vitals(String nodeId) {
-    CompletableFuture<Vitals> answer =
-        nodeId.equals(self)
-            ? CompletableFuture.completedFuture(own.vitals())
-            : peers.vitals(nodeId, SECONDS);
-    return answer.thenCompose(
-        vitals ->
-            vitals.hasRecent()
-                ? CompletableFuture.completedFuture(vitals)
-                : withRecording(nodeId, vitals));
+  public CompletableFuture<NodeStatus> status(String nodeId) {
+    return nodeId.equals(self)
+        ? CompletableFuture.completedFuture(own.status())
+        : peers.vitals(nodeId, SECONDS).thenApply(Vitals::getStatus);
   }
 
-  /** For a node of 0.5.0. If it cannot read its recording, it still answers. */
-  private CompletableFuture<Vitals> withRecording(String nodeId, Vitals vitals) {
-    var request = Series.wanted().setFromMillisAgo(ClusterConsole.LIVE.toMillis()).build();
-    return recordings(Duration.ofSeconds(SECONDS))
-        .recording(nodeId, request)
-        .thenApply(found -> vitals.toBuilder().setRecent(found.recording()).build())
-        .exceptionally(failure -> vitals);
+  @Override
+  public CompletableFuture<Recording> recent(String nodeId, GetRecordingRequest request) {
+    return peers.recording(nodeId, request, SECONDS);
   }
 
   @Override
@@ -50,11 +43,7 @@ public record Questions(
 
   @Override
   public Inquiry.Source recordings() {
-    return recordings(READING);
-  }
-
-  private Recordings recordings(Duration deadline) {
-    return new Recordings(node -> peers.channels().channel(node, Link.BULK), deadline, clock);
+    return new Recordings(node -> peers.channels().channel(node, Link.BULK), READING, clock);
   }
 
   @Override

@@ -89,8 +89,7 @@ final class Series {
   private long start(String node) {
     Recording recording = recording(node);
     boolean isNew =
-        recording.getIntervalsCount() > 0
-            && recording.getEventsList().stream().anyMatch(e -> e.getKind().equals("first_start"));
+        recording.getIntervalsCount() > 0 && Inquiry.beganMillis(recording) != Long.MIN_VALUE;
     return isNew
         ? Math.max(fromMillis, span(recording.getIntervals(0)).lowerEndpoint())
         : fromMillis;

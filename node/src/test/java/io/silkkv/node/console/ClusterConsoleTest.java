@@ -16,11 +16,12 @@ import io.silkkv.v1.ConsoleEvent;
 import io.silkkv.v1.ConsoleNode;
 import io.silkkv.v1.ConsoleSilence;
 import io.silkkv.v1.ConsoleView;
+import io.silkkv.v1.GetRecordingRequest;
+import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.PlacementStep;
 import io.silkkv.v1.Recording;
 import io.silkkv.v1.Sighting;
-import io.silkkv.v1.Vitals;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +47,8 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
               .map(id -> new NodeInfo(id, id + ":1", id + ":2", id + ":3"))
               .toList(),
           List.of(ByteString.copyFromUtf8("m")));
-  private final Map<String, CompletableFuture<Vitals>> answers = new HashMap<>();
+  private final Map<String, CompletableFuture<NodeStatus>> answers = new HashMap<>();
+  private final Map<String, Recording> recordings = new HashMap<>();
   private final List<String> asked = new ArrayList<>();
   private CompletableFuture<PlacementReport> plan = refused();
   private List<Sighting> sightings = List.of();
@@ -63,7 +65,7 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
   }
 
   @Override
-  public CompletableFuture<Vitals> vitals(String nodeId) {
+  public CompletableFuture<NodeStatus> status(String nodeId) {
     asked.add(nodeId);
     return answers.getOrDefault(nodeId, refused());
   }
@@ -71,6 +73,13 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
   @Override
   public CompletableFuture<PlacementReport> placement(boolean withShards) {
     return plan;
+  }
+
+  @Override
+  public CompletableFuture<Recording> recent(String nodeId, GetRecordingRequest request) {
+    return answers
+        .getOrDefault(nodeId, refused())
+        .thenApply(status -> recordings.getOrDefault(nodeId, Recording.getDefaultInstance()));
   }
 
   @Override
@@ -86,8 +95,8 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
   /** With five minutes of one value, by a clock that is wrong. */
   private void answer(String nodeId, boolean leads, float value) {
     long own = now() + 3_600_000L * (nodeId.charAt(0) - 'a');
-    Vitals.Builder vitals = Vitals.newBuilder();
-    Recording.Builder recent = vitals.getRecentBuilder().setNowMillis(own);
+    NodeStatus.Builder status = NodeStatus.newBuilder();
+    Recording.Builder recent = Recording.newBuilder().setNowMillis(own);
     for (long end = own - ClusterConsole.LIVE.toMillis(); end <= own; end += 2_000) {
       recent
           .addIntervalsBuilder()
@@ -98,13 +107,10 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
     }
     recent.addSlowCallsBuilder().setUnixMillis(own).setLine("call=get key=\"secret\" total_ms=1");
     for (var group : map.groups()) {
-      vitals
-          .getStatusBuilder()
-          .addGroupsBuilder()
-          .setNumber(group.number())
-          .setRole(leads ? "LEADER" : "FOLLOWER");
+      status.addGroupsBuilder().setNumber(group.number()).setRole(leads ? "LEADER" : "FOLLOWER");
     }
-    answers.put(nodeId, CompletableFuture.completedFuture(vitals.build()));
+    answers.put(nodeId, CompletableFuture.completedFuture(status.build()));
+    recordings.put(nodeId, recent.build());
   }
 
   private ConsoleView view() throws IOException {
@@ -223,8 +229,7 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
   void anElectionIsShownOnceHoweverManyNodesSawIt() throws IOException {
     List<String> leaders = List.of("a", "b", "a");
     for (String node : List.of("a", "b", "c")) {
-      Vitals.Builder vitals = Vitals.newBuilder();
-      Recording.Builder recent = vitals.getRecentBuilder().setNowMillis(now());
+      Recording.Builder recent = Recording.newBuilder().setNowMillis(now());
       for (int i = 0; i < leaders.size(); i++) {
         recent
             .addEventsBuilder()
@@ -236,7 +241,8 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
             .setValue(leaders.get(i));
       }
       recent.addEventsBuilder().setUnixMillis(now() - 9_000).setKind("damaged").setShardId(2);
-      answers.put(node, CompletableFuture.completedFuture(vitals.build()));
+      answer(node, false, 0);
+      recordings.put(node, recent.build());
     }
 
     assertThat(view().getRecent().getEventsList())

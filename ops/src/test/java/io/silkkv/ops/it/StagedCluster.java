@@ -11,10 +11,10 @@ import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GetRecordingRequest;
 import io.silkkv.v1.Interval;
+import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.Recording;
 import io.silkkv.v1.Sighting;
-import io.silkkv.v1.Vitals;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -34,10 +34,10 @@ final class StagedCluster implements ClusterConsole.Sources {
 
   private static final List<String> NODES = List.of("n1", "n2", ODD_NODE);
 
-  private static final String VITALS =
+  private static final String STATUS =
       """
-      status {ready: true uptime_millis: 7300000 problems: 'MARKUP' io {policy: 'fixed:200000000'}
-              disk {total_bytes: 900000000000 free_bytes: 500000000000}}
+      ready: true uptime_millis: 7300000 problems: 'MARKUP' io {policy: 'fixed:200000000'}
+      disk {total_bytes: 900000000000 free_bytes: 500000000000}
       """;
 
   private static final String LATELY =
@@ -102,32 +102,38 @@ final class StagedCluster implements ClusterConsole.Sources {
   }
 
   @Override
-  public CompletableFuture<Vitals> vitals(String nodeId) {
-    if (down.contains(nodeId)) {
-      return CompletableFuture.failedFuture(
-          Status.UNAVAILABLE.withDescription("Connection refused").asException());
-    }
-    Vitals.Builder vitals = Vitals.newBuilder();
-    read(VITALS, vitals);
+  public CompletableFuture<NodeStatus> status(String nodeId) {
+    NodeStatus.Builder status = NodeStatus.newBuilder();
+    read(STATUS, status);
     if (nodeId.equals("n1")) {
       long taken = InstantSource.system().millis() - Duration.ofMinutes(330).toMillis();
-      vitals.getStatusBuilder().getBackupsBuilder().setVersion(1).setBackupUnixMillis(taken);
+      status.getBackupsBuilder().setVersion(1).setBackupUnixMillis(taken);
       map.groups()
           .forEach(
               group ->
-                  vitals
-                      .getStatusBuilder()
+                  status
                       .addGroupsBuilder()
                       .setNumber(group.number())
                       .setRole("LEADER")
                       .setWhole(true));
     }
-    var request = GetRecordingRequest.newBuilder().setFromMillisAgo(300_000).build();
+    return answer(nodeId, status.build());
+  }
+
+  private <T> CompletableFuture<T> answer(String nodeId, T answer) {
+    return down.contains(nodeId)
+        ? CompletableFuture.failedFuture(
+            Status.UNAVAILABLE.withDescription("Connection refused").asException())
+        : CompletableFuture.completedFuture(answer);
+  }
+
+  @Override
+  public CompletableFuture<Recording> recent(String nodeId, GetRecordingRequest request) {
     Recording.Builder recent = recording(nodeId, request).clearEvents();
     read(LATELY, recent);
     recent.getEventsBuilder(0).setUnixMillis(incidentMillis + 590_000);
     recent.getSlowCallsBuilder(0).setUnixMillis(incidentMillis + 590_000);
-    return CompletableFuture.completedFuture(vitals.setRecent(recent).build());
+    return answer(nodeId, recent.build());
   }
 
   @Override

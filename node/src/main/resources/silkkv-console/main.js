@@ -70,7 +70,7 @@ function show(view, keySpace) {
   const { node } = choice();
   showSummary(view, storedData());
   showScope(view, node);
-  showNodes(view, node);
+  showNodes(view, node, storedData().whole);
   showPlacement(view);
   showTime(view);
   if (node && !view.nodes.some((each) => each.nodeId === node)) {

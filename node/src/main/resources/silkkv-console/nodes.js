@@ -119,8 +119,9 @@ function rows(node, view, placed, chosen, mixedVersions) {
   ];
 }
 
-export function showNodes(view, chosen) {
-  const placed = new Map(view.placement?.nodes.map((node) => [node.nodeId, node]));
+export function showNodes(view, chosen, measured) {
+  // The coordinator counts a shard that it has not measured as empty.
+  const placed = new Map(view.placement?.nodes.map((node) => [node.nodeId, { ...node, bytes: measured ? node.bytes : null }]));
   const mixed = new Set(view.nodes.map((node) => node.status?.version).filter(Boolean)).size > 1;
   const well = (node) => Number(!["bad", "warn"].includes(stateOf(node).tone));
   // In a long table, those that need attention come first.

@@ -59,7 +59,7 @@ export function showSummary(view, data) {
   const up = view.nodes.filter((node) => node.answers).length;
   fill($("summary"), [
     el(`div.card.verdict.${tone}`, el("h3", "Cluster"), el("strong", word), el("span.muted", reasons), el("div.muted", backups(view))),
-    tile("Nodes", `${up} of ${view.nodes.length}`, `${up === 1 ? "answers" : "answer"} ${view.nodeId}`),
+    tile("Nodes", `${up} of ${view.nodes.length}`, `as ${view.nodeId} sees it`),
     tile("Data", data.bytes === null ? "Unknown" : `${data.whole ? "" : "≥ "}${bytes(data.bytes)}`, `in ${plural(view.shards, "shard")}`),
     ...load(view),
   ]);

@@ -151,8 +151,8 @@ public final class Coordinator {
         .nodes(status -> status.getShardMapVersion() < map.version())
         .forEach(nodeId -> peers.hint(map.node(nodeId)));
     GroupStatus meta = snapshot.leader(ShardMap.META_SHARD_ID);
-    if (meta == null) {
-      // This node did not even hear itself, so the silence of others means nothing.
+    if (meta == null || !writer.hereAs(snapshot.leadingPeer(ShardMap.META_SHARD_ID))) {
+      // This node did not even hear itself, or was deposed: the silence of others means nothing.
       return done();
     }
     Plan plan = placer.plan(Progress.noted(map, snapshot), snapshot.seen(map, meta.getTerm()));

@@ -101,6 +101,12 @@ public final class StatusSnapshot {
     return nodeId == null ? null : group(nodeId, number);
   }
 
+  /** The peer that leads a group; empty when it did not answer. */
+  String leadingPeer(long number) {
+    NodeStatus leader = statuses.get(leaders.getOrDefault(number, ""));
+    return leader == null ? "" : leader.getPeerId();
+  }
+
   /** What a node said of its replica of a group; null when nothing. */
   @Nullable GroupStatus group(String nodeId, long number) {
     return groups.getOrDefault(number, Map.of()).get(nodeId);

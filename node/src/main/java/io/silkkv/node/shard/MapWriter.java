@@ -39,6 +39,11 @@ public final class MapWriter {
     return meta.ledHere();
   }
 
+  /** Whether this node leads the meta shard and is that peer; a hint. */
+  public boolean hereAs(String peerId) {
+    return peerId.equals(meta.leaderPeerId()) && here();
+  }
+
   /**
    * Changes the map.
    *

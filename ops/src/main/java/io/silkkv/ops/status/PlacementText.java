@@ -98,8 +98,8 @@ public final class PlacementText {
           node.getReplicas(),
           node.getLeads(),
           ByteSize.rounded(node.getBytes()),
-          Math.round(node.getReadsPerSecond()),
-          Math.round(node.getWritesPerSecond()),
+          node.getAnswers() ? Math.round(node.getReadsPerSecond()) : "-",
+          node.getAnswers() ? Math.round(node.getWritesPerSecond()) : "-",
           node.getDiskTotalBytes() == 0 ? "-" : ByteSize.rounded(node.getDiskFreeBytes()));
     }
     return table.toString();

@@ -188,8 +188,10 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
 
   /** Chooses a value of a list or a date field. */
   void choose(String selector, String value) {
-    evaluate(element(selector) + ".value = " + GSON.toJson(value));
-    evaluate(element(selector) + ".dispatchEvent(new Event('change'))");
+    // At once, or the page may draw the old value again in between.
+    evaluate(
+        "Object.assign(%s, {value: %s}).dispatchEvent(new Event('change'))"
+            .formatted(element(selector), GSON.toJson(value)));
   }
 
   /**

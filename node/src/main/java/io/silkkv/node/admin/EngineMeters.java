@@ -88,9 +88,8 @@ final class EngineMeters {
   }
 
   private static void addLevel(Families<EngineStats> engines, int number) {
-    engines
-        .with("source", "l" + number)
-        .counter("engine_reads", now -> Iterables.get(now.reads().levels(), number, 0L));
+    Function<EngineStats, Stream<Long>> reads = now -> now.reads().levels().stream().skip(number).limit(1);
+    engines.with("source", "l" + number).counter("engine_reads", sum(reads, Long::doubleValue));
     Families<EngineStats> all = engines.with("level", number);
     Function<EngineStats, Stream<Level>> level =
         now -> now.levels().stream().filter(each -> each.level() == number);

@@ -86,7 +86,7 @@ public final class Families<T> {
   private static Properties help() {
     Properties texts = new Properties();
     try (InputStream in = Families.class.getResourceAsStream("metrics.properties")) {
-      texts.load(in);
+      texts.load(Objects.requireNonNull(in));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

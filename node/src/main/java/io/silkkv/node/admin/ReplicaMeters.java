@@ -1,5 +1,6 @@
 package io.silkkv.node.admin;
 
+import java.time.Duration;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.WriteRate;
@@ -11,13 +12,19 @@ import java.util.function.Function;
 
 /** The metrics of a node's Raft groups, and of its replicas of their shards. */
 final class ReplicaMeters {
+  private record Member(
+      ReplicaState state, int shards, int held, Duration stalled, Duration applyLag) {
+    Member(Group of) {
+      this(of.state(), of.shards().size(), of.held().size(), of.stalled(), of.applyLag());
+    }
+  }
+
   private record Shard(long group, ReplicaState state, WriteRate rate) {}
 
   private ReplicaMeters() {}
 
   static void add(NodeMetrics metrics, ReplicaDirectory replicas) {
-    addProgress(metrics.by("group", () -> byGroup(replicas, Group::state)), "group_", now -> now);
-    addGroups(metrics.by("group", () -> byGroup(replicas, group -> group)));
+    addGroups(metrics.by("group", () -> byGroup(replicas, Member::new)));
     addLogs(metrics.by("shard", () -> byGroup(replicas, Group::state)));
     addShards(metrics.by("shard", () -> byShard(replicas)));
   }
@@ -50,13 +57,13 @@ final class ReplicaMeters {
     all.counter(of + "proposed_commands", now -> state.apply(now).proposedCommands());
   }
 
-  private static void addGroups(Families<Group> all) {
-    all.gauge("group_stalled_seconds", group -> group.stalled().toMillis() / 1e3);
-    all.gauge("group_apply_lag_seconds", group -> group.applyLag().toMillis() / 1e3);
-    all.gauge("group_shards", group -> group.shards().size());
-    all.gauge(
-        "group_shards_lacking", group -> Math.max(0, group.shards().size() - group.held().size()));
-    all.counter("group_proposed_entries", group -> group.state().proposedEntries());
+  private static void addGroups(Families<Member> all) {
+    addProgress(all, "group_", Member::state);
+    all.gauge("group_stalled_seconds", now -> now.stalled.toMillis() / 1e3);
+    all.gauge("group_apply_lag_seconds", now -> now.applyLag.toMillis() / 1e3);
+    all.gauge("group_shards", Member::shards);
+    all.gauge("group_shards_lacking", now -> Math.max(0, now.shards - now.held));
+    all.counter("group_proposed_entries", now -> now.state.proposedEntries());
   }
 
   /** These appear once per group, with its number as the shard, so their sums do not grow. */

@@ -1,5 +1,6 @@
 package io.silkkv.node.diagnosis;
 
+import java.util.Locale;
 import static io.silkkv.node.diagnosis.Suspect.percent;
 import static io.silkkv.node.diagnosis.Suspect.time;
 
@@ -228,9 +229,8 @@ final class Diagnosis {
   private static Suspect undecided(Symptoms symptoms) {
     Interval slow = symptoms.interval();
     String evidence =
-        ("no measurement explains calls of %s: fsyncs took %s, round trips %s,"
-                + " waits for a CPU up to %s, and GC pauses up to %s")
-            .formatted(
+        String.format(Locale.ROOT, "no measurement explains calls of %s: fsyncs took %s, round trips %s,"
+                + " waits for a CPU up to %s, and GC pauses up to %s", 
                 time(slow.getSlowest()),
                 time(slow.getFsync()),
                 time(slow.getRoundTripsMap().values().stream().reduce(0f, Math::max)),

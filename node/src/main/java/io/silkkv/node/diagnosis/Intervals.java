@@ -193,7 +193,7 @@ public final class Intervals {
     for (List<Interval> node : nodes) {
       Multimaps.asMap(byPoint(node, origin, stepMillis, points))
           .forEach((point, parts) -> byPoint.put(point, merge(parts)));
-      Interval newest = Iterables.getLast(node, Interval.getDefaultInstance());
+      Interval newest = node.isEmpty() ? Interval.getDefaultInstance() : node.get(node.size() - 1);
       if (endMillis - newest.getEndMillis() <= Gaps.SLACK_MILLIS && !newest.getStopped()) {
         known = Math.min(known, 1 + Math.floorDiv(newest.getEndMillis() - origin, stepMillis));
       }

@@ -1,5 +1,6 @@
 package io.silkkv.node.diagnosis;
 
+import java.util.Locale;
 import static io.silkkv.node.diagnosis.Suspect.cpus;
 import static io.silkkv.node.diagnosis.Suspect.percent;
 import static io.silkkv.node.diagnosis.Suspect.time;
@@ -180,7 +181,6 @@ final class LoadRules {
   }
 
   static String started(Interval figures) {
-    return "it had begun to serve %s before; threads waited for a CPU %s of the time"
-        .formatted(time((double) figures.getUptimeMillis() / 1e3), percent(figures.getCpuWait()));
+    return String.format(Locale.ROOT, "it had begun to serve %s before; threads waited for a CPU %s of the time", time((double) figures.getUptimeMillis() / 1e3), percent(figures.getCpuWait()));
   }
 }

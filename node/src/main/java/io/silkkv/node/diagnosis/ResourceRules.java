@@ -1,5 +1,6 @@
 package io.silkkv.node.diagnosis;
 
+import java.util.Locale;
 import static io.silkkv.node.diagnosis.Suspect.CERTAIN;
 import static io.silkkv.node.diagnosis.Suspect.cpus;
 import static io.silkkv.node.diagnosis.Suspect.percent;
@@ -266,8 +267,7 @@ final class ResourceRules {
   }
 
   private static String collector(Interval figures) {
-    return "the collector paused the node for up to %s, and for %s of the time"
-        .formatted(time(figures.getLongestGc()), percent(figures.getGc()));
+    return String.format(Locale.ROOT, "the collector paused the node for up to %s, and for %s of the time", time(figures.getLongestGc()), percent(figures.getGc()));
   }
 
   private static String processors(Interval figures) {
@@ -281,8 +281,7 @@ final class ResourceRules {
 
   private String disk(Interval figures) {
     if (symptoms.share(Stage.FILE_READ) > symptoms.share(Stage.LOG_SYNC)) {
-      return "slow calls spent %s of their time in the stage file_read"
-          .formatted(percent(symptoms.share(Stage.FILE_READ)));
+      return String.format(Locale.ROOT, "slow calls spent %s of their time in the stage file_read", percent(symptoms.share(Stage.FILE_READ)));
     }
     return figures.getFsync() >= figures.getDiskProbe() / WAITS_PER_CALL
         ? "fsyncs of the log took " + time(figures.getFsync())

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.TextFormat;
 import io.silkkv.v1.Cause;
-import io.silkkv.v1.Interval;
 import io.silkkv.v1.Recording;
 import io.silkkv.v1.WhyReport;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -187,21 +185,33 @@ class InquiryTest extends MadeUpCluster {
   }
 
   @Test
-  void theLastPointOfASumHasTheNodesWhoseIntervalIsUnderWay() {
-    List<List<Interval>> nodes =
-        Stream.of(100, 1_900, 30_000)
-            .map(
-                ago ->
-                    List.of(
-                        Interval.newBuilder()
-                            .setEndMillis(NOW - ago)
-                            .setMillis(2_000)
-                            .setCpuLimit(2)
-                            .build()))
-            .toList();
+  void aForwardedCallIsOneSlowCallAndItsLeaderIsBlamed() {
+    NODES.forEach(node -> has(node, NOW - HOUR, NOW, "writes: 0 served_reads: 0"));
+    has(
+        "b",
+        INCIDENT,
+        slowIn("forward").replace("'batch' value: 40", "'gc' value: 1") + "served_reads: 0");
+    has(
+        "a",
+        INCIDENT,
+        slowIn("log_sync")
+            + "fsync: 0.2 writes: 0 served_reads: 0 served_writes: 200 slow_for_others: 200");
 
-    assertThat(Intervals.curves(nodes, NOW, 3_000, 20))
-        .hasEntrySatisfying("cpu_limit", curve -> assertThat(curve.getValues(19)).isEqualTo(4));
+    assertThat(firstCause()).isEqualTo("SLOW_DISK a");
+    assertThat(period().getCalls()).isEqualTo(2_000);
+    assertThat(period().getSlowCalls()).isEqualTo(2_000);
+  }
+
+  @Test
+  void aLeaderWhoseCallsAllComeThroughOthersCanBeOverloaded() {
+    NODES.forEach(
+        node -> has(node, NOW - HOUR, NOW, "writes: 0 served_reads: 0 served_writes: 99"));
+    has(
+        "a",
+        INCIDENT,
+        slowIn("socket") + "cpu_used: 3 writes: 0 served_reads: 0 served_writes: 9000");
+
+    assertThat(firstCause()).isEqualTo("OVERLOAD a");
   }
 
   @Test

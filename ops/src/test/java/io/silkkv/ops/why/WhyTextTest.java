@@ -17,6 +17,10 @@ class WhyTextTest {
   void onlyAWholeRecordingIsCalledCalm() throws Exception {
     assertThat(text("calls: 9 complete: true")).startsWith("No slow period among 9 calls");
     assertThat(text("calls: 9")).startsWith("The recordings are incomplete");
+    assertThat(text("")).contains("there may have been calls").doesNotContain("not slow");
+    assertThat(text("complete: true founded_millis: 9000"))
+        .startsWith("No slow period")
+        .contains("founded at 00:00:09");
     assertThat(text("unknown {to_millis: 60000}")).startsWith("Nothing is known");
     assertThat(text("complete: true absences {node_id: 'n2' kind: STOPPED to_millis: 9000}"))
         .startsWith("Not every node was up")

@@ -1,6 +1,5 @@
 package io.silkkv.node.admin;
 
-import com.google.common.collect.Iterables;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.EngineStats.Backlog;
@@ -88,7 +87,8 @@ final class EngineMeters {
   }
 
   private static void addLevel(Families<EngineStats> engines, int number) {
-    Function<EngineStats, Stream<Long>> reads = now -> now.reads().levels().stream().skip(number).limit(1);
+    Function<EngineStats, Stream<Long>> reads =
+        now -> now.reads().levels().stream().skip(number).limit(1);
     engines.with("source", "l" + number).counter("engine_reads", sum(reads, Long::doubleValue));
     Families<EngineStats> all = engines.with("level", number);
     Function<EngineStats, Stream<Level>> level =

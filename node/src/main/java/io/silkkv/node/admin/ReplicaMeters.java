@@ -1,11 +1,11 @@
 package io.silkkv.node.admin;
 
-import java.time.Duration;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.WriteRate;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;

@@ -1,6 +1,5 @@
 package io.silkkv.node.diagnosis;
 
-import java.util.Locale;
 import static io.silkkv.node.diagnosis.Suspect.percent;
 import static io.silkkv.node.diagnosis.Suspect.time;
 
@@ -13,6 +12,7 @@ import io.silkkv.v1.SlowPeriod;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -229,13 +229,15 @@ final class Diagnosis {
   private static Suspect undecided(Symptoms symptoms) {
     Interval slow = symptoms.interval();
     String evidence =
-        String.format(Locale.ROOT, "no measurement explains calls of %s: fsyncs took %s, round trips %s,"
-                + " waits for a CPU up to %s, and GC pauses up to %s", 
-                time(slow.getSlowest()),
-                time(slow.getFsync()),
-                time(slow.getRoundTripsMap().values().stream().reduce(0f, Math::max)),
-                time(slow.getLongestCpuWait()),
-                time(slow.getLongestGc()));
+        String.format(
+            Locale.ROOT,
+            "no measurement explains calls of %s: fsyncs took %s, round trips %s,"
+                + " waits for a CPU up to %s, and GC pauses up to %s",
+            time(slow.getSlowest()),
+            time(slow.getFsync()),
+            time(slow.getRoundTripsMap().values().stream().reduce(0f, Math::max)),
+            time(slow.getLongestCpuWait()),
+            time(slow.getLongestGc()));
     return new Suspect(Cause.UNDECIDED, symptoms.node(), 0, evidence);
   }
 }

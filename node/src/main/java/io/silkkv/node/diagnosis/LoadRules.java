@@ -1,6 +1,5 @@
 package io.silkkv.node.diagnosis;
 
-import java.util.Locale;
 import static io.silkkv.node.diagnosis.Suspect.cpus;
 import static io.silkkv.node.diagnosis.Suspect.percent;
 import static io.silkkv.node.diagnosis.Suspect.time;
@@ -11,6 +10,7 @@ import io.silkkv.router.placement.Rank;
 import io.silkkv.v1.Cause;
 import io.silkkv.v1.Interval;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -181,6 +181,10 @@ final class LoadRules {
   }
 
   static String started(Interval figures) {
-    return String.format(Locale.ROOT, "it had begun to serve %s before; threads waited for a CPU %s of the time", time((double) figures.getUptimeMillis() / 1e3), percent(figures.getCpuWait()));
+    return String.format(
+        Locale.ROOT,
+        "it had begun to serve %s before; threads waited for a CPU %s of the time",
+        time((double) figures.getUptimeMillis() / 1e3),
+        percent(figures.getCpuWait()));
   }
 }

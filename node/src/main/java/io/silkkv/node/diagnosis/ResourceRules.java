@@ -1,6 +1,5 @@
 package io.silkkv.node.diagnosis;
 
-import java.util.Locale;
 import static io.silkkv.node.diagnosis.Suspect.CERTAIN;
 import static io.silkkv.node.diagnosis.Suspect.cpus;
 import static io.silkkv.node.diagnosis.Suspect.percent;
@@ -12,6 +11,7 @@ import io.silkkv.v1.Cause;
 import io.silkkv.v1.Interval;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -267,7 +267,11 @@ final class ResourceRules {
   }
 
   private static String collector(Interval figures) {
-    return String.format(Locale.ROOT, "the collector paused the node for up to %s, and for %s of the time", time(figures.getLongestGc()), percent(figures.getGc()));
+    return String.format(
+        Locale.ROOT,
+        "the collector paused the node for up to %s, and for %s of the time",
+        time(figures.getLongestGc()),
+        percent(figures.getGc()));
   }
 
   private static String processors(Interval figures) {
@@ -281,7 +285,10 @@ final class ResourceRules {
 
   private String disk(Interval figures) {
     if (symptoms.share(Stage.FILE_READ) > symptoms.share(Stage.LOG_SYNC)) {
-      return String.format(Locale.ROOT, "slow calls spent %s of their time in the stage file_read", percent(symptoms.share(Stage.FILE_READ)));
+      return String.format(
+          Locale.ROOT,
+          "slow calls spent %s of their time in the stage file_read",
+          percent(symptoms.share(Stage.FILE_READ)));
     }
     return figures.getFsync() >= figures.getDiskProbe() / WAITS_PER_CALL
         ? "fsyncs of the log took " + time(figures.getFsync())

@@ -3,6 +3,8 @@ package io.silkkv.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.router.tls.NodeTls;
+import io.silkkv.v1.GetEventsResponse;
+import io.silkkv.v1.NodeStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,8 +38,8 @@ class AdminHttpTest {
         http.show(
             new AdminHttp.Pages(
                 health::get,
-                () -> "{\"nodeId\": \"n1\"}",
-                () -> "{\"events\": []}",
+                () -> NodeStatus.newBuilder().setNodeId("n1").build(),
+                GetEventsResponse::getDefaultInstance,
                 () -> "call=get\n",
                 names -> out -> out.write("asked for " + new TreeSet<>(names) + "\n")));
   }
@@ -85,6 +87,30 @@ class AdminHttpTest {
       assertThat(socket.getInputStream())
           .asString(StandardCharsets.US_ASCII)
           .startsWith("HTTP/1.1 " + code);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 1, 15000, 200",
+    "0, 1, 20000, 431",
+    "0, 1, 100000, 431",
+    "0, 300, 1, 200",
+    "0, 1000, 1, 431",
+    "20000, 0, 0, 414"
+  })
+  void aRequestWithALargeHeadIsToldTheLimit(int query, int headers, int bytes, int code)
+      throws IOException {
+    StringBuilder request = new StringBuilder("GET /livez?" + "q".repeat(query) + " HTTP/1.0\r\n");
+    for (int i = 0; i < headers; i++) {
+      request.append("H" + i + ": " + "x".repeat(bytes) + "\r\n");
+    }
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), http.address().getPort())) {
+      socket.getOutputStream().write((request + "\r\n").getBytes(StandardCharsets.US_ASCII));
+      assertThat(socket.getInputStream())
+          .asString(StandardCharsets.US_ASCII)
+          .startsWith("HTTP/1.1 " + code)
+          .contains(code == 200 ? "ok" : "16 KiB");
     }
   }
 

@@ -122,7 +122,7 @@ public final class StatusReport {
     return status;
   }
 
-  /** The same with the scheduler's figures, and the dates of backups. */
+  /** The same with the scheduler's figures, the volumes, and the dates of backups. */
   public NodeStatus withIo() {
     return withIo(facts.lastSample().get()).build();
   }
@@ -130,6 +130,7 @@ public final class StatusReport {
   private NodeStatus.Builder withIo(NodeSample sample) {
     NodeStatus.Builder status = brief(sample);
     facts.backups().addTo(status);
+    health.volumes().forEach(volume -> status.addVolumes(volumeStatus(volume)));
     return status.setIo(ioStatus(sample.disk()));
   }
 
@@ -139,7 +140,6 @@ public final class StatusReport {
     for (EngineOption<?> option : EngineOption.CATALOG.all()) {
       status.putEngineOptions(option.key(), options.text(option));
     }
-    health.volumes().forEach(volume -> status.addVolumes(volumeStatus(volume)));
     requests.get().forEach(figures -> status.addRequests(requestStatus(figures)));
     Map<Long, GroupStatus> groups = new HashMap<>();
     status.getGroupsList().forEach(group -> groups.put(group.getNumber(), group));

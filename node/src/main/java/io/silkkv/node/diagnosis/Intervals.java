@@ -177,8 +177,7 @@ public final class Intervals {
 
   /**
    * The curves of one or more nodes. A point has the values of the intervals that it lies in, and
-   * NaN without any. The curve {@code nodes} has their number: a sum of fewer nodes than there are
-   * is only a lower bound. While a node's interval is under way, even that number is not known yet.
+   * NaN without any. While one node's interval is under way, the sum is not known yet.
    *
    * @param nodes the intervals of each
    * @param endMillis the time of the last point
@@ -198,16 +197,14 @@ public final class Intervals {
       }
     }
     Map<String, Curve.Builder> curves = new HashMap<>();
-    BiConsumer<String, Float> add =
-        (name, value) -> curves.computeIfAbsent(name, first -> Curve.newBuilder()).addValues(value);
     for (long point = 0; point < points; point++) {
       List<Interval> found = point < known ? byPoint.get(point) : List.of();
       List<Interval> alike =
           areAsTaken(found) ? found : found.stream().map(Intervals::asServed).toList();
       for (Figure figure : Figure.DRAWN) {
-        add.accept(figure.key(), alike.stream().map(figure::of).reduce(Float.NaN, figure::combine));
+        float value = alike.stream().map(figure::of).reduce(Float.NaN, figure::combine);
+        curves.computeIfAbsent(figure.key(), first -> Curve.newBuilder()).addValues(value);
       }
-      add.accept("nodes", point < known ? found.size() : Float.NaN);
     }
     return Map.copyOf(Maps.transformValues(curves, Curve.Builder::build));
   }

@@ -42,14 +42,12 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
   @Override
   public void getRecording(GetRecordingRequest request, StreamObserver<Recording> out) {
     long now = clock.millis();
-    Caller caller = Caller.current();
-    boolean admin = caller == null || caller.isAdmin();
     if (request.getFromMillisAgo() <= request.getToMillisAgo()) {
       // Callers compare clocks by such a call, so it must not wait.
-      answer(Recording.newBuilder(), request, now, admin, out);
+      answer(Recording.newBuilder(), request, now, out);
     } else if (recorder.remembers(now - bounded(request.getFromMillisAgo()))) {
       // The console's live curves wait neither for a disk nor for the reading of a day.
-      answer(read(request, now), request, now, admin, out);
+      answer(read(request, now), request, now, out);
     } else if (!waiting.tryAcquire()) {
       out.onError(
           KvErrors.toStatus(
@@ -58,7 +56,7 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
       reader.execute(
           () -> {
             try {
-              answer(read(request, now), request, now, admin, out);
+              answer(read(request, now), request, now, out);
             } finally {
               waiting.release();
             }
@@ -82,13 +80,11 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
       Recording.Builder found,
       GetRecordingRequest request,
       long now,
-      boolean admin,
       StreamObserver<Recording> out) {
     if (request.getWithSettings()) {
       found.putAllSettings(settings.get());
     }
-    Recording recording = found.setNowMillis(now).setKeysShown(true).build();
-    out.onNext(admin ? recording : KeyMask.masked(recording));
+    out.onNext(found.setNowMillis(now).setKeysShown(true).build());
     out.onCompleted();
   }
 }

@@ -24,30 +24,28 @@ class IntervalsTest {
         .toList();
   }
 
-  private static List<Float> curve(String name, List<List<Interval>> nodes) {
-    return Objects.requireNonNull(Intervals.curves(nodes, NOW, 2_000, 5).get(name)).getValuesList();
+  private static List<Float> writes(List<List<Interval>> nodes) {
+    return Objects.requireNonNull(Intervals.curves(nodes, NOW, 2_000, 5).get("writes")).getValuesList();
   }
 
   @Test
-  void aTimeWithoutSamplesHasNoValueAndASumSaysHowManyNodesItHas() {
+  void aTimeWithoutSamplesHasNoValue() {
     var nodes = List.of(forwarder(8_000, 2_000, 0), forwarder(8_000, 6_000, 0));
 
-    assertThat(curve("writes", nodes)).containsExactly(20f, 10f, NONE, 10f, 20f);
-    assertThat(curve("nodes", nodes)).containsExactly(2f, 1f, 0f, 1f, 2f);
+    assertThat(writes(nodes)).containsExactly(20f, 10f, NONE, 10f, 20f);
   }
 
   @Test
   void nothingIsSaidOfAnIntervalThatIsUnderWay() {
     var nodes = List.of(forwarder(4_100, 2_100, 100), forwarder(3_900, 1_900));
 
-    assertThat(curve("writes", nodes)).endsWith(20f, 20f, NONE);
-    assertThat(curve("nodes", nodes)).endsWith(2f, 2f, NONE);
+    assertThat(writes(nodes)).endsWith(20f, 20f, NONE);
   }
 
   @Test
   void aMillisecondBetweenTwoIntervalsIsNoGap() {
-    assertThat(curve("nodes", List.of(forwarder(7_001, 4_999, 2_999, 999))))
-        .containsExactly(1f, 1f, 1f, 1f, 1f);
+    assertThat(writes(List.of(forwarder(7_001, 4_999, 2_999, 999))))
+        .containsExactly(10f, 10f, 10f, 10f, 10f);
   }
 
   @Test
@@ -55,7 +53,7 @@ class IntervalsTest {
     List<Interval> older = List.of(ended(2_000).setReads(0).setWrites(10).setStopped(true).build());
     List<Interval> newer = forwarder(2_000, 0);
 
-    assertThat(curve("writes", List.of(older, newer))).endsWith(10f, 10f);
+    assertThat(writes(List.of(older, newer))).endsWith(10f, 10f);
     assertThat(Intervals.calls(List.of(older.get(0), newer.get(0)))).isEqualTo(20);
   }
 }

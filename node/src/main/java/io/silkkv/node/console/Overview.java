@@ -83,8 +83,8 @@ final class Overview {
       return;
     }
     Recording recent = Objects.requireNonNull(reading.value()).recording();
-    Interval newest = Iterables.getLast(recent.getIntervalsList(), null);
-    if (newest != null && recent.getNowMillis() - newest.getEndMillis() <= FRESH_MILLIS) {
+    Interval newest = Iterables.getLast(recent.getIntervalsList(), Interval.getDefaultInstance());
+    if (recent.getNowMillis() - newest.getEndMillis() <= FRESH_MILLIS) {
       Figure.DRAWN.forEach(figure -> row.putNow(figure.key(), figure.of(newest)));
     }
   }

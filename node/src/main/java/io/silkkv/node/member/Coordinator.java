@@ -151,11 +151,14 @@ public final class Coordinator {
         .nodes(status -> status.getShardMapVersion() < map.version())
         .forEach(nodeId -> peers.hint(map.node(nodeId)));
     GroupStatus meta = snapshot.leader(ShardMap.META_SHARD_ID);
-    if (meta == null || !writer.hereAs(snapshot.leadingPeer(ShardMap.META_SHARD_ID))) {
-      // This node did not even hear itself, or was deposed: the silence of others means nothing.
+    if (meta == null) {
+      // This node did not even hear itself, so the silence of others means nothing.
       return done();
     }
-    Plan plan = placer.plan(Progress.noted(map, snapshot), snapshot.seen(map, meta.getTerm()));
+    NodeInfo leader = map.findNode(meta.getLeaderNodeId());
+    String self = leader != null && writer.hereAs(leader.peerId()) ? leader.nodeId() : "";
+    Plan plan =
+        placer.plan(Progress.noted(map, snapshot), snapshot.seen(map, self, meta.getTerm()));
     return write(map, plan.next())
         .thenCompose(
             inForce -> {

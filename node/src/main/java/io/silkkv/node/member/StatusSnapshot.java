@@ -79,7 +79,7 @@ public final class StatusSnapshot {
   }
 
   /** All that the planner needs of it. */
-  Placer.Seen seen(ShardMap map, long metaTerm) {
+  Placer.Seen seen(ShardMap map, String self, long metaTerm) {
     Map<Long, GroupFigures> led = new HashMap<>();
     for (Group group : map.groups()) {
       String leader = leaders.get(group.number());
@@ -92,19 +92,13 @@ public final class StatusSnapshot {
         led.put(group.number(), new GroupFigures(leader, isHealthy(group), working));
       }
     }
-    return new Placer.Seen(metaTerm, statuses, led);
+    return new Placer.Seen(self, metaTerm, statuses, led);
   }
 
   /** What the leader of a group said; null when none answered. */
   public @Nullable GroupStatus leader(long number) {
     String nodeId = leaders.get(number);
     return nodeId == null ? null : group(nodeId, number);
-  }
-
-  /** The peer that leads a group; empty when it did not answer. */
-  String leadingPeer(long number) {
-    NodeStatus leader = statuses.get(leaders.getOrDefault(number, ""));
-    return leader == null ? "" : leader.getPeerId();
   }
 
   /** What a node said of its replica of a group; null when nothing. */

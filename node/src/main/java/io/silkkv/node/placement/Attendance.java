@@ -122,7 +122,8 @@ public final class Attendance {
     long now = nanoTime.getAsLong();
     for (Sighting each : told) {
       Entry given = new Entry(each, now - TimeUnit.MILLISECONDS.toNanos(each.getMillisAgo()));
-      entries.merge(each.getNodeId(), given, this::better);
+      Entry known = entries.get(each.getNodeId());
+      entries.put(each.getNodeId(), known == null ? given : better(known, given));
     }
   }
 

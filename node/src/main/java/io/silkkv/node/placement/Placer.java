@@ -21,7 +21,6 @@ import io.silkkv.v1.Sighting;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -51,12 +50,16 @@ public final class Placer {
   /**
    * What a status snapshot found.
    *
+   * @param self this node; empty if the snapshot shows that it has been deposed
    * @param metaTerm the Raft term in which this node leads the meta shard
    * @param statuses of the nodes that answered
-   * @param groups those that have a leader, as that of the meta shard has
+   * @param groups those that have a leader
    */
   public record Seen(
-      long metaTerm, Map<String, NodeStatus> statuses, Map<Long, GroupFigures> groups) {}
+      String self,
+      long metaTerm,
+      Map<String, NodeStatus> statuses,
+      Map<Long, GroupFigures> groups) {}
 
   /**
    * @param leaderCalm how long leaders must have stayed before one is moved for balance
@@ -85,9 +88,10 @@ public final class Placer {
       term = seen.metaTerm;
       watchingSince = now;
     }
-    String self = Objects.requireNonNull(seen.groups.get(ShardMap.META_SHARD_ID)).leader();
     Map<String, Sighting> silences =
-        attendance.take(self, term, members(map), seen.statuses.keySet());
+        seen.self.isEmpty()
+            ? Map.of()
+            : attendance.take(seen.self, term, members(map), seen.statuses.keySet());
     ClusterSettings stored = new ClusterSettings(map.policy().settings());
     Soundings soundings = polls.poll(map, seen.statuses.keySet(), question(stored), now);
     ClusterSettings.Agreement agreement = stored.hear(given(soundings, seen), members(map));

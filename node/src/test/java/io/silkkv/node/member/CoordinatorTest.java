@@ -138,13 +138,6 @@ class CoordinatorTest {
   }
 
   @Test
-  void aCoordinatorThatHearsOfItsSuccessorDoesNothing() {
-    cluster.leaders.put(ShardMap.META_SHARD_ID, "n2");
-    rounds(40);
-    assertThat(cluster.transfers).isEmpty();
-  }
-
-  @Test
   void noLeadMovesWhileAllNodesAreOverloaded() {
     cluster.overloaded.addAll(List.of("n1", "n2", "n3"));
     rounds(40);

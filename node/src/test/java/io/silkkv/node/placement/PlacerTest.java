@@ -44,6 +44,7 @@ class PlacerTest {
   private CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
   private long now;
   private long term = 1;
+  private String self = "n1";
 
   /** The node whose disk is nearly full; empty for none. */
   private String tight = "";
@@ -89,7 +90,7 @@ class PlacerTest {
               .build());
     }
     GroupFigures led = new GroupFigures("n1", up.size() == 4, Set.copyOf(up));
-    return placer.plan(map, new Placer.Seen(term, statuses, Map.of(1L, led, 2L, led)));
+    return placer.plan(map, new Placer.Seen(self, term, statuses, Map.of(1L, led, 2L, led)));
   }
 
   private DiskStatus.Builder disk(String nodeId) {
@@ -152,6 +153,16 @@ class PlacerTest {
     run(5);
 
     assertThat(nodeEvents).containsExactly("node_down n3", "node_up n3");
+  }
+
+  @Test
+  void aDeposedCoordinatorSaysNothingOfOtherNodes() {
+    run(1);
+    self = "";
+    up.remove("n3");
+    run(20);
+
+    assertThat(nodeEvents).isEmpty();
   }
 
   @Test

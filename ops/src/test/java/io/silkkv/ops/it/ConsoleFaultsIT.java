@@ -127,6 +127,7 @@ class ConsoleFaultsIT {
     long shard = cluster.admin().map().shards().find(ByteString.copyFromUtf8(key)).shardId();
     String follower = cluster.followers(shard).get(0);
     openAsAdmin(follower, "?node=" + follower);
+    SteadyCalls.Call slowest;
     try (SteadyCalls calls = SteadyCalls.puts(cluster, follower, key)) {
       calls.awaitServed(10);
       long before = now();
@@ -145,7 +146,7 @@ class ConsoleFaultsIT {
         }
       } while (calls.slowest().millis() < 900 && now() - before < LIMIT.toMillis());
       calls.awaitServed(10);
-      SteadyCalls.Call slowest = calls.slowest();
+      slowest = calls.slowest();
       double waited = (double) slowest.millis() / 1e3;
       browser.await(
           () ->
@@ -153,9 +154,9 @@ class ConsoleFaultsIT {
                   .as("the client has waited %s s", waited)
                   .anyMatch(p99 -> p99 > waited / 2 && p99 < waited * 1.5));
       assertThat(tab.calls("Writes")).isPositive();
-      calls.awaitServed(150);
-      return slowest;
     }
+    browser.await(() -> assertThat(tab.curve("Writes")).endsWith(0.0, 0.0, 0.0, 0.0));
+    return slowest;
   }
 
   @Test
@@ -269,9 +270,14 @@ class ConsoleFaultsIT {
             .tokenFile(token)
             .build()) {
       assertThatThrownBy(() -> client.put("m", "v")).hasMessageContaining("needs write");
-      asRoot("role", "add", "all");
-      asRoot("role", "grant", "all", "readwrite", "");
-      asRoot("user", "grant", "mia", "all");
+      TestCluster.within(LIMIT)
+          .until(
+              () -> {
+                asRoot("role", "add", "all");
+                asRoot("role", "grant", "all", "readwrite", "--all-keys");
+                asRoot("user", "grant", "mia", "all");
+                return run(mia, "status").contains("secret/alice");
+              });
       for (String key : List.of("a", "m", "z")) {
         TestCluster.within(LIMIT).until(() -> client.put(key, "v"), written -> true);
       }
@@ -295,7 +301,6 @@ class ConsoleFaultsIT {
 
     cluster.node(coordinator).pause();
     try {
-      browser.awaitText("#nodes", "Silent for");
       browser.await(() -> assertThat(browser.text("#nodes")).containsPattern(SILENCE));
     } finally {
       cluster.node(coordinator).resume();

@@ -29,7 +29,7 @@ record ConsoleTab(Browser browser, TestCluster cluster) {
         }
         over.dispatchEvent(new MouseEvent('mouseleave'));
         return [...values.values()].join(';');
-      })('%s')
+      })('LABEL')
       """;
 
   /** Opens a node's console in a tab that has no token. */
@@ -49,7 +49,7 @@ record ConsoleTab(Browser browser, TestCluster cluster) {
 
   /** The values of a line, oldest first, with NaN in its gaps. Times are in seconds. */
   List<Double> curve(String label) {
-    return Stream.of(browser.evaluate(READ_CURVE.formatted(label)).split(";", -1))
+    return Stream.of(browser.evaluate(READ_CURVE.replace("LABEL", label)).split(";", -1))
         .map(ConsoleTab::number)
         .toList();
   }

@@ -124,8 +124,8 @@ class ConsoleFaultsIT {
 
   /** Returns the slowest call, once the page has shown it and a calm time has followed. */
   private static SteadyCalls.Call pauseTheLeaderUnder(String key) throws Exception {
-    long shard = cluster.admin().map().shards().find(ByteString.copyFromUtf8(key)).shardId();
-    String follower = cluster.followers(shard).get(0);
+    long shard = TestCluster.DATA_SHARD;
+    String follower = others(leader(shard)).get(0);
     openAsAdmin(follower, "?node=" + follower);
     SteadyCalls.Call slowest;
     try (SteadyCalls calls = SteadyCalls.puts(cluster, follower, key)) {

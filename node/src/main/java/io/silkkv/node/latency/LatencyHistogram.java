@@ -18,6 +18,9 @@ public final class LatencyHistogram {
   private final LongAdder[] counts = new LongAdder[BUCKETS];
   private final LongAdder nanos = new LongAdder();
 
+  /** A late write of older counts only makes the next reader count again. */
+  private volatile Counts last = Counts.NONE;
+
   public LatencyHistogram() {
     Arrays.setAll(counts, i -> new LongAdder());
   }
@@ -46,11 +49,17 @@ public final class LatencyHistogram {
     return bucket < BOUNDS_NANOS.length ? BOUNDS_NANOS[bucket] / 1e9 : Double.POSITIVE_INFINITY;
   }
 
-  /** All times so far. */
+  /** All times so far. Any new time changes the sum or the first bucket, so none costs little. */
   public Counts counts() {
-    long[] upTo = new long[BUCKETS];
-    Arrays.setAll(upTo, bucket -> counts[bucket].sum() + (bucket == 0 ? 0 : upTo[bucket - 1]));
-    return new Counts(upTo, nanos.sum());
+    Counts known = last;
+    long sum = nanos.sum();
+    if (sum != known.nanos || counts[0].sum() != known.upTo[0]) {
+      long[] upTo = new long[BUCKETS];
+      Arrays.setAll(upTo, bucket -> counts[bucket].sum() + (bucket == 0 ? 0 : upTo[bucket - 1]));
+      known = new Counts(upTo, sum);
+      last = known;
+    }
+    return known;
   }
 
   /** The times of a histogram at one moment. Immutable. */

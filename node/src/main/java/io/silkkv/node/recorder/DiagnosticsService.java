@@ -1,8 +1,6 @@
 package io.silkkv.node.recorder;
 
 import io.grpc.stub.StreamObserver;
-import io.silkkv.node.access.Caller;
-import io.silkkv.node.diagnosis.KeyMask;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.DiagnosticsGrpc;

@@ -25,7 +25,8 @@ class IntervalsTest {
   }
 
   private static List<Float> writes(List<List<Interval>> nodes) {
-    return Objects.requireNonNull(Intervals.curves(nodes, NOW, 2_000, 5).get("writes")).getValuesList();
+    return Objects.requireNonNull(Intervals.curves(nodes, NOW, 2_000, 5).get("writes"))
+        .getValuesList();
   }
 
   @Test

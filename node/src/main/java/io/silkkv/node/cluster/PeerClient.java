@@ -15,6 +15,7 @@ import io.silkkv.router.names.ClusterIdentity;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.ConsoleGrpc;
 import io.silkkv.v1.DelayReport;
+import io.silkkv.v1.DiagnosticsGrpc;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.ExplainPlacementRequest;
 import io.silkkv.v1.FoundersGrpc;
@@ -22,6 +23,7 @@ import io.silkkv.v1.GetDelaysRequest;
 import io.silkkv.v1.GetFiguresRequest;
 import io.silkkv.v1.GetFiguresResponse;
 import io.silkkv.v1.GetNodeStatusRequest;
+import io.silkkv.v1.GetRecordingRequest;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.GetVitalsRequest;
@@ -34,6 +36,7 @@ import io.silkkv.v1.PeerHealthGrpc;
 import io.silkkv.v1.PlacementGrpc;
 import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.Reason;
+import io.silkkv.v1.Recording;
 import io.silkkv.v1.RefreshShardMapRequest;
 import io.silkkv.v1.RefreshShardMapResponse;
 import io.silkkv.v1.TransferLeadershipRequest;
@@ -205,7 +208,19 @@ public record PeerClient(NodeChannels channels) implements Peers {
         Link.SHORT,
         ConsoleGrpc::newStub,
         seconds,
-        (stub, out) -> stub.getVitals(GetVitalsRequest.getDefaultInstance(), out));
+        (stub, out) ->
+            stub.getVitals(GetVitalsRequest.newBuilder().setStatusOnly(true).build(), out));
+  }
+
+  /** For the last minutes only, which are small enough for the same link. */
+  public CompletableFuture<Recording> recording(
+      String nodeId, GetRecordingRequest request, long seconds) {
+    return call(
+        nodeId,
+        Link.SHORT,
+        DiagnosticsGrpc::newStub,
+        seconds,
+        (stub, out) -> stub.getRecording(request, out));
   }
 
   public CompletableFuture<DelayReport> delays(String nodeId, GetDelaysRequest request) {

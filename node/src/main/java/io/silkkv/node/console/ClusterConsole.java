@@ -1,6 +1,5 @@
 package io.silkkv.node.console;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
@@ -8,16 +7,20 @@ import io.silkkv.node.admin.ConsoleData;
 import io.silkkv.node.console.Polled.Reading;
 import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.node.diagnosis.Intervals;
+import io.silkkv.node.diagnosis.KeyMask;
 import io.silkkv.node.diagnosis.Members;
-import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.ConsoleHistory;
 import io.silkkv.v1.ConsoleShards;
 import io.silkkv.v1.ConsoleView;
+import io.silkkv.v1.GetRecordingRequest;
+import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.PlacedShard;
 import io.silkkv.v1.PlacementReport;
-import io.silkkv.v1.Vitals;
+import io.silkkv.v1.Recording;
+import io.silkkv.v1.Sighting;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -43,20 +46,33 @@ public final class ClusterConsole implements ConsoleData {
   /** The key space is asked for every two periods, and a period later for each so many shards. */
   private static final int SHARDS_PER_PERIOD = 750;
 
-  private static final int KEY_BYTES = 128;
+  /** Nodes have this much of their recording in memory. */
+  static final Duration LIVE = Duration.ofMinutes(5);
 
   /** At a time. Each holds an HTTP thread, and a part of every node's recording. */
   private static final int MOST_INQUIRIES = 2;
 
   /** Where the figures come from. Each answer completes within seconds. */
   public interface Sources {
-    CompletableFuture<Vitals> vitals(String nodeId);
+    CompletableFuture<NodeStatus> status(String nodeId);
+
+    /** For the last minutes. */
+    CompletableFuture<Recording> recent(String nodeId, GetRecordingRequest request);
 
     CompletableFuture<PlacementReport> placement(boolean withShards);
+
+    /** What this node has learned from coordinators. */
+    List<Sighting> sightings();
 
     /** For one inquiry. */
     Inquiry.Source recordings();
   }
+
+  /** What a node is asked. It may answer while it cannot read its recording. */
+  private record Member(Polled<NodeStatus> status, Polled<Inquiry.Answer> recent) {}
+
+  /** The shards as JSON. */
+  private record KeySpace(String withKeys, String withoutKeys) {}
 
   private final String self;
   private final Supplier<ShardMap> maps;
@@ -65,11 +81,11 @@ public final class ClusterConsole implements ConsoleData {
   private final LongSupplier nanoTime;
 
   /** One for each node of the map. */
-  private final Map<String, Polled<Vitals>> nodes = new ConcurrentHashMap<>();
+  private final Map<String, Member> nodes = new ConcurrentHashMap<>();
 
   private final Polled<PlacementReport> plan;
   private final Polled<PlacementReport> measured;
-  private final Polled<String> keySpace;
+  private final Polled<KeySpace> keySpace;
   private final Semaphore inquiries = new Semaphore(MOST_INQUIRIES);
 
   public ClusterConsole(
@@ -93,24 +109,28 @@ public final class ClusterConsole implements ConsoleData {
     ShardMap map = maps.get();
     Duration interval =
         Intervals.PERIOD.multipliedBy(1 + (map.nodes().size() - 1) / NODES_PER_PERIOD);
-    Map<String, Polled<Vitals>> polled = new TreeMap<>();
-    for (NodeInfo node : map.nodes()) {
-      polled.put(
-          node.nodeId(),
-          nodes.computeIfAbsent(
-              node.nodeId(), id -> new Polled<>(() -> sources.vitals(id), nanoTime)));
-    }
+    Map<String, Member> polled = new TreeMap<>();
+    map.nodes()
+        .forEach(
+            node -> polled.put(node.nodeId(), nodes.computeIfAbsent(node.nodeId(), this::member)));
     nodes.keySet().retainAll(polled.keySet());
     List<CompletableFuture<Void>> answers = new ArrayList<>(List.of(plan.refresh(interval)));
-    polled.values().forEach(node -> answers.add(node.refresh(interval)));
+    for (Member node : polled.values()) {
+      answers.add(node.status.refresh(interval));
+      answers.add(node.recent.refresh(interval));
+    }
     answers.forEach(CompletableFuture::join);
 
-    Map<String, Reading<Vitals>> readings = new TreeMap<>();
-    polled.forEach((id, node) -> readings.put(id, node.reading(interval)));
+    Map<String, Reading<NodeStatus>> statuses = new TreeMap<>();
+    Map<String, Reading<Inquiry.Answer>> recordings = new TreeMap<>();
+    polled.forEach(
+        (id, node) -> {
+          statuses.put(id, node.status.reading(interval));
+          recordings.put(id, node.recent.reading(interval));
+        });
     Reading<PlacementReport> placement = plan.reading(interval);
     ConsoleView.Builder view =
-        Overview.of(map, readings, chosenNode)
-            .setNodeId(self)
+        Overview.of(self, map, statuses, recordings, sources.sightings())
             .setUnixMillis(clock.millis())
             .setRefreshMillis((int) interval.toMillis())
             .setKeysShown(withKeys)
@@ -119,9 +139,54 @@ public final class ClusterConsole implements ConsoleData {
       view.setPlacement(Objects.requireNonNull(placement.value()));
     }
     if (!withKeys) {
-      Redaction.apply(view);
+      KeyMask.mask(view);
     }
-    return json(view);
+    return json(view.setRecent(recent(map, recordings, chosenNode, withKeys)));
+  }
+
+  private Member member(String nodeId) {
+    return new Member(
+        new Polled<>(() -> sources.status(nodeId), nanoTime),
+        new Polled<>(() -> lastMinutes(nodeId), nanoTime));
+  }
+
+  /** Clocks count as equal unless the time of the call rules that out. */
+  private CompletableFuture<Inquiry.Answer> lastMinutes(String nodeId) {
+    long sent = clock.millis();
+    return sources
+        .recent(nodeId, Series.wanted().setFromMillisAgo(LIVE.toMillis()).build())
+        .thenApply(
+            found ->
+                new Inquiry.Answer(
+                    found, Math.min(clock.millis(), Math.max(sent, found.getNowMillis()))));
+  }
+
+  /** A silent node's last answer still tells of the time before it. */
+  private ConsoleHistory recent(
+      ShardMap map,
+      Map<String, Reading<Inquiry.Answer>> readings,
+      String chosenNode,
+      boolean withKeys) {
+    Inquiry.Answer none = new Inquiry.Answer(Recording.getDefaultInstance(), 0);
+    Inquiry.Source answers =
+        (node, request) ->
+            CompletableFuture.completedFuture(
+                Objects.requireNonNullElse(
+                    Objects.requireNonNull(readings.get(node)).value(), none));
+    long now = clock.millis();
+    long age =
+        readings.values().stream()
+            .filter(Reading::current)
+            .mapToLong(reading -> reading.age().toMillis())
+            .max()
+            .orElse(0);
+    Members members = Members.of(map);
+    Inquiry inquiry = new Inquiry(members, answers, clock, withKeys);
+    Series series = new Series(inquiry, members.nodes(), now - LIVE.toMillis(), now);
+    ConsoleHistory.Builder recent = ConsoleHistory.newBuilder();
+    series.addCurves(recent, chosenNode, now - age);
+    series.addLogs(recent);
+    return recent.build();
   }
 
   @Override
@@ -130,22 +195,34 @@ public final class ClusterConsole implements ConsoleData {
       return null;
     }
     try {
-      long to = clock.millis() - stretch.agoMillis();
-      Inquiry inquiry = new Inquiry(Members.of(maps.get()), sources.recordings(), clock, withKeys);
-      return json(ConsolePast.of(inquiry, to - stretch.millis(), to, chosenNode));
+      long now = clock.millis();
+      long to = Math.min(now, stretch.untilMillis());
+      long from = to - stretch.millis();
+      Members members = Members.of(maps.get());
+      Inquiry inquiry = new Inquiry(members, sources.recordings(), clock, withKeys);
+      ConsoleHistory.Builder history = ConsoleHistory.newBuilder();
+      Series series = new Series(inquiry, members.nodes(), from, to);
+      series.addCurves(history, chosenNode, now);
+      Period period = stretch.period();
+      if (period != null) {
+        series = new Series(inquiry, members.nodes(), period.fromMillis(), period.toMillis());
+      }
+      series.addLogs(history);
+      return json(history.setReport(inquiry.why(from, to)));
     } finally {
       inquiries.release();
     }
   }
 
   @Override
-  public String shards() {
+  public String shards(boolean withKeys) {
     Duration interval = shardsInterval();
     measured.refresh(interval).join();
     // Pages that come together share the text, which may have a megabyte.
     keySpace.refresh(interval.dividedBy(2)).join();
-    Reading<String> text = keySpace.reading(interval);
-    return Objects.requireNonNull(text.value(), text.failure());
+    Reading<KeySpace> reading = keySpace.reading(interval);
+    KeySpace texts = Objects.requireNonNull(reading.value(), reading.failure());
+    return withKeys ? texts.withKeys : texts.withoutKeys;
   }
 
   private Duration shardsInterval() {
@@ -153,7 +230,7 @@ public final class ClusterConsole implements ConsoleData {
   }
 
   /** Without the coordinator's figures, the map still says where each shard is. */
-  private String keySpace() {
+  private KeySpace keySpace() {
     Duration interval = shardsInterval();
     Reading<PlacementReport> reading = measured.reading(interval);
     PlacementReport report = reading.value();
@@ -168,15 +245,10 @@ public final class ClusterConsole implements ConsoleData {
       // Each shard ends where the next starts. A cut by hand says nothing about its replicas.
       all.addShards(
           shard.toBuilder()
-              .setStart(cut(shard.getStart()))
               .clearEnd()
               .setByHand(map.held(shard.getShardId()) || map.pinned(shard.getShardId())));
     }
-    return json(all);
-  }
-
-  private static ByteString cut(ByteString key) {
-    return key.substring(0, Math.min(key.size(), KEY_BYTES));
+    return new KeySpace(json(all), json(KeyMask.masked(all.build())));
   }
 
   private static PlacedShard unmeasured(Shard shard) {

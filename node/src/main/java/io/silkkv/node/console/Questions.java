@@ -3,26 +3,42 @@ package io.silkkv.node.console;
 import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.cluster.Recordings;
 import io.silkkv.node.diagnosis.Inquiry;
+import io.silkkv.node.placement.Attendance;
 import io.silkkv.router.Link;
 import io.silkkv.v1.ExplainPlacementRequest;
+import io.silkkv.v1.GetRecordingRequest;
+import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.PlacementReport;
+import io.silkkv.v1.Recording;
+import io.silkkv.v1.Sighting;
 import io.silkkv.v1.Vitals;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** What a console asks of the nodes. Thread-safe. */
-public record Questions(String self, VitalsService own, PeerClient peers, InstantSource clock)
+public record Questions(
+    String self, VitalsService own, PeerClient peers, Attendance attendance, InstantSource clock)
     implements ClusterConsole.Sources {
   private static final long SECONDS = 3;
   private static final Duration READING = Duration.ofSeconds(10);
 
   @Override
-  public CompletableFuture<Vitals> vitals(String nodeId) {
-    if (nodeId.equals(self)) {
-      return CompletableFuture.completedFuture(own.vitals());
-    }
-    return peers.vitals(nodeId, SECONDS);
+  public CompletableFuture<NodeStatus> status(String nodeId) {
+    return nodeId.equals(self)
+        ? CompletableFuture.completedFuture(own.status())
+        : peers.vitals(nodeId, SECONDS).thenApply(Vitals::getStatus);
+  }
+
+  @Override
+  public CompletableFuture<Recording> recent(String nodeId, GetRecordingRequest request) {
+    return peers.recording(nodeId, request, SECONDS);
+  }
+
+  @Override
+  public List<Sighting> sightings() {
+    return attendance.sightings();
   }
 
   @Override

@@ -33,13 +33,20 @@ public final class VitalsService extends ConsoleGrpc.ConsoleImplBase {
 
   @Override
   public void getVitals(GetVitalsRequest request, StreamObserver<Vitals> out) {
-    out.onNext(vitals());
+    out.onNext(
+        request.getStatusOnly() ? Vitals.newBuilder().setStatus(status()).build() : withHistory());
     out.onCompleted();
   }
 
-  Vitals vitals() {
+  NodeStatus status() {
     NodeStatus.Builder status = report.withIo().toBuilder();
     status.getGroupsBuilderList().forEach(group -> group.clearShards().clearHeld());
+    return status.build();
+  }
+
+  /** For a console of 0.5.0. */
+  private Vitals withHistory() {
+    NodeStatus status = status();
     List<String> slowCalls =
         counters.waits().slowLog().newest(2 * Overview.SLOW_CALLS).stream()
             .filter(line -> line.contains(" call="))

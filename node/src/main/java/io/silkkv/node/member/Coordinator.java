@@ -155,7 +155,10 @@ public final class Coordinator {
       // This node did not even hear itself, so the silence of others means nothing.
       return done();
     }
-    Plan plan = placer.plan(Progress.noted(map, snapshot), snapshot.seen(map, meta.getTerm()));
+    NodeInfo leader = map.findNode(meta.getLeaderNodeId());
+    String self = leader != null && writer.hereAs(leader.peerId()) ? leader.nodeId() : "";
+    Plan plan =
+        placer.plan(Progress.noted(map, snapshot), snapshot.seen(map, self, meta.getTerm()));
     return write(map, plan.next())
         .thenCompose(
             inForce -> {

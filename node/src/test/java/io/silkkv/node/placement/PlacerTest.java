@@ -14,6 +14,7 @@ import io.silkkv.router.placement.Plan;
 import io.silkkv.v1.DiskStatus;
 import io.silkkv.v1.GetFiguresResponse;
 import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.PlacedNode;
 import io.silkkv.v1.PlacementNote;
 import io.silkkv.v1.PlacementStep;
 import io.silkkv.v1.ReplicaFigures;
@@ -43,6 +44,7 @@ class PlacerTest {
   private CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
   private long now;
   private long term = 1;
+  private String self = "n1";
 
   /** The node whose disk is nearly full; empty for none. */
   private String tight = "";
@@ -88,7 +90,7 @@ class PlacerTest {
               .build());
     }
     GroupFigures led = new GroupFigures("n1", up.size() == 4, Set.copyOf(up));
-    return placer.plan(map, new Placer.Seen(term, statuses, Map.of(1L, led, 2L, led)));
+    return placer.plan(map, new Placer.Seen(self, term, statuses, Map.of(1L, led, 2L, led)));
   }
 
   private DiskStatus.Builder disk(String nodeId) {
@@ -111,7 +113,7 @@ class PlacerTest {
     term++;
     run(500);
     assertThat(events).isEmpty();
-    assertThat(placer.report(false).getNodes(2).getSilentMillis()).isEqualTo(499_000);
+    assertThat(placer.report(false).getNodes(2).getSilentMillis()).isEqualTo(999_000);
 
     run(110);
     assertThat(events).contains("move group 1 from n3 to n4");
@@ -149,7 +151,34 @@ class PlacerTest {
       up.add("n3");
     }
     run(5);
+
     assertThat(nodeEvents).containsExactly("node_down n3", "node_up n3");
+  }
+
+  @Test
+  void aDeposedCoordinatorSaysNothingOfOtherNodes() {
+    run(1);
+    self = "";
+    up.remove("n3");
+    run(20);
+
+    assertThat(nodeEvents).isEmpty();
+  }
+
+  @Test
+  void aRestartedCoordinatorLearnsFromTheOthersWhoHeardASilentNodeLast() {
+    up.remove("n3");
+    says("n2")
+        .addSightingsBuilder()
+        .setNodeId("n3")
+        .setWitness("n4")
+        .setRound(9)
+        .setMillisAgo(132_000);
+    run(2);
+
+    assertThat(placer.report(false).getNodes(2))
+        .returns(133_000L, PlacedNode::getSilentMillis)
+        .returns("n4", PlacedNode::getLastHeardBy);
   }
 
   @ParameterizedTest

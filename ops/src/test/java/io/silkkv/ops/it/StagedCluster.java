@@ -9,11 +9,12 @@ import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.Curve;
+import io.silkkv.v1.GetRecordingRequest;
 import io.silkkv.v1.Interval;
+import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.Recording;
-import io.silkkv.v1.Vitals;
+import io.silkkv.v1.Sighting;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -33,13 +34,16 @@ final class StagedCluster implements ClusterConsole.Sources {
 
   private static final List<String> NODES = List.of("n1", "n2", ODD_NODE);
 
-  private static final String VITALS =
+  private static final String STATUS =
       """
-      status {ready: true uptime_millis: 7300000 disk {total_bytes: 900000000000 free_bytes: 500000000000}}
-      problems: 'MARKUP'
-      events {unix_millis: 1700000000000 kind: 'leader_changed' shard_id: 2
-              details {name: 'leader' value: 'MARKUP'}}
-      slow_calls: 'time=2023-11-14T22:13:20Z call=write key="MARKUP" outcome=ok total_ms=180.0 log_sync_ms=170.0 other_ms=10.0'
+      ready: true uptime_millis: 7300000 problems: 'MARKUP' io {policy: 'fixed:200000000'}
+      disk {total_bytes: 900000000000 free_bytes: 500000000000}
+      """;
+
+  private static final String LATELY =
+      """
+      events {kind: 'leader_changed' shard_id: 2 details {name: 'leader' value: 'MARKUP'}}
+      slow_calls {line: 'call=write key="MARKUP" outcome=ok total_ms=180.0 log_sync_ms=170.0 other_ms=10.0'}
       """;
 
   private static final String PLAN =
@@ -98,55 +102,70 @@ final class StagedCluster implements ClusterConsole.Sources {
   }
 
   @Override
-  public CompletableFuture<Vitals> vitals(String nodeId) {
-    if (down.contains(nodeId)) {
-      return CompletableFuture.failedFuture(
-          Status.UNAVAILABLE.withDescription("Connection refused").asException());
-    }
-    Vitals.Builder vitals = Vitals.newBuilder();
-    read(VITALS, vitals);
+  public CompletableFuture<NodeStatus> status(String nodeId) {
+    NodeStatus.Builder status = NodeStatus.newBuilder();
+    read(STATUS, status);
     if (nodeId.equals("n1")) {
       long taken = InstantSource.system().millis() - Duration.ofMinutes(330).toMillis();
-      vitals.getStatusBuilder().getBackupsBuilder().setVersion(1).setBackupUnixMillis(taken);
+      status.getBackupsBuilder().setVersion(1).setBackupUnixMillis(taken);
       map.groups()
           .forEach(
               group ->
-                  vitals
-                      .getStatusBuilder()
+                  status
                       .addGroupsBuilder()
                       .setNumber(group.number())
                       .setRole("LEADER")
                       .setWhole(true));
     }
-    return CompletableFuture.completedFuture(
-        vitals
-            .putCurves("reads", Curve.newBuilder().addValues(700).addValues(900).build())
-            .putCurves("writes", Curve.newBuilder().addValues(200).addValues(100).build())
-            .putCurves("write_p99", Curve.newBuilder().addValues(0.002f).addValues(0.004f).build())
-            .build());
+    return answer(nodeId, status.build());
   }
 
-  /** Ten minutes ago, n1's disk was slow for 20 s, and a key was busy. */
+  private <T> CompletableFuture<T> answer(String nodeId, T answer) {
+    return down.contains(nodeId)
+        ? CompletableFuture.failedFuture(
+            Status.UNAVAILABLE.withDescription("Connection refused").asException())
+        : CompletableFuture.completedFuture(answer);
+  }
+
+  @Override
+  public CompletableFuture<Recording> recent(String nodeId, GetRecordingRequest request) {
+    Recording.Builder recent = recording(nodeId, request).clearEvents();
+    read(LATELY, recent);
+    recent.getEventsBuilder(0).setUnixMillis(incidentMillis + 590_000);
+    recent.getSlowCallsBuilder(0).setUnixMillis(incidentMillis + 590_000);
+    return answer(nodeId, recent.build());
+  }
+
+  @Override
+  public List<Sighting> sightings() {
+    return List.of();
+  }
+
   @Override
   public Inquiry.Source recordings() {
     return (node, request) -> {
-      long now = InstantSource.system().millis();
-      Recording.Builder recording = Recording.newBuilder().setNowMillis(now).setKeysShown(true);
-      long step = Math.max(2_000, request.getFromMillisAgo() / 1_000);
-      long from = (now - request.getFromMillisAgo()) / step * step;
-      for (long end = from; end <= now - Math.max(0, request.getToMillisAgo()); end += step) {
-        Interval.Builder interval =
-            recording.addIntervalsBuilder().setEndMillis(end).setMillis(step);
-        read(CALM, interval);
-        if (node.equals("n1") && Math.abs(end - incidentMillis) <= 10_000) {
-          read(SLOW, interval);
-        }
-      }
-      if (node.equals("n1")) {
-        read(MARKED, recording.addEventsBuilder().setUnixMillis(incidentMillis));
-      }
-      return CompletableFuture.completedFuture(new Inquiry.Answer(recording.build(), now));
+      Recording found = recording(node, request).build();
+      return CompletableFuture.completedFuture(new Inquiry.Answer(found, found.getNowMillis()));
     };
+  }
+
+  /** Ten minutes ago, n1's disk was slow for 20 s, and a key was busy. */
+  private Recording.Builder recording(String node, GetRecordingRequest request) {
+    long now = InstantSource.system().millis();
+    Recording.Builder recording = Recording.newBuilder().setNowMillis(now).setKeysShown(true);
+    long step = Math.max(2_000, request.getFromMillisAgo() / 1_000);
+    long from = (now - request.getFromMillisAgo()) / step * step;
+    for (long end = from; end <= now - Math.max(0, request.getToMillisAgo()); end += step) {
+      Interval.Builder interval = recording.addIntervalsBuilder().setEndMillis(end).setMillis(step);
+      read(CALM, interval);
+      if (node.equals("n1") && Math.abs(end - incidentMillis) <= 10_000) {
+        read(SLOW, interval);
+      }
+    }
+    if (node.equals("n1")) {
+      read(MARKED, recording.addEventsBuilder().setUnixMillis(incidentMillis));
+    }
+    return recording;
   }
 
   @Override

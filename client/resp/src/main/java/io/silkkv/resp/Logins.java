@@ -5,7 +5,8 @@ import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvException;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,8 @@ final class Logins {
   private final Map<String, Entry> byToken = new LinkedHashMap<>(MAX_TOKENS, 1, true);
 
   /** At most {@link #MAX_TOKENS}, while new ones come. */
-  private final Set<CompletableFuture<Void>> closing = new HashSet<>();
+  private final Set<CompletableFuture<Void>> closing =
+      Collections.newSetFromMap(new IdentityHashMap<>());
 
   /** Its queue is bounded by {@link #byToken}. */
   private final ExecutorService connecting =

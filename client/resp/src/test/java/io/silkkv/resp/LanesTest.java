@@ -7,6 +7,7 @@ import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +34,9 @@ class LanesTest {
   }
 
   private CompletableFuture<String> start(Supplier<CompletableFuture<String>> play) {
-    return CompletableFuture.supplyAsync(play, loop).join();
+    var started = new AtomicReference<CompletableFuture<String>>();
+    CompletableFuture.runAsync(() -> started.set(play.get()), loop).join();
+    return started.get();
   }
 
   /** Returns when the play is under way. It ends once the gate opens. */

@@ -83,7 +83,10 @@ final class Overview {
       return;
     }
     Recording recent = Objects.requireNonNull(reading.value()).recording();
-    Interval newest = Iterables.getLast(recent.getIntervalsList(), Interval.getDefaultInstance());
+    if (recent.getIntervalsCount() == 0) {
+      return;
+    }
+    Interval newest = Iterables.getLast(recent.getIntervalsList());
     if (recent.getNowMillis() - newest.getEndMillis() <= FRESH_MILLIS) {
       Figure.DRAWN.forEach(figure -> row.putNow(figure.key(), figure.of(newest)));
     }

@@ -94,7 +94,7 @@ public record FeaturePlan(
               "a leader",
               () -> admin.map().leaders().values().stream().findAny(),
               site.bench()::nanos,
-              Store.PATIENCE.toSeconds());
+              (double) Store.PATIENCE.toSeconds());
       return silk.cluster().spec().address(id);
     }
   }

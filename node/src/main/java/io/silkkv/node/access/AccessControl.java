@@ -14,7 +14,6 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.config.ConfigException;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
@@ -140,10 +139,10 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
   }
 
   /** Whether an HTTP request is served, and with keys. */
-  public AdminHttp.Verdict check(
+  public HttpGate.Verdict check(
       String route, Peer peer, @Nullable String authorization, SocketAddress remote) {
     Caller caller = new Caller(checks, route, peer, authorization, remote, Relaying.NONE);
-    return new AdminHttp.Verdict(caller.refusal(Right.of(route)), caller.isAdmin());
+    return new HttpGate.Verdict(caller.refusal(Right.of(route)), caller.isAdmin());
   }
 
   @Override

@@ -9,6 +9,8 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.silkkv.node.access.HttpGate;
+import io.silkkv.node.access.HttpGate.Verdict;
 import io.silkkv.node.diagnosis.KeyMask;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.KvErrors;
@@ -24,7 +26,6 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -118,21 +119,6 @@ public final class AdminHttp implements AutoCloseable {
       Supplier<String> slowCalls,
       Function<Set<String>, Scrape> metrics) {}
 
-  /**
-   * What a request may see.
-   *
-   * @param refusal why nothing; null to serve it
-   * @param withKeys whether the answer may hold keys
-   */
-  public record Verdict(@Nullable ErrorDetail refusal, boolean withKeys) {}
-
-  /** Decides who may see a route. */
-  @FunctionalInterface
-  public interface Gate {
-    /** Judges a request by its credentials. */
-    Verdict check(String route, Peer peer, @Nullable String authorization, SocketAddress remote);
-  }
-
   private final HttpServer server;
   private final InetSocketAddress address;
   private final NodeTls tls;
@@ -140,7 +126,7 @@ public final class AdminHttp implements AutoCloseable {
   /** Filled by the constructor. */
   private final Set<String> routes = new HashSet<>();
 
-  private volatile Gate gate = (route, peer, authorization, remote) -> new Verdict(null, true);
+  private volatile HttpGate gate = (route, peer, authorization, remote) -> new Verdict(null, true);
   private volatile List<String> hosts = List.of();
   private final ExecutorService threads = threads();
 
@@ -216,7 +202,7 @@ public final class AdminHttp implements AutoCloseable {
   }
 
   /** Call it before {@link #show}. */
-  public void guard(Gate given) {
+  public void guard(HttpGate given) {
     gate = given;
   }
 

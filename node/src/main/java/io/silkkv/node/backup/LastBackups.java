@@ -5,12 +5,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.MetaFollower;
 import io.silkkv.node.shard.MetaStore;
-import io.silkkv.raftsm.command.Condition;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.BackupDates;
 import io.silkkv.v1.BackupDatesOrBuilder;
@@ -88,7 +85,7 @@ public final class LastBackups implements MeterBinder {
           new IllegalArgumentException("a date must not be negative"));
     }
     return meta.read(KEY)
-        .thenCompose(stored -> replace(stored, changed(parse(stored), request)))
+        .thenCompose(stored -> meta.replace(KEY, stored, changed(parse(stored), request)))
         .thenCompose(
             written -> {
               if (!written) {
@@ -126,15 +123,6 @@ public final class LastBackups implements MeterBinder {
     return dates.getPointUnixMillis() == 0
         ? dates.getPointsExpectedUnixMillis()
         : dates.getPointUnixMillis();
-  }
-
-  private CompletableFuture<Boolean> replace(Optional<ByteString> stored, BackupDates next) {
-    Slice key = Slice.wrap(KEY.toByteArray());
-    Condition unchanged =
-        stored.isEmpty()
-            ? new Condition.Absent(key)
-            : new Condition.ValueEquals(key, Slice.wrap(stored.get().toByteArray()));
-    return meta.compareAndSet(unchanged, new WriteBatch().put(key, Slice.wrap(next.toByteArray())));
   }
 
   private static BackupDates parse(Optional<ByteString> stored) {

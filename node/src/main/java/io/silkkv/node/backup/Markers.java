@@ -2,10 +2,7 @@ package io.silkkv.node.backup;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.shard.MetaStore;
-import io.silkkv.raftsm.command.Condition;
 import io.silkkv.v1.PlacedMarker;
 import io.silkkv.v1.PlacedMarkers;
 import java.util.List;
@@ -55,12 +52,7 @@ record Markers(MetaStore meta) {
             .addAllMarkers(others.subList(Math.max(0, others.size() + 1 - MOST), others.size()))
             .addMarkers(marker)
             .build();
-    Slice key = Slice.wrap(KEY.toByteArray());
-    Condition unchanged =
-        stored.isEmpty()
-            ? new Condition.Absent(key)
-            : new Condition.ValueEquals(key, Slice.wrap(stored.get().toByteArray()));
-    return meta.compareAndSet(unchanged, new WriteBatch().put(key, Slice.wrap(next.toByteArray())));
+    return meta.replace(KEY, stored, next);
   }
 
   private static List<PlacedMarker> parse(Optional<ByteString> stored) {

@@ -28,15 +28,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the groups that the shard map gives this node, and removes the groups and shards that it
- * does not give it any more. Removing needs a map that was read from the meta shard since this
- * process started: a copy on disk may be from before the replica was added. It also needs the word
- * of the group itself, see {@link Removals}.
+ * Opens the Raft groups that the shard map gives this node, and deletes the groups and shards that
+ * it does not give it any more.
  *
- * <p>That copy is stored after a map's groups are opened and before others are removed. So a voter
- * that it lists has run here, and has lost its files if there are none. Any other group is new to
- * this node, which may vote in it at once. Confined to its thread, except {@link #mayEnd} and
- * {@link #hasAskedGroups}.
+ * <p>Invariants:
+ *
+ * <ol>
+ *   <li>Nothing is deleted before this process has read a map from the meta shard. The copy on disk
+ *       may be from before a replica was added.
+ *   <li>A replica is deleted only if its group, too, has committed the removal ({@link Removals}).
+ *       The map drops a replica whose disk seems lost before Raft does, and that disk may come back
+ *       as a part of the only majority.
+ *   <li>The copy of the map is stored after that map's groups are opened, and before others are
+ *       deleted. So a voter that the copy lists has run here.
+ *   <li>Such a voter does not vote if its files are gone, because it may have promised votes and
+ *       entries that it no longer knows. Any other group is new to this node, which votes in it at
+ *       once.
+ * </ol>
+ *
+ * <p>Why: an empty directory does not tell a new replica from a lost one. A ban on all empty
+ * replicas would keep a new group from ever electing a leader, so the stored map is the record of
+ * what has run here.
+ *
+ * <p>Confined to its thread, except {@link #mayEnd} and {@link #hasAskedGroups}.
  */
 public final class ReplicaKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
@@ -182,6 +196,7 @@ public final class ReplicaKeeper {
    * @param complete whether all groups of the map are open
    */
   private void removeUnlisted(ShardMap map, boolean complete) {
+    assert maps.readSinceStart() : "a stored map may lack a replica that was added since";
     Set<Long> unlisted =
         Stream.concat(storage.running().stream(), found.stream())
             .filter(id -> hasLeft(map, id))
@@ -190,6 +205,7 @@ public final class ReplicaKeeper {
     unlisted.addAll(closedLearners(map));
     Optional<Set<Long>> answer = removals.committed(map, Set.copyOf(unlisted));
     Set<Long> gone = answer.orElse(Set.of());
+    assert unlisted.containsAll(gone) : "the map and the group must agree on a removal";
     if (map.version() != storedVersion && (complete || !gone.isEmpty())) {
       storedVersion = map.version();
       storage.store(map);

@@ -23,6 +23,10 @@ import java.util.stream.Collectors;
  * not hold. Each also becomes an event. Thread-safe.
  */
 public final class Journal {
+  /** The kinds of steps. They are part of the API: in events, metrics and reports. */
+  public static final List<String> KINDS =
+      List.of("split", "merge", "move", "add", "remove", "withdraw", "handover", "lead", "zone");
+
   private static final int KEPT = 100;
 
   /** Where events go. */
@@ -108,12 +112,13 @@ public final class Journal {
     return List.copyOf(recent);
   }
 
-  synchronized long count(String kind) {
+  /** The steps of one of the {@link #KINDS} so far. */
+  public synchronized long count(String kind) {
     return counts.getOrDefault(kind, 0L);
   }
 
   /** What the steps so far had to copy. */
-  synchronized long bytes() {
+  public synchronized long bytes() {
     return bytes;
   }
 

@@ -9,8 +9,7 @@ import java.util.Optional;
 /** The metrics of automatic placement. Its gauges are 0 on all nodes but the coordinator. */
 public record PlacementMeters(Placer placer) {
   public void bindTo(NodeMetrics metrics) {
-    Families<Optional<Plan>> all =
-        metrics.of(() -> Optional.ofNullable(placer.last()).map(Round::plan));
+    Families<Optional<Plan>> all = metrics.of(placer::lastPlan);
     all.gauge("placement_alarms", now -> now.map(plan -> plan.alarms().size()).orElse(0));
     all.flag(
         "placement_paused", now -> now.filter(plan -> plan.next().policy().paused()).isPresent());
@@ -22,7 +21,7 @@ public record PlacementMeters(Placer placer) {
                 .filter(note -> note.kind() == Note.Kind.TOO_LARGE)
                 .count());
     Families<Journal> steps = metrics.of(placer::journal);
-    for (String kind : StepMessages.KINDS) {
+    for (String kind : Journal.KINDS) {
       steps.with("kind", kind).counter("placement_steps", now -> now.count(kind));
     }
     steps.counter("placement_moved_bytes", Journal::bytes);

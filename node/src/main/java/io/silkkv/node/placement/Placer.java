@@ -141,11 +141,12 @@ public final class Placer {
     return attendance;
   }
 
-  @Nullable Round last() {
-    return last;
+  /** The plan of the last round; empty when this node does not coordinate. */
+  public Optional<Plan> lastPlan() {
+    return Optional.ofNullable(last).map(Round::plan);
   }
 
-  Journal journal() {
+  public Journal journal() {
     return journal;
   }
 

@@ -2,14 +2,9 @@ package io.silkkv.node.placement;
 
 import io.silkkv.router.placement.Step;
 import io.silkkv.v1.PlacementStep;
-import java.util.List;
 
 /** The planner's steps as operators see them. */
 final class StepMessages {
-  /** Part of the API: in events, metrics and reports. */
-  static final List<String> KINDS =
-      List.of("split", "merge", "move", "add", "remove", "withdraw", "handover", "lead", "zone");
-
   private StepMessages() {}
 
   static PlacementStep of(Step step) {

@@ -8,8 +8,7 @@ public abstract class QueuedRequest {
   private final long arrivalNanos;
 
   /**
-   * @param arrivalNanos when it reached the node. It keeps this time when it is queued again as
-   *     another class, and with it its place before those that came later
+   * @param arrivalNanos when it reached the node. That gives it its place in a queue
    */
   protected QueuedRequest(long arrivalNanos) {
     this.arrivalNanos = arrivalNanos;
@@ -56,18 +55,11 @@ public abstract class QueuedRequest {
   protected abstract void stopped();
 
   /** What becomes of a request after a worker had it. */
-  public sealed interface Next {
+  public enum Next {
     /** It is answered, or somebody else will answer it. */
-    record Done() implements Next {}
-
-    /** It turned out to belong to another class, where it waits since its arrival. */
-    record As(RequestClass kind) implements Next {}
-
+    DONE,
     /** Its page is full: the rest waits behind what is there now. */
-    record Later() implements Next {}
-
-    Next DONE = new Done();
-    Next LATER = new Later();
+    LATER
   }
 
   /** For figures; null while it was never queued. */

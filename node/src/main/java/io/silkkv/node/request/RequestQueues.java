@@ -184,9 +184,7 @@ public final class RequestQueues implements AutoCloseable {
       }
       finish(worker);
       letOthersRun();
-      if (then instanceof QueuedRequest.Next.As as) {
-        submit(next, as.kind());
-      } else if (then instanceof QueuedRequest.Next.Later) {
+      if (then == QueuedRequest.Next.LATER) {
         RequestClass kind = RequestClass.DISK_READ;
         if (!enqueue(next, kind, nanoTime.getAsLong())) {
           refuse(next, kind);

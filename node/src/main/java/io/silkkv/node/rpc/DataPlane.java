@@ -336,11 +336,6 @@ public final class DataPlane implements AutoCloseable {
         : QUIET_SWEEP_MILLIS;
   }
 
-  /** Whether the shard map came from the meta shard; calls are refused before that. */
-  public boolean mapLoaded() {
-    return maps.usable();
-  }
-
   /** Whether this node gets more calls than it can serve, and what it has shed. */
   public Overload overload() {
     return counters.overload();

@@ -1,6 +1,7 @@
 package io.silkkv.node.shard;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
@@ -66,6 +67,17 @@ public record MetaStore(ReplicaDirectory replicas, MetaReader reader) {
   public CompletableFuture<Boolean> compareAndSet(Condition unchanged, WriteBatch batch) {
     return atLeader(meta -> meta.propose(new Command(null, List.of(unchanged), batch)))
         .thenApply(CommandResult.Applied.class::isInstance);
+  }
+
+  /** Replaces the value that {@link #read} has returned for a key, unless it has changed since. */
+  public CompletableFuture<Boolean> replace(
+      ByteString key, Optional<ByteString> read, MessageLite next) {
+    Slice slice = Slice.wrap(key.toByteArray());
+    Condition unchanged =
+        read.isEmpty()
+            ? new Condition.Absent(slice)
+            : new Condition.ValueEquals(slice, Slice.wrap(read.get().toByteArray()));
+    return compareAndSet(unchanged, new WriteBatch().put(slice, Slice.wrap(next.toByteArray())));
   }
 
   private <T> CompletableFuture<T> atLeader(Function<Replica, CompletableFuture<T>> work) {

@@ -34,15 +34,37 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates the two-phase commit of one call, attempt after attempt.
+ * Coordinates the two-phase commit of one call across shards. The call is cut into parts, and each
+ * <em>attempt</em> asks the parts to prepare. A part's vote is an entry in its shard's Raft log.
  *
- * <p>An attempt asks each part once. So when one has refused for certain, the attempt can never
- * commit. When a vote is unknown, only that part's log can tell.
+ * <p>Invariants:
+ *
+ * <ol>
+ *   <li>An attempt is committed exactly if all its parts have logged a yes. No coordinator and no
+ *       timeout decides that, so any node that learns the votes comes to the same outcome.
+ *   <li>An attempt asks each part at most once. So it can never commit once a part has refused for
+ *       certain, or was left out.
+ *   <li>An attempt that writes is aborted only if it cannot commit by (2), or after a part has
+ *       logged a no. While all its votes are yes or unknown, it asks the parts' logs ({@link
+ *       Decisions#inquire}), where a missing vote becomes a no.
+ *   <li>At most one attempt of a call commits. After one that has committed, or may have, another
+ *       begins only if the call has a session, whose record answers it as a repeat.
+ *   <li>The caller hears "never applied" only if no attempt can have committed. With a session, it
+ *       hears of a failed condition only once the session's record has that failure, so that no
+ *       other copy of the call can succeed later.
+ *   <li>Contended parts wait for their locks one by one, in key order. That order prevents
+ *       deadlocks; {@link LockQueue} ends the waits that leave it.
+ * </ol>
  *
  * <p>At first all parts are asked at once, and a lock is a no. Later attempts begin with the parts
- * that have met one: one by one, in key order, waiting for locks. That order prevents deadlocks.
+ * that have met one. The {@link Plan#decider} is asked last, unless it has met a lock that it could
+ * not wait for.
  *
- * <p>The {@link Plan#decider} is asked last, unless it has met a lock that it could not wait for.
+ * <p>Why: a classic coordinator logs its decision before it answers, which costs a second round of
+ * consensus. Here the votes are the decision, so a call that wants no versions is answered after
+ * one round, and the {@link Finisher} can take over from a coordinator that is dead or only slow.
+ * The price is (3) and (4): a shard forgets a commit once all shards have it, so a later no does
+ * not tell an attempt that failed from one that others have finished.
  *
  * <p>Confined to the event loop of the call.
  */
@@ -91,6 +113,7 @@ final class Transaction {
 
   /** Completes as {@link Transactions#commit} says. */
   CompletableFuture<Answer> run() {
+    assert !doubt || plan.wishes().session() != null : "only a session finds an earlier commit";
     if (attempts == MOST_ATTEMPTS || (attempts > 0 && calls.patienceNanos() <= 0)) {
       return fail(
           KvErrors.retryLater(
@@ -224,6 +247,7 @@ final class Transaction {
       return then(
           node.decisions().inquire(attempt, plan.spans()), verdict -> inquired(attempt, verdict));
     }
+    // A part was left out or has refused, or the attempt only reads.
     var unused = node.decisions().abort(attempt, held);
     return refused(attempt, votes);
   }

@@ -37,6 +37,7 @@ final class Votes {
   }
 
   void add(int part, Answer answer) {
+    assert !byPart.containsKey(part) : "an attempt asks each part once";
     Answer vote = plan.parts().get(part).inWhole(answer);
     byPart.put(part, vote);
     interrupted |= !hasTested(vote);
@@ -70,7 +71,7 @@ final class Votes {
     return byPart.values().stream().allMatch(vote -> vote.is(Prepared.class));
   }
 
-  /** Of the parts that hold locks, or may. */
+  /** The spans of the parts that hold locks, or may. */
   List<Span> held() {
     return byPart.entrySet().stream()
         .filter(vote -> vote.getValue().is(Prepared.class) || isUnknown(vote.getValue()))

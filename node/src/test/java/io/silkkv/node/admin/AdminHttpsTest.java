@@ -2,6 +2,7 @@ package io.silkkv.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.node.access.HttpGate;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.NodeTls;
@@ -53,7 +54,7 @@ class AdminHttpsTest {
         AdminHttp.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4096, tls)) {
       http.guard(
           (route, peer, authorization, remote) ->
-              new AdminHttp.Verdict(
+              new HttpGate.Verdict(
                   peer.equals(new Peer.Client("bob"))
                       ? KvErrors.refused(Reason.PERMISSION_DENIED, "not " + route)
                       : null,

@@ -80,27 +80,6 @@ class RequestQueuesTest {
   }
 
   @Test
-  void aMissGoesFromOneClassToAnother() throws Exception {
-    ConcurrentLinkedQueue<String> threads = new ConcurrentLinkedQueue<>();
-    CountDownLatch done = new CountDownLatch(1);
-    queues.submit(
-        request(
-            () -> {
-              threads.add(Thread.currentThread().getName());
-              if (threads.size() == 1) {
-                return new Next.As(DISK_READ);
-              }
-              done.countDown();
-              return Next.DONE;
-            }),
-        LONG_READ);
-
-    assertThat(done.await(LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
-    assertThat(threads).containsExactly("silkkv-long-read-2", "silkkv-disk-read-3");
-    assertThat(figures(DISK_READ).requeued()).isEqualTo(1);
-  }
-
-  @Test
   void theTurnsOfAScanAndOtherReadsAlternate() throws Exception {
     ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
     CountDownLatch started = new CountDownLatch(1);

@@ -421,7 +421,7 @@ class KvServiceTest {
 
         assertThat(error.getReason()).isEqualTo(Reason.UNAVAILABLE);
         assertThat(error.getRetryAfterMillis()).isPositive();
-        assertThat(waiting.services.mapLoaded()).isFalse();
+        assertThat(waiting.maps.usable()).isFalse();
       }
     }
   }

@@ -229,6 +229,18 @@ class ArchitectureTest {
           .resideInAnyPackage("io.silkkv.node.member", "io.silkkv.node.placement");
 
   @ArchTest
+  static final ArchRule eachLayerOfANodeUsesOnlyThoseBelowIt =
+      layers(
+          "io.silkkv.node",
+          "",
+          "boot..",
+          "observe..",
+          "serve..",
+          "cluster..",
+          "net..",
+          "platform..");
+
+  @ArchTest
   static final ArchRule eachPackageOfTheRequestPathUsesOnlyThoseBelowIt =
       layers(REQUEST_PATH, "", "commit", "read write", "view", "wait", "route count", "call");
 
@@ -246,14 +258,27 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAPackage("io.silkkv.node.transaction");
 
+  private static final String CORE = "io\\.silkkv\\.node\\.(NodeCore|\\w+Wiring)";
+
+  @ArchTest
+  static final ArchRule onlyNodeCoreKnowsItsStages =
+      classes()
+          .that()
+          .resideInAPackage("io.silkkv.node")
+          .and()
+          .haveSimpleNameEndingWith("Wiring")
+          .should()
+          .onlyHaveDependentClassesThat()
+          .haveNameMatching(CORE);
+
   /** What is wired beside it would escape the simulation. */
   @ArchTest
   static final ArchRule onlyNodeCoreWiresServices =
       noClasses()
           .that()
-          .resideInAnyPackage("io.silkkv.node", "io.silkkv.node.boot", "io.silkkv.node.control")
+          .resideInAnyPackage("io.silkkv.node", "io.silkkv.node.boot")
           .and()
-          .doNotHaveSimpleName("NodeCore")
+          .haveNameNotMatching(CORE)
           .should()
           .dependOnClassesThat()
           .areAssignableTo("io.grpc.BindableService");
@@ -288,7 +313,7 @@ class ArchitectureTest {
   /**
    * Each package under a root may use only itself and those of later layers.
    *
-   * @param layers the names in each, separated by spaces; the empty name is the root itself
+   * @param layers the names in each, separated by spaces; the empty name is the root itself, and one that ends in {@code ..} includes its subpackages
    */
   private static ArchRule layers(String root, String... layers) {
     ArchRule rule =

@@ -188,7 +188,7 @@ public record CallWork(
           failed(call, shardId, e);
         }
       }
-      if (next instanceof Next.Done) {
+      if (next == Next.DONE) {
         end();
       } else {
         enter(call, Stage.QUEUE);

@@ -1,0 +1,188 @@
+package io.silkkv.node;
+
+import io.silkkv.engine.EngineResources;
+import io.silkkv.engine.EngineSettings;
+import io.silkkv.node.access.AccessControl;
+import io.silkkv.node.admin.EventLog;
+import io.silkkv.node.boot.Closers;
+import io.silkkv.node.boot.Fence;
+import io.silkkv.node.boot.NodeVolumes;
+import io.silkkv.node.boot.Options;
+import io.silkkv.node.boot.StartSteps;
+import io.silkkv.node.cluster.ClusterView;
+import io.silkkv.node.cluster.NodeChannels;
+import io.silkkv.node.cluster.PeerClient;
+import io.silkkv.node.config.ClusterSettings;
+import io.silkkv.node.config.ConfigException;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
+import io.silkkv.node.control.KeptStorage;
+import io.silkkv.node.control.NodeListener;
+import io.silkkv.node.control.ServerReplicas;
+import io.silkkv.node.diagnosis.RecordedEvents;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.founding.OwnFounding;
+import io.silkkv.node.founding.PeerFoundings;
+import io.silkkv.node.member.ReplicaKeeper;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.runtime.Machine;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.storage.NodeDisks;
+import io.silkkv.raftsm.ReplicaServer;
+import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.router.Link;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+/**
+ * The first stage of a {@link NodeCore}: its volumes, its engines, its channels to other nodes, and
+ * the Raft server with the replicas. Thread-safe.
+ */
+final class ReplicaWiring {
+  final NodeConfig config;
+  final Machine machine;
+  final Closers closers;
+  final String nodeId;
+  final String peerId;
+  final ControlLoop loop;
+  final EventLog events;
+
+  final NodeVolumes volumes;
+  final EngineResources resources;
+  final EngineSettings engine;
+  final NodeDisks disks;
+  final NodeListener listener;
+  final ReplicaServer server;
+  final ReplicaDirectory replicas;
+
+  final ShardMapHolder maps;
+  final NodeChannels channels;
+  final PeerClient client;
+  final OwnFounding founding;
+  final ClusterView peers;
+  final ReplicaKeeper keeper;
+
+  /** Does nothing at first: Raft may close a group before the request path is there. */
+  private volatile Runnable refreshMap = () -> {};
+
+  /** Opens the disks and the replicas on them. May wait a few seconds for other nodes. */
+  ReplicaWiring(
+      NodeConfig config, Machine machine, FaultHandler faults, Closers closers, StartSteps steps)
+      throws IOException {
+    this.config = config;
+    this.machine = machine;
+    this.closers = closers;
+    Platform platform = machine.platform();
+    LongSupplier nanoTime = platform.nanoTime();
+    volumes = new NodeVolumes(config, machine, closers, steps);
+    nodeId = config.self().id();
+    peerId = volumes.data().identity().peerId();
+    maps = volumes.loadMap();
+    checkSettings(faults);
+    steps.loaded(volumes, maps);
+
+    loop = closers.add("control loop", new ControlLoop(platform));
+    events = new EventLog(platform.wallClock());
+    noteFirstStart();
+    resources = volumes.startEngines();
+    channels =
+        closers.add(
+            "channels", new NodeChannels(maps, machine.eventLoops(), machine::connect, nanoTime));
+    client = new PeerClient(channels);
+    founding = new OwnFounding(volumes.data(), maps, client, loop);
+    PeerFoundings others = Fence.start(config, volumes.data(), maps, client, faults, loop);
+
+    // The scheduler can do nothing for logs on another volume.
+    boolean oneVolume = volumes.logs().sharesDataVolume();
+    listener =
+        new NodeListener(faults, events, oneVolume ? resources::logSynced : nanos -> {}, others);
+    engine = new EngineSettings(volumes.sizes().engineOptions());
+    disks = volumes.start(resources, faults);
+    server = startReplicas(oneVolume && config.get(Setting.IO_COUNT_LOG));
+    replicas = new ServerReplicas(server, peerId, maps);
+    peers = new ClusterView(client, nanoTime);
+    keeper = openGroups();
+  }
+
+  /** From now on the replicas ask this to read the shard map again. */
+  void refreshMapBy(Runnable refresh) {
+    refreshMap = refresh;
+  }
+
+  /**
+   * Stops a node whose settings would weaken its cluster, before it opens a replica. One without a
+   * map is checked by its first. A later change of the cluster's settings stops no running node.
+   */
+  private void checkSettings(FaultHandler faults) throws IOException {
+    AccessControl.Options.of(config).checkAgainst(volumes.data());
+    ClusterSettings own = ClusterSettings.givenIn(config);
+    new ClusterSettings(maps.map().policy().settings()).admit(own);
+    AtomicBoolean checked = new AtomicBoolean(maps.confirmed());
+    maps.onUpdate(
+        map -> {
+          try {
+            if (!checked.getAndSet(true)) {
+              new ClusterSettings(map.policy().settings()).admit(own);
+            }
+          } catch (ConfigException e) {
+            faults.fatal("its settings do not fit the cluster", e);
+          }
+        });
+  }
+
+  /** Tells the recording that it lacks nothing before: no node of this name has run. */
+  private void noteFirstStart() {
+    AtomicBoolean known = new AtomicBoolean(maps.confirmed());
+    boolean founder = volumes.data().identity().isFounder();
+    maps.onUpdate(
+        map -> {
+          if (!known.getAndSet(true) && (founder || map.findNode(nodeId) == null)) {
+            String as = founder ? RecordedEvents.FOUNDER : "joiner";
+            events.add(RecordedEvents.FIRST_START, 0, Map.of(RecordedEvents.AS, as));
+          }
+        });
+  }
+
+  private ReplicaServer startReplicas(boolean countsLog) throws IOException {
+    ReplicaServer started =
+        closers.add(
+            "Raft server",
+            machine.startReplicas(
+                Options.server(config, volumes, machine.tls()),
+                resources,
+                engine,
+                listener,
+                peer -> channels.channelOfPeer(peer, Link.BULK),
+                disks::room,
+                disks.logs()::room));
+    started.findShardsIn(maps::map);
+    started.closeEntriesOn(channels.threads()::own);
+    started.receiveOnlyIf(disks.logs()::takesEntries);
+    started.compressEntries(config.get(Setting.RAFT_COMPRESS_ENTRIES));
+    resources.countTraffic(
+        countsLog ? listener::logWrites : () -> 0, () -> started.replication().appendBytesSent());
+    if (config.deviceIops().isEmpty()) {
+      resources.correctIops();
+    }
+    if (countsLog) {
+      resources.countSyncs(volumes.syncCost(), listener::logFsyncs, listener::logExtensions);
+      resources.countZeros(listener::logZeros);
+      started.limitLogSyncs(() -> resources.iops().logSyncs());
+    } else {
+      resources.countSyncs(volumes.syncCost(), () -> 0, () -> 0);
+    }
+    return started;
+  }
+
+  private ReplicaKeeper openGroups() {
+    var kept = new KeptStorage(server, volumes.data()::keep);
+    var made = new ReplicaKeeper(peerId, maps, replicas, kept, peers, () -> refreshMap.run());
+    listener.ask(made::mayEnd);
+    listener.knowShards(id -> maps.map().byId(id) != null);
+    founding.open(made::start);
+    return made;
+  }
+}

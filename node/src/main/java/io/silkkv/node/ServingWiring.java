@@ -1,0 +1,178 @@
+package io.silkkv.node;
+
+import io.silkkv.node.access.AccessControl;
+import io.silkkv.node.access.RulesStore;
+import io.silkkv.node.admission.Foreground;
+import io.silkkv.node.api.HealthService;
+import io.silkkv.node.backup.BackupService;
+import io.silkkv.node.backup.LastBackups;
+import io.silkkv.node.boot.Options;
+import io.silkkv.node.cluster.ClusterView;
+import io.silkkv.node.config.ClusterSettings;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
+import io.silkkv.node.control.CatchUp;
+import io.silkkv.node.control.DiskRoom;
+import io.silkkv.node.control.LeaderContact;
+import io.silkkv.node.control.NodeState;
+import io.silkkv.node.control.Readiness;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.health.HealthMonitor;
+import io.silkkv.node.ingest.IngestService;
+import io.silkkv.node.member.ForegroundPolls;
+import io.silkkv.node.rpc.DataPlane;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.shard.MapBootstrap;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.storage.NodeDisks;
+import io.silkkv.node.watch.WatchService;
+import io.silkkv.router.Limits;
+import io.silkkv.router.Link;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Policy;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * The second stage of a {@link NodeCore}: the request path, the services that clients call, and the
+ * checks that say whether the node can serve them. Thread-safe.
+ */
+final class ServingWiring {
+  private final ReplicaWiring base;
+  private final NodeConfig config;
+  private final String nodeId;
+  private final String peerId;
+  private final ShardMapHolder maps;
+  private final ReplicaDirectory replicas;
+  private final ControlLoop loop;
+
+  final LeaderContact contact;
+  final DiskRoom room;
+  final HealthMonitor health;
+  final NodeState state;
+  final Readiness readiness;
+  final HealthService grpcHealth;
+
+  final DataPlane data;
+  final WatchService watches;
+  final AccessControl access;
+  final LastBackups backups;
+
+  ServingWiring(ReplicaWiring base, FaultHandler faults) throws IOException {
+    this.base = base;
+    config = base.config;
+    nodeId = base.nodeId;
+    peerId = base.peerId;
+    maps = base.maps;
+    replicas = base.replicas;
+    loop = base.loop;
+
+    LongSupplier nanoTime = loop.nanoTime();
+    NodeDisks disks = base.disks;
+    ClusterView peers = base.peers;
+    contact = leaderContact();
+    var catchUp =
+        new CatchUp(peerId, maps, replicas, CatchUp.asking(peers, maps), contact::isOut, nanoTime);
+    room =
+        new DiskRoom(nodeId, disks::figures, peers::recent, maps, replicas, loop.lane(), nanoTime);
+    health = base.closers.add("health monitor", healthMonitor());
+    state = new NodeState(faults, maps, catchUp, replicas, room, disks.volumes(), health::verdict);
+    readiness = new Readiness(peerId, maps, catchUp, contact, state);
+    grpcHealth = new HealthService(state::health);
+
+    data = base.closers.add("request path", dataPlane());
+    watches = base.closers.add("watches", watchService());
+    access = base.closers.add("access control", accessControl(faults));
+    backups = new LastBackups(data.meta(), loop);
+  }
+
+  private LeaderContact leaderContact() {
+    return new LeaderContact(
+        peerId,
+        maps,
+        replicas,
+        (node, request) -> base.client.shardMap(node, request, LeaderContact.ANSWER_SECONDS),
+        Duration.ofMillis(config.get(Setting.RAFT_ELECTION_TIMEOUT_MAX_MILLIS)),
+        loop);
+  }
+
+  private HealthMonitor healthMonitor() {
+    return new HealthMonitor(
+        nodeId,
+        config.get(Setting.NODE_SLOW_MILLIS),
+        maps,
+        base.client,
+        (kind, details) -> base.events.add(kind, 0, details),
+        loop.nanoTime());
+  }
+
+  private DataPlane dataPlane() {
+    var self = new DataPlane.Self(nodeId, true);
+    var made = new DataPlane(self, replicas, maps, base.channels, Options.rpc(config), state, loop);
+    base.refreshMapBy(made::refreshMap);
+    made.readMetaOnlyIf(base.founding::isOpen);
+    made.endow(endowment());
+    state.require("founding id", "known", base.founding::problem);
+    Foreground foreground = made.background().foreground();
+    base.resources.countCalls(foreground::calls);
+    return made;
+  }
+
+  private MapBootstrap.Endowment endowment() {
+    List<String> founders = maps.map().nodes().stream().map(NodeInfo::nodeId).toList();
+    return new MapBootstrap.Endowment(
+        ClusterSettings.givenIn(config).founding(founders).storedIn(Policy.DEFAULT),
+        AccessControl.Options.of(config).firstRecords());
+  }
+
+  private WatchService watchService() {
+    var node =
+        new WatchService.Node(
+            nodeId,
+            base.server,
+            maps,
+            base.channels,
+            data.lockQueue(),
+            data::refreshMap,
+            data::keepsUp);
+    return WatchService.start(node, config.get(Setting.WATCH_MAX_WATCHES), loop.platform());
+  }
+
+  private AccessControl accessControl(FaultHandler faults) throws IOException {
+    var options = AccessControl.Options.of(config);
+    var rules =
+        new RulesStore(
+            data.meta(), maps, node -> base.channels.channel(node, Link.SHORT), loop.platform());
+    var made = new AccessControl(options, base.volumes.data(), rules, faults, loop);
+    state.require("users and roles", "known", made::problem);
+    return made;
+  }
+
+  /** Begins to check readiness, and to ask the other nodes for their foreground load. */
+  void startPolls() {
+    readiness.start(loop, grpcHealth::look);
+    var polls =
+        new ForegroundPolls(nodeId, maps, base.peers::recent, data.background().foreground());
+    loop.every("foreground", ForegroundPolls.PERIOD, polls::tick);
+  }
+
+  IngestService ingestService() {
+    Limits limits = Options.rpc(config).limits();
+    return new IngestService(
+        peerId, base.server, maps, limits, state::noRoom, data.lockQueue(), loop);
+  }
+
+  BackupService backupService() throws IOException {
+    return new BackupService(
+        config.get(Setting.CLUSTER_ID),
+        base.server,
+        base.resources.files(),
+        base.volumes.data().root().resolve("shards"),
+        base.disks::room,
+        data.meta(),
+        loop);
+  }
+}

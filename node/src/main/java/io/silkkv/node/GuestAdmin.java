@@ -66,7 +66,7 @@ public final class GuestAdmin {
   /**
    * Returns once a shard begins at a key.
    *
-   * @param tls as above; empty for plaintext
+   * @param tls see {@link #addUsers}; empty for plaintext
    * @throws IllegalStateException when no node takes the change
    */
   public static void split(List<String> addresses, List<Path> tls, byte[] key) {

@@ -100,7 +100,7 @@ final class MemberWiring {
             base.peers,
             data::refreshMap);
     serving.state.require("member", "known to the cluster", joiner::problem);
-    Predicate<Shard> hasRoom = shard -> serving.room.noRoom(shard).isEmpty();
+    Predicate<Shard> hasRoom = shard -> serving.space.noRoom(shard).isEmpty();
     return new MemberTasks.Parts(
         base.keeper,
         joiner,
@@ -109,7 +109,7 @@ final class MemberWiring {
         migration,
         new Coordinator(maps, writer, base.peers, placer, base.loop.lane(), nanoTime),
         () -> base.resources.staggerFlushes(FlushStagger.share(maps.map(), base.peerId)),
-        serving.room);
+        serving.space);
   }
 
   /** Stops the reconcilers, if they have started. */

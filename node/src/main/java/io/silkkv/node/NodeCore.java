@@ -73,7 +73,7 @@ public final class NodeCore implements AutoCloseable {
     all.add(relay.around(monitoring.adminService()));
     all.add(relay.around(members.placementService()));
     all.addAll(List.of(serving.health, serving.watches, serving.watches.historyService()));
-    all.addAll(List.of(monitoring.vitals, base.founding.service(), serving.grpcHealth));
+    all.addAll(List.of(monitoring.vitals, base.incarnation.service(), serving.grpcHealth));
     all.add(relay.around(serving.access.service()));
     all.add(relay.around(monitoring.diagnosticsService()));
     all.add(relay.around(base.server.transferService()));
@@ -112,7 +112,9 @@ public final class NodeCore implements AutoCloseable {
     return services;
   }
 
-  /** Refuses the gRPC calls that are meant for another node, cluster or founding. */
+  /**
+   * Refuses the gRPC calls that are meant for another node, cluster or incarnation.
+   */
   public ServerInterceptor addressee() {
     return Addressee.guard(
         base.nodeId,

@@ -61,7 +61,7 @@ final class ReplicaWiring {
   final ShardMapHolder maps;
   final NodeChannels channels;
   final PeerClient client;
-  final OwnFounding founding;
+  final OwnFounding incarnation;
   final ClusterView peers;
   final ReplicaKeeper keeper;
 
@@ -92,7 +92,7 @@ final class ReplicaWiring {
         closers.add(
             "channels", new NodeChannels(maps, machine.eventLoops(), machine::connect, nanoTime));
     client = new PeerClient(channels);
-    founding = new OwnFounding(volumes.data(), maps, client, loop);
+    incarnation = new OwnFounding(volumes.data(), maps, client, loop);
     PeerFoundings others = Fence.start(config, volumes.data(), maps, client, faults, loop);
 
     // The scheduler can do nothing for logs on another volume.
@@ -182,7 +182,7 @@ final class ReplicaWiring {
     var made = new ReplicaKeeper(peerId, maps, replicas, kept, peers, () -> refreshMap.run());
     listener.ask(made::mayEnd);
     listener.knowShards(id -> maps.map().byId(id) != null);
-    founding.open(made::start);
+    incarnation.open(made::start);
     return made;
   }
 }

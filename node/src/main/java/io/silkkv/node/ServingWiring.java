@@ -50,7 +50,7 @@ final class ServingWiring {
   private final ControlLoop loop;
 
   final LeaderContact contact;
-  final DiskRoom room;
+  final DiskRoom space;
   final HealthMonitor health;
   final NodeState state;
   final Readiness readiness;
@@ -76,10 +76,10 @@ final class ServingWiring {
     contact = leaderContact();
     var catchUp =
         new CatchUp(peerId, maps, replicas, CatchUp.asking(peers, maps), contact::isOut, nanoTime);
-    room =
+    space =
         new DiskRoom(nodeId, disks::figures, peers::recent, maps, replicas, loop.lane(), nanoTime);
     health = base.closers.add("health monitor", healthMonitor());
-    state = new NodeState(faults, maps, catchUp, replicas, room, disks.volumes(), health::verdict);
+    state = new NodeState(faults, maps, catchUp, replicas, space, disks.volumes(), health::verdict);
     readiness = new Readiness(peerId, maps, catchUp, contact, state);
     grpcHealth = new HealthService(state::health);
 
@@ -113,9 +113,9 @@ final class ServingWiring {
     var self = new DataPlane.Self(nodeId, true);
     var made = new DataPlane(self, replicas, maps, base.channels, Options.rpc(config), state, loop);
     base.refreshMapBy(made::refreshMap);
-    made.readMetaOnlyIf(base.founding::isOpen);
+    made.readMetaOnlyIf(base.incarnation::isOpen);
     made.endow(endowment());
-    state.require("founding id", "known", base.founding::problem);
+    state.require("founding id", "known", base.incarnation::problem);
     Foreground foreground = made.background().foreground();
     base.resources.countCalls(foreground::calls);
     return made;

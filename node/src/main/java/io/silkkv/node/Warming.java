@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.function.LongSupplier;
 
-/** Wires the {@link WarmUp} of a starting node. */
+/**
+ * Runs the {@link WarmUp} of a starting node, and tells it when the cluster needs that node.
+ */
 final class Warming {
   private Warming() {}
 

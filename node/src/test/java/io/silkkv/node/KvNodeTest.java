@@ -90,7 +90,7 @@ class KvNodeTest {
     NodeConfig config = configure("n1", "requests.slow-millis=1ms");
     ManagedChannel channel =
         ManagedChannelBuilder.forTarget(config.self().address().toString()).usePlaintext().build();
-    // Each look at this clock takes a step of time, so that the write is slow on any machine.
+    // Each reading of this clock takes a step of time, so that the write is slow on any machine.
     AtomicLong ahead = new AtomicLong();
     AtomicLong step = new AtomicLong();
     try (KvNode node =
@@ -176,7 +176,7 @@ class KvNodeTest {
     }
     KvNode second = start(given);
     try (second) {
-      // The scheduler may correct a figure to between a quarter and 16 times of it.
+      // The scheduler may correct a rate to between a quarter and 16 times of it.
       assertThat(metric(given, "silkkv_io_device_rate")).isBetween(2_000_000L, 128_000_000L);
       assertThat(metric(given, "silkkv_io_device_iops")).isBetween(50L, 3_200L);
       assertThat(metric(given, "silkkv_memtables_budget_bytes")).isEqualTo(12 << 20);

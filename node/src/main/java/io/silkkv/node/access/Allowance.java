@@ -9,9 +9,7 @@ import io.silkkv.v1.RoleLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the users of one role may still ask of this node: a token bucket for calls and one for
- * bytes, each of which holds a second's worth. A call passes while neither is empty. Its bytes may
- * leave a debt, because those of a reply are known only afterwards.
+ * The rate limit of one role at this node: a token bucket for calls and one for bytes, each of which holds a second's worth. A call passes while neither is empty. Its bytes may leave a debt, because those of a reply are known only afterwards.
  *
  * <p>Thread-safe. The lock is a leaf.
  */
@@ -24,7 +22,9 @@ final class Allowance {
   private final String role;
   private final RoleLimits limits;
 
-  /** Null in an allowance that is itself for renewals. */
+  /**
+   * Null in a limiter that is itself for renewals.
+   */
   private final @Nullable Allowance renewals;
 
   @GuardedBy("this")

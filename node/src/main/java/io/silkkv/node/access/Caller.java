@@ -23,8 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who makes one gRPC call or HTTP request. Each check uses the current policy, so a revocation
- * reaches open streams. Refusals are audited. Thread-safe.
+ * The authenticated identity behind one gRPC call or HTTP request, and the checks of its permissions. Each check uses the current policy, so a revocation reaches open streams. Refusals are audited. Thread-safe.
  */
 public final class Caller {
   static final Context.Key<Caller> CURRENT = Context.key("silkkv-caller");
@@ -206,7 +205,9 @@ public final class Caller {
     return spend(request, allowances());
   }
 
-  /** The same for the renewal of locks or ephemeral keys, which is counted separately. */
+  /**
+   * Like {@link #admit}, for the renewal of locks or ephemeral keys, which is counted separately.
+   */
   public @Nullable ErrorDetail admitRenewal(StreamCall request) {
     return spend(request, allowances().stream().map(Allowance::forRenewals).toList());
   }

@@ -6,7 +6,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a gRPC method or an HTTP route needs of its caller. */
+/**
+ * The permission that a gRPC method or an HTTP route needs of its caller.
+ */
 enum Right {
   PUBLIC,
   /** Any user. The keys of a call are checked besides. */

@@ -20,7 +20,9 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** From one version of the rules to the next. A wrong change throws IllegalArgumentException. */
+/**
+ * Applies a change of users, roles or tokens to the access rules. A wrong change throws IllegalArgumentException.
+ */
 final class RuleChanges {
   private static final int MAX_BYTES = 512 << 10;
   private static final int MAX_GRANTS_PER_USER = 256;
@@ -208,7 +210,9 @@ final class RuleChanges {
     }
   }
 
-  /** The whole is checked, because a merge can bring anything. */
+  /**
+   * All rules are checked, because a merge can bring anything.
+   */
   private AccessRules checked() {
     AccessRules next = rules.build();
     require(

@@ -59,7 +59,9 @@ record User(
     return new KeyRanges(grants.stream().filter(which).map(PrefixGrant::getPrefix).toList());
   }
 
-  /** The right that it lacks, in words; null when it has it. */
+  /**
+   * The permission that it lacks, in words; null when it has it.
+   */
   @Nullable String lacks(Right right) {
     return switch (right) {
       case PUBLIC, USER -> null;
@@ -74,7 +76,9 @@ record User(
     return !readable.isEmpty() || !writable.isEmpty();
   }
 
-  /** The first right that it lacks for a call, in words; null when it has all. */
+  /**
+   * The first permission that it lacks for a call, in words; null when it has all.
+   */
   @Nullable String lacks(StreamCall call) {
     String lacking = forKeys(call);
     // The refusal of a call without keys, for its old epoch, would show boundaries.

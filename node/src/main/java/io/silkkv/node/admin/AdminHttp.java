@@ -133,7 +133,9 @@ public final class AdminHttp implements AutoCloseable {
   /** Null while the node starts or stops. */
   private volatile @Nullable Pages pages;
 
-  /** The same. */
+  /**
+   * Null while the node starts or stops.
+   */
   private volatile @Nullable ConsoleData console;
 
   private AdminHttp(HttpServer server, InetSocketAddress address, NodeTls tls) {

@@ -16,7 +16,7 @@ public interface ConsoleData {
   record Period(long fromMillis, long toMillis) {}
 
   /**
-   * A stretch of time.
+   * A range of time.
    *
    * @param untilMillis its end by this node's clock; it ends now at the latest
    * @param period the part whose events and slow calls are wanted; null for all of it

@@ -99,7 +99,9 @@ public final class Families<T> {
         : label.toString().replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
   }
 
-  /** A figure that grows and shrinks. */
+  /**
+   * A value that grows and shrinks.
+   */
   public void gauge(String name, ToDoubleFunction<T> value) {
     add(family(name, "gauge"), "", "", value::applyAsDouble);
   }
@@ -109,7 +111,9 @@ public final class Families<T> {
     gauge(name, now -> holds.test(now) ? 1 : 0);
   }
 
-  /** A figure that only grows. */
+  /**
+   * A value that only grows.
+   */
   public void counter(String name, ToDoubleFunction<T> value) {
     add(family(name + "_total", "counter"), "", "", value::applyAsDouble);
   }

@@ -20,8 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * The node's metrics in Prometheus' text format. A scrape takes one snapshot for each {@link
- * Families}, so that its figures describe the same moment. Thread-safe: scrapes take turns.
+ * The node's metrics in Prometheus' text format. A scrape takes one snapshot for each {@link Families}, so that its values describe the same moment. Thread-safe: scrapes take turns.
  */
 public final class NodeMetrics implements AutoCloseable {
   private static final String TEXT = "text/plain; version=0.0.4";
@@ -32,7 +31,7 @@ public final class NodeMetrics implements AutoCloseable {
   private final List<Families<?>> families = new CopyOnWriteArrayList<>();
 
   /**
-   * @param replicas whose figures are shown
+   * @param replicas whose statistics are shown
    */
   public NodeMetrics(ReplicaDirectory replicas) {
     EngineMeters.add(this, replicas);

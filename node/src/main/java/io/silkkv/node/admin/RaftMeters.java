@@ -10,13 +10,14 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What the Raft library counts, with the number of each group as the shard. It keeps dozens of
- * figures for each group; these are the ones that tell why replication is slow.
+ * What the Raft library counts, with the number of each group as the shard. It keeps dozens of metrics for each group; these are the ones that tell why replication is slow.
  */
 final class RaftMeters {
   private static final String GROUP = "@group-";
 
-  /** What identifies a figure among the samples. */
+  /**
+   * What identifies a metric among the samples.
+   */
   private record Key(String component, String figure, Kind kind) {}
 
   private final Families<Map<Key, Double>> all;

@@ -39,7 +39,9 @@ import org.slf4j.LoggerFactory;
  * up. Thread-safe.
  */
 final class MembershipCalls {
-  /** For callers that wait for a step of the planner, which takes two looks a second. */
+  /**
+   * For callers that wait for a step of the planner, which runs twice a second.
+   */
   static final int BUSY_RETRY_MILLIS = 500;
 
   private static final int LEADER_RETRY_MILLIS = 50;
@@ -177,7 +179,7 @@ final class MembershipCalls {
   }
 
   /**
-   * The same for any change in the meta shard.
+   * Translates the failure of any change in the meta shard.
    *
    * @param what changes, for messages
    */

@@ -37,7 +37,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** The figures of a node's parts that only the metrics show. */
+/**
+ * The metrics of a node's parts, apart from those of its samples, engines and replicas.
+ */
 public record Meters(NodeMetrics metrics) {
   public void add(EngineResources resources, IoCounters files) {
     Families<Usage> all = metrics.of(resources::usage);

@@ -7,7 +7,7 @@ import io.silkkv.v1.GetEventsResponse;
 import java.util.function.Supplier;
 
 /**
- * What a node tells operators of itself, besides the state of its replicas.
+ * The inputs of a node's status, besides the state of its replicas.
  *
  * @param peerId its Raft peer id
  * @param lastSample that of the last tick

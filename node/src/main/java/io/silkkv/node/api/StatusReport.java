@@ -122,7 +122,9 @@ public final class StatusReport {
     return status;
   }
 
-  /** The same with the scheduler's figures, the volumes, and the dates of backups. */
+  /**
+   * The brief status with the scheduler's statistics, the volumes, and the dates of backups.
+   */
   public NodeStatus withIo() {
     return withIo(facts.lastSample().get()).build();
   }
@@ -246,7 +248,7 @@ public final class StatusReport {
 
   private GroupStatus groupStatus(ShardMap map, Group group) {
     // The order matters: haltedAt vouches for the members, the applied index covers the releases,
-    // and whole and held vouch for the applied index.
+    // and the fields whole and held vouch for the applied index.
     long haltedAt = maps.haltedAt(group.number());
     GroupMembers members = group.members();
     List<ReleasedShard> released = group.released();
@@ -310,7 +312,7 @@ public final class StatusReport {
     } catch (EngineClosedException e) {
       // The replica is being stopped or is taking over a checkpoint; the rest is still worth
       // seeing.
-      LOG.debug("no figures of the engine of shard {}", replica.shardId(), e);
+      LOG.debug("no statistics of the engine of shard {}", replica.shardId(), e);
     }
     return status.build();
   }
@@ -383,7 +385,9 @@ public final class StatusReport {
     return Double.isNaN(figure) ? 0 : figure;
   }
 
-  /** A new role gets its word in the contract on purpose, not by its Java name. */
+  /**
+   * A new role gets its name in the contract on purpose, not by its Java name.
+   */
   private static String role(ReplicaState.Role role) {
     return switch (role) {
       case LEADER -> "LEADER";

@@ -18,7 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** This node's holds and images of one cut. Thread-safe; no file I/O under its monitor. */
+/**
+ * This node's part of one consistent cut of a backup: the writes that it holds, and the shards that it has pinned. Thread-safe; no file I/O under its monitor.
+ */
 final class Cut implements AutoCloseable {
   private final LongFunction<@Nullable ShardReplica> replicas;
   private final FileSystem files;

@@ -19,7 +19,9 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a node with an empty data directory in its {@link Lobby}, until it knows its cluster. */
+/**
+ * Locks a node's data directory. An empty one is claimed, and its node waits at its {@link Lobby} until it knows its cluster.
+ */
 public final class Arrival {
   private Arrival() {}
 
@@ -40,7 +42,7 @@ public final class Arrival {
   }
 
   /**
-   * The lobby in which a directory has to wait; null if it has its identity.
+   * The endpoint at which a node has to wait; null if it has its identity.
    *
    * @param quiet see {@link FirstStart}
    */

@@ -56,16 +56,15 @@ public final class Fence {
    * What one node has said.
    *
    * @param map null when it has no news, or gives no usable answer in time
-   * @param foreign whether it belongs to another founding
+   * @param foreign whether it belongs to another incarnation
    */
   private record Answer(String nodeId, @Nullable ShardMap map, boolean foreign) {}
 
   /**
    * Puts the stored moves into effect, and watches until the loop ends.
    *
-   * @return what it finds out about the founding ids of the other nodes
-   * @throws StartException when the node is elsewhere, a majority belongs to another founding, or
-   *     its cluster runs too old a release
+   * @return what it finds out about the incarnation ids of the other nodes
+   * @throws StartException when the node is elsewhere, a majority belongs to another incarnation, or its cluster runs too old a release
    * @throws DataDirectoryException when its cluster was recovered without it
    */
   public static PeerFoundings start(
@@ -205,7 +204,7 @@ public final class Fence {
   }
 
   /**
-   * Asks all other nodes, once this one has its founding id.
+   * Asks all other nodes, once this one has its incarnation id.
    *
    * @param known maps that have no news beyond it may be left out; null to get all
    */

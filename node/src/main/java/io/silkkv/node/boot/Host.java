@@ -16,7 +16,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a starting node takes from the machine that it runs on. */
+/**
+ * Checks and logs the resources of a starting node's machine, and loads the native libraries.
+ */
 public final class Host {
   private static final Logger LOG = LoggerFactory.getLogger(Host.class);
 

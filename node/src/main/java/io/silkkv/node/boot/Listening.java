@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.net.BindException;
 import org.jspecify.annotations.Nullable;
 
-/** Starting something that listens, with an error that names the setting to change. */
+/**
+ * Binds a port, with an error that names the setting to change.
+ */
 public final class Listening {
   private Listening() {}
 

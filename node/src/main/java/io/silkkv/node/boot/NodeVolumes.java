@@ -43,7 +43,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts the volumes of a node to work: each gets a watch, a scheduler and a measured T. */
+/**
+ * Opens the volumes of a node: each gets a {@link DiskWatch}, an I/O scheduler and a measured bandwidth.
+ */
 public final class NodeVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(NodeVolumes.class);
 
@@ -260,7 +262,9 @@ public final class NodeVolumes {
     return new Further(directory, disk, watch, death);
   }
 
-  /** Logs cannot go to another volume, so tables leave room for them. */
+  /**
+   * Logs cannot go to another volume, so tables leave space for them.
+   */
   private static Space firstSpace(DiskWatch watch, boolean withLogs) {
     Space all = space(watch);
     long forLogs = withLogs ? Math.min(all.totalBytes() / 8, LOG_BYTES) : 0;

@@ -23,8 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the volume of a data directory carries: measured when nobody has said so, and kept in the
- * file VOLUME of the directory, so that it is measured once. For one thread.
+ * Finds the bandwidth and IOPS of a volume. Unless they are configured, it measures them once, and keeps them in the file VOLUME of the directory. For one thread.
  */
 public final class Volume {
   private static final Logger LOG = LoggerFactory.getLogger(Volume.class);
@@ -82,7 +81,7 @@ public final class Volume {
   }
 
   /**
-   * Tells the scheduler what the volume carries, if its policy asks for that.
+   * Tells the scheduler the volume's bandwidth and IOPS, if its policy asks for that.
    *
    * @param probeMillis length of each of the four parts, should it have to be measured; 0: not now
    */
@@ -104,7 +103,7 @@ public final class Volume {
     }
     DeviceBudget budget = facts.result().budget();
     LOG.info(
-        "the volume carries {} MB/s written, {} MB/s read, {} MB/s together, and {} IOPS ({}, measured {})",
+        "the volume sustains {} MB/s written, {} MB/s read, {} MB/s together, and {} IOPS ({}, measured {})",
         budget.writeBytesPerSecond() / 1_000_000,
         budget.readBytesPerSecond() / 1_000_000,
         budget.totalBytesPerSecond() / 1_000_000,

@@ -30,11 +30,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * Passes a command's call on to a node that the command cannot reach, as behind a port-forward or a
- * load balancer. The other node grants it the rights of a node, and learns of the user only for its
- * audit log. So the relay must stand behind access control, which takes out of an answer what the
- * user may not see. Deadline and cancellation travel with the gRPC context, and the limits on open
- * calls bound the relayed ones. Thread-safe.
+ * Passes a command's call on to a node that the command cannot reach, as behind a port-forward or a load balancer. The other node grants it the permissions of a node, and learns of the user only for its audit log. So the relay must stand behind access control, which takes out of an answer what the user may not see. Deadline and cancellation travel with the gRPC context, and the limits on open calls bound the relayed ones. Thread-safe.
  */
 public final class AdminRelay implements ServerInterceptor {
   /** Calls whose request or answer may have hundreds of kilobytes. */
@@ -55,7 +51,9 @@ public final class AdminRelay implements ServerInterceptor {
     this.channels = channels;
   }
 
-  /** The same service, but for the calls that ask to be relayed. */
+  /**
+   * Wraps a service, which gets all but the calls that ask to be relayed.
+   */
   public BindableService around(BindableService service) {
     return () -> ServerInterceptors.intercept(service, this);
   }

@@ -10,8 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * What this node has heard of the others. {@link #status} always asks, as a safety decision must.
- * Pollers use {@link #recent}, and so share their questions. Thread-safe.
+ * A cache of the other nodes' statuses. {@link #status} always asks, as a safety decision must. Pollers use {@link #recent}, and so share their requests. Thread-safe.
  */
 public final class ClusterView implements Peers {
   /** Shorter than any poller's period, so that none gets its own last answer again. */
@@ -20,7 +19,9 @@ public final class ClusterView implements Peers {
   private final Peers peers;
   private final LongSupplier nanoTime;
 
-  /** The last question to each node that was asked lately. */
+  /**
+   * The last request to each node that was asked lately.
+   */
   private final Map<NodeInfo, Question> questions = new ConcurrentHashMap<>();
 
   private record Question(long at, CompletableFuture<Optional<NodeStatus>> answer) {}

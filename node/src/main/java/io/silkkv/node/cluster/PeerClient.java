@@ -139,9 +139,7 @@ public record PeerClient(NodeChannels channels) implements Peers {
   }
 
   /**
-   * The {@linkplain ShardMap#foundingId founding id} in a node's shard map, whatever this node's
-   * is. Nodes of every release tell it. Always completes; empty when the node has no map, does not
-   * answer, or has another cluster id.
+   * The {@linkplain ShardMap#foundingId incarnation id} in a node's shard map, whatever this node's is. Nodes of every release tell it. Always completes; empty when the node has no map, does not answer, or has another cluster id.
    */
   public CompletableFuture<Optional<UUID>> foundingId(String nodeId) {
     return this.<GetShardMapResponse>ask(
@@ -169,7 +167,9 @@ public record PeerClient(NodeChannels channels) implements Peers {
         (stub, out) -> stub.meet(own, out));
   }
 
-  /** The same before this node has a shard map. */
+  /**
+   * Introduces a node that has no shard map yet.
+   */
   public static CompletableFuture<Introduction> meet(
       String nodeId, Channel channel, Introduction own) {
     return call(

@@ -180,7 +180,9 @@ final class ConfigSource {
     return given;
   }
 
-  /** The same parsed, without what is wrong. */
+  /**
+   * What was gathered, parsed and without what is wrong.
+   */
   Values parse() {
     Values values = Values.NONE;
     for (Map.Entry<Setting<?>, Object> each : given.entrySet()) {

@@ -118,7 +118,7 @@ public final class NodeConfig {
   }
 
   /**
-   * The same with what it left open. What was given stays.
+   * A copy with what this one left open. What was given stays.
    *
    * @param members where the shard map can be read
    */

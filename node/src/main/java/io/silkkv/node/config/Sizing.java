@@ -133,7 +133,7 @@ final class Sizing {
         violations.add(
             String.format(
                 Locale.ROOT,
-                "%s is %s, but the %s of %s has room for %s. Lower it, or give the node more memory:"
+                "%s is %s, but the %s of %s has only %s left. Lower it, or give the node more memory:"
                     + " a higher container limit, SILKKV_MEMORY_MIB, or SILKKV_JAVA_OPTS=%sSIZE",
                 setting,
                 sizeText(wanted),
@@ -146,7 +146,9 @@ final class Sizing {
     }
   }
 
-  /** Who turns the optimizing compiler off wants a quick start, and a small heap has no room. */
+  /**
+   * Who turns the optimizing compiler off wants a quick start, and a small heap has no memory to spare.
+   */
   static int warmUpMillis(Capacity capacity) {
     String topTier =
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)

@@ -52,7 +52,9 @@ public final class ClusterConsole implements ConsoleData {
   /** At a time. Each holds an HTTP thread, and a part of every node's recording. */
   private static final int MOST_INQUIRIES = 2;
 
-  /** Where the figures come from. Each answer completes within seconds. */
+  /**
+   * Where the statistics come from. Each answer completes within seconds.
+   */
   public interface Sources {
     CompletableFuture<NodeStatus> status(String nodeId);
 
@@ -229,7 +231,9 @@ public final class ClusterConsole implements ConsoleData {
     return Intervals.PERIOD.multipliedBy(2 + maps.get().shards().size() / SHARDS_PER_PERIOD);
   }
 
-  /** Without the coordinator's figures, the map still says where each shard is. */
+  /**
+   * Without the coordinator's statistics, the map still says where each shard is.
+   */
   private KeySpace keySpace() {
     Duration interval = shardsInterval();
     Reading<PlacementReport> reading = measured.reading(interval);

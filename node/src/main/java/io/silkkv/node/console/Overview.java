@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the present of all nodes together. */
+/**
+ * Joins the current state of all nodes into the console's overview.
+ */
 final class Overview {
   static final int EVENTS = 50;
   static final int SLOW_CALLS = 30;
@@ -39,7 +41,7 @@ final class Overview {
 
   /**
    * @param readings by node id, of each node of the map
-   * @param recordings the same
+   * @param recordings by node id, too
    * @param sightings what this node has learned from coordinators
    */
   static ConsoleView.Builder of(

@@ -10,8 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last answer to a question. However many pages are open, it is asked once per interval, and
- * never while nobody looks. Thread-safe.
+ * Caches the last answer to a query. However many pages are open, it is asked once per interval, and never while none is. Thread-safe.
  */
 final class Polled<T> {
   /** How long pages wait for an answer. Each holds one of the few HTTP threads meanwhile. */

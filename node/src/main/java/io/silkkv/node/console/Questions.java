@@ -17,7 +17,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What a console asks of the nodes. Thread-safe. */
+/**
+ * The calls by which a console gets its data from the nodes. Thread-safe.
+ */
 public record Questions(
     String self, VitalsService own, PeerClient peers, Attendance attendance, InstantSource clock)
     implements ClusterConsole.Sources {

@@ -1,4 +1,6 @@
-/** The figures of the web console: what each node keeps, and how any node gathers them. */
+/**
+ * The statistics of the web console: what each node keeps, and how any node gathers them.
+ */
 @NullMarked
 package io.silkkv.node.console;
 

@@ -25,15 +25,9 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Whether the node's groups have caught up since its start: each must have applied what its leader
- * had committed a moment ago, and have all its shards. Once caught up, a group stays so unless it
- * has to fetch shards: lag is shown by metrics, and no reason to take the node out of service.
+ * Whether the node's groups have caught up since its start: each must have applied what its leader had committed a moment ago, and have all its shards. Once caught up, a group stays so unless it has to fetch shards: lag is shown by metrics, and no reason to take the node out of service.
  *
- * <p>Groups without shards do not count, nor one that has long had no leader. A replica that a
- * running node gains counts only once it has caught up, or while it fetches shards. But a node that
- * starts also waits for its learners in groups that are short of voters, as after a lost disk:
- * whoever takes "all are ready" for "one may stop" would else end their majority. One look at a
- * time; any may check.
+ * <p>Groups without shards do not count, nor one that has long had no leader. A replica that a running node gains counts only once it has caught up, or while it fetches shards. But a node that starts also waits for its learners in groups that are short of voters, as after a lost disk: whoever takes "all are ready" for "one may stop" would else end their majority. One poll at a time; any may check.
  */
 public final class CatchUp {
   /** Asks a leader how far its group is committed. */
@@ -104,7 +98,9 @@ public final class CatchUp {
                         .findFirst());
   }
 
-  /** Whether a look would find something to do. Never waits. */
+  /**
+   * Whether a poll would find something to do. Never waits.
+   */
   boolean isDue() {
     return targets.keySet().stream().anyMatch(number -> replicas.group(number) == null)
         || replicas.groups().stream()

@@ -186,7 +186,7 @@ public final class LeaderContact {
     }
     silent.remove(nodeId);
     ShardMap map = maps.map();
-    // Only a leader's own word counts: others may name one that is gone.
+    // Only a leader's own answer counts: others may name one that is gone.
     List<Long> led =
         answer.getLeadersList().stream()
             .filter(leader -> leader.getNodeId().equals(nodeId))

@@ -17,8 +17,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * When the parts that look after nodes and replicas do so: twice a second, and at once when the
- * shard map, a roster or a leader changed. Thread-safe.
+ * Schedules the reconcilers of nodes and replicas: twice a second, and at once when the shard map, a shard set or a leader changed. Thread-safe.
  */
 public final class MemberTasks implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(500);
@@ -26,7 +25,9 @@ public final class MemberTasks implements AutoCloseable {
   /** Disks fill fast. */
   private static final Duration ROOM_PERIOD = Duration.ofMillis(100);
 
-  /** Between looks at an operation that somebody waits for. */
+  /**
+   * Between polls of an operation that somebody waits for.
+   */
   private static final Duration HURRY = Duration.ofMillis(20);
 
   private static final Duration LAST_STEP = Duration.ofSeconds(5);
@@ -103,7 +104,7 @@ public final class MemberTasks implements AutoCloseable {
   /** Until it has joined, the map may name another process as this node. */
   private static void asMember(Parts parts, Supplier<CompletableFuture<Void>> round) {
     if (parts.joiner().joined()) {
-      // A round looks at its outcome itself.
+      // A round checks its outcome itself.
       var unused = round.get();
     }
   }
@@ -115,7 +116,9 @@ public final class MemberTasks implements AutoCloseable {
     }
   }
 
-  /** The shard map, a roster or a leader has changed. Returns at once. */
+  /**
+   * The shard map, a shard set or a leader has changed. Returns at once.
+   */
   public void wake() {
     followers.forEach(Reconciler::wake);
   }
@@ -125,7 +128,9 @@ public final class MemberTasks implements AutoCloseable {
     new PeriodicTask("adopting released shards", rosters::adoptReleased).run();
   }
 
-  /** A disk of this node has become full, or has room again. Returns at once. */
+  /**
+   * A disk of this node has become full, or has free space again. Returns at once.
+   */
   public void wakeRoom() {
     room.wake();
   }

@@ -14,7 +14,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
-/** Where the words of this node's replicas go. Thread-safe. */
+/**
+ * Receives the events, faults and log statistics of this node's replicas, and passes them on to the parts that need them. Thread-safe.
+ */
 public final class NodeListener implements ReplicaListener {
   private final FaultHandler faults;
   private final EventLog events;
@@ -53,17 +55,23 @@ public final class NodeListener implements ReplicaListener {
     isShard = exists;
   }
 
-  /** From now on this is told of splits, new rosters and new leaders; must return fast. */
+  /**
+   * From now on this is told of splits, new shard sets and new leaders; must return fast.
+   */
   public void tellChanges(Runnable listener) {
     whenChanged = listener;
   }
 
-  /** From now on this hears of a new roster before anybody else, under no lock of Raft. */
+  /**
+   * From now on this hears of a new shard set before anybody else, under no lock of Raft.
+   */
   public void tellRosters(Runnable listener) {
     whenRosterChanged = listener;
   }
 
-  /** From now on this is told when a leader gives up because of its disk; must return fast. */
+  /**
+   * From now on this is told when a leader steps down because of its disk; must return fast.
+   */
   public void tellAbdications(Runnable listener) {
     whenAbdicated = listener;
   }

@@ -61,7 +61,7 @@ public final class ClientLoads {
   }
 
   /**
-   * The calls of a stretch of time.
+   * The calls of a period of time.
    *
    * @param work of all clients
    */

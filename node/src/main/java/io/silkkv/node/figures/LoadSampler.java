@@ -63,8 +63,7 @@ public final class LoadSampler {
   }
 
   /**
-   * The figures of the data shards that are here. While a survey runs, other callers get the result
-   * of the previous one, so that a busy disk holds up only one thread.
+   * The statistics of the data shards that are here. While a survey runs, other callers get the result of the previous one, so that a busy disk holds up only one thread.
    */
   public List<ReplicaFigures> survey(ShardMap map, GetFiguresRequest request) {
     if (surveying.tryLock()) {

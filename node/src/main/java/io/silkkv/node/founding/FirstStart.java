@@ -24,17 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives an empty data directory its identity, before the node starts. There is one rule: if a
- * listed node has a cluster, this node joins it as a new Raft peer; if every listed node is empty
- * and has the same list, they found one; otherwise it waits.
+ * Gives an empty data directory its identity, before the node starts. There is one rule: if a listed node has a cluster, this node joins it as a new Raft peer; if every listed node is empty and has the same list, they found one; otherwise it waits.
  *
- * <p>The founding id is a hash of all founders' tickets, so nobody has to choose it. A node takes
- * it once every founder has durably proposed it. Hence no founder of a cluster that exists can ever
- * propose another, and a second cluster needs the loss of all their disks. A directory that
- * replaces a founder's has a new ticket, so it is never taken for that founder, whose votes it
- * lacks.
+ * <p>The incarnation id is a hash of all founders' tickets, so nobody has to choose it. A node takes it once every founder has durably proposed it. Hence no founder of a cluster that exists can ever propose another, and a second cluster needs the loss of all their disks. A directory that replaces a founder's has a new ticket, so it is never taken for that founder, whose votes it lacks.
  *
- * <p>Its state changes on one lane; all else is thread-safe.
+ * <p>Its state changes on one serial executor; all else is thread-safe.
  */
 public final class FirstStart {
   private static final Logger LOG = LoggerFactory.getLogger(FirstStart.class);
@@ -224,7 +218,7 @@ public final class FirstStart {
           name
               + " has a cluster of "
               + Introductions.describe(other)
-              + ", founding "
+              + ", incarnation "
               + other.getFoundingId()
               + ". To join it, give --join with the address of a member");
     }

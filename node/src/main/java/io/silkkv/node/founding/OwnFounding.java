@@ -25,9 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a running node its founding id. Until then the node opens no Raft group and reads nothing
- * from the meta shard. It has the id from its {@link FirstStart}, or else takes that of the nodes
- * that have a shard map.
+ * Gives a running node its incarnation id, which tells its cluster from any other that was founded from the same settings. Until then the node opens no Raft group and reads nothing from the meta shard. It has the id from its {@link FirstStart}, or else takes that of the nodes that have a shard map.
  *
  * <p>Its rounds do not overlap; all else is thread-safe.
  */
@@ -56,7 +54,9 @@ public final class OwnFounding {
   private volatile String awaited = NO_MAP;
   private volatile boolean open;
 
-  /** Takes the founding id from the disk, or else asks the other nodes once. Waits for them. */
+  /**
+   * Takes the incarnation id from the disk, or else asks the other nodes once. Waits for them.
+   */
   public OwnFounding(
       DataDirectory directory, ShardMapHolder maps, PeerClient peers, ControlLoop loop)
       throws IOException {
@@ -101,15 +101,14 @@ public final class OwnFounding {
     try {
       store(id, stored.started());
     } catch (UncheckedIOException e) {
-      LOG.warn("cannot store the founding id; the next start tries again", e);
+      LOG.warn("cannot store the incarnation id; the next start tries again", e);
     }
   }
 
   /**
-   * Opens the node's first groups: now if it can, and else once it has its founding id.
+   * Opens the node's first groups: now if it can, and else once it has its incarnation id.
    *
-   * @param groups takes those in which this node may have acknowledged writes, whatever its disk
-   *     shows
+   * @param groups takes those in which this node may have acknowledged writes, whatever its disk shows
    */
   public void open(Consumer<Set<Long>> groups) {
     // Where an older release has left logs without an id, only those may be able to tell it.
@@ -169,7 +168,7 @@ public final class OwnFounding {
     Map<UUID, Set<String>> foundings = survey.largestFoundings();
     if (foundings.size() > 1) {
       await(
-          "the other nodes belong to different foundings, "
+          "the other nodes belong to different incarnations, "
               + foundings
               + ". "
               + PeerFoundings.RUNBOOK);
@@ -189,14 +188,14 @@ public final class OwnFounding {
   private void await(String why) {
     if (!why.equals(awaited)) {
       awaited = why;
-      LOG.info("waits for its founding id: {}", why);
+      LOG.info("waits for its incarnation id: {}", why);
     }
   }
 
   private void belongTo(UUID id, Set<Long> started) {
     store(id, started);
     maps.belongTo(id);
-    LOG.info("belongs to founding {} of its cluster", id);
+    LOG.info("belongs to incarnation {} of its cluster", id);
   }
 
   private void store(UUID id, Set<Long> started) {
@@ -216,7 +215,9 @@ public final class OwnFounding {
     return open;
   }
 
-  /** Why the node has no founding id, or cannot open its groups; empty once they are open. */
+  /**
+   * Why the node has no incarnation id, or cannot open its groups; empty once they are open.
+   */
   public String problem() {
     return open && maps.foundingId() != null ? "" : awaited;
   }

@@ -22,9 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which other nodes Raft may talk to: those that have this node's founding id, and a release that
- * names it. A node is asked until it has shown both, and again once it refuses a call for its id.
- * Thread-safe.
+ * Which other nodes Raft may talk to: those that have this node's incarnation id, and a release that names it. A node is asked until it has shown both, and again once it refuses a call for its id. Thread-safe.
  */
 public final class PeerFoundings implements FoundingCheck {
   static final String RUNBOOK = "See docs/runbooks.md#a-cluster-was-founded-twice";
@@ -52,7 +50,9 @@ public final class PeerFoundings implements FoundingCheck {
     return maps.foundingId();
   }
 
-  /** Whether a peer has last been seen with this node's founding id, and is not too old. */
+  /**
+   * Whether a peer has last been seen with this node's incarnation id, and is not too old.
+   */
   public boolean accepts(String peerId) {
     return seen.containsKey(peerId) && !shuns(peerId);
   }
@@ -63,7 +63,9 @@ public final class PeerFoundings implements FoundingCheck {
     return (theirs != null && !theirs.equals(own())) || tooOld.containsKey(peerId);
   }
 
-  /** Asks a node, and completes with whether it has answered with another founding id. */
+  /**
+   * Asks a node, and completes with whether it has answered with another incarnation id.
+   */
   public CompletableFuture<Boolean> ask(NodeInfo node) {
     return peers
         .foundingId(node.nodeId())
@@ -136,7 +138,7 @@ public final class PeerFoundings implements FoundingCheck {
     }
     if (news) {
       LOG.warn(
-          "The cluster was founded twice: node {} at {} belongs to founding {}, and this node to"
+          "The cluster was founded twice: node {} at {} belongs to incarnation {}, and this node to"
               + " {}. They exchange nothing. {}",
           node.nodeId(),
           node.address(),
@@ -148,10 +150,9 @@ public final class PeerFoundings implements FoundingCheck {
   }
 
   /**
-   * Why this node stops; empty while its meta group can have a majority without the given nodes.
-   * Which side has the data that is wanted, only the operator knows.
+   * Why this node stops; empty while its meta group can have a majority without the given nodes. Which side has the data that is wanted, only the operator knows.
    *
-   * @param foreign the ids of the nodes that have just answered with another founding id
+   * @param foreign the ids of the nodes that have just answered with another incarnation id
    */
   public Optional<String> outnumbered(Collection<String> foreign, Path directory) {
     List<String> voters =
@@ -168,11 +169,11 @@ public final class PeerFoundings implements FoundingCheck {
             + maps.map().clusterId()
             + " was founded twice. "
             + directory
-            + " belongs to founding "
+            + " belongs to incarnation "
             + own()
             + ", which has no majority without "
             + String.join(" and ", lost)
-            + " of another founding. Keep this directory: it may hold the only copy of its data. "
+            + " of another incarnation. Keep this directory: it may hold the only copy of its data. "
             + RUNBOOK);
   }
 }

@@ -17,7 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What the other nodes have said to one that has no shard map. */
+/**
+ * The incarnation ids and statuses that the other nodes have reported to one without a shard map.
+ */
 record Survey(List<Answer> answers) {
   /**
    * @param foundingId null if the node is silent, or has no shard map either
@@ -40,7 +42,9 @@ record Survey(List<Answer> answers) {
             (id, status) -> new Answer(node.nodeId(), id.orElse(null), status.orElse(null)));
   }
 
-  /** The node ids of each founding that has at least as many nodes as any other. */
+  /**
+   * The node ids of each incarnation that has at least as many nodes as any other.
+   */
   Map<UUID, Set<String>> largestFoundings() {
     Map<UUID, Set<String>> foundings = new TreeMap<>();
     for (Answer answer : answers) {

@@ -18,9 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives away the leads that this node should not have: all while it is slow, and otherwise those of
- * groups with a replica that it cannot reach. It needs neither the coordinator, which may be this
- * node or out of reach, nor a change of the map. Steps must not overlap.
+ * Transfers the leaderships that this node should not have: all while it is slow, and otherwise those of groups with a replica that it cannot reach. It needs neither the coordinator, which may be this node or out of reach, nor a change of the map. Steps must not overlap.
  */
 public final class Evacuation {
   private static final Logger LOG = LoggerFactory.getLogger(Evacuation.class);
@@ -53,7 +51,9 @@ public final class Evacuation {
     this.nanoTime = nanoTime;
   }
 
-  /** Whether a node with this verdict may have leads to give away. */
+  /**
+   * Whether a node with this verdict may have leaderships to transfer.
+   */
   public static boolean isDue(HealthStatus health) {
     return Verdicts.isUnfit(health) || health.getCutOffFromCount() > 0;
   }
@@ -89,7 +89,7 @@ public final class Evacuation {
             (done, failure) -> {
               if (failure != null) {
                 LOG.info(
-                    "cannot give up the lead of group {}: {}", group.number(), failure.toString());
+                    "cannot transfer the leadership of group {}: {}", group.number(), failure.toString());
               }
               return nanoTime.getAsLong();
             });

@@ -39,7 +39,7 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
    * @param thread that of the samples
    * @param calls counts the calls of clients
    * @param alone whether the node reaches no leader
-   * @param whenUnfit runs after each verdict by which leads should move; must not wait
+   * @param whenUnfit runs after each verdict by which leaderships should move; must not wait
    */
   public record Feed(
       Executor thread,
@@ -120,7 +120,9 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     return roundTrips;
   }
 
-  /** A leader here gave up because its log stalled. Returns at once. */
+  /**
+   * A leader here stepped down because its log stalled. Returns at once.
+   */
   public void abdicated() {
     Feed fed = feed;
     if (fed != null) {

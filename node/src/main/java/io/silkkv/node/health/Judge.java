@@ -14,19 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges one node's health by comparing its delays with those of its neighbours.
+ * Detects whether this node is slow, by comparing its delays with those of its neighbours.
  *
  * <ul>
- *   <li>The node is an <em>outlier</em> while a delay exceeds the floor, and is over {@value
- *       #TIMES} times that of enough neighbours to form a majority without it. What its {@link
- *       OwnLoad} explains does not count.
- *   <li>So is a node that is to blame for its {@link Refusals} of writes.
- *   <li>An outlier is <em>marked</em> slow until its {@link Probation} ends, unless a majority
- *       would then be marked. A node that has recovered leaves its mark to a new outlier.
- *   <li>A delay that arrives just after a neighbour was marked for it, and has left that neighbour,
- *       follows the lead. Another move would not help, so the delay is tolerated.
- *   <li>A link is <em>cut</em> when a neighbour is silent here, but answers another one. Neither
- *       end is marked, because neither is to blame. Silence at an overloaded end is no cut.
+ * <li>The node is an <em>outlier</em> while a delay exceeds the floor, and is over {@value #TIMES} times that of enough neighbours to form a majority without it. What its {@link OwnLoad} explains does not count.
+ * <li>So is a node that is to blame for its {@link Refusals} of writes.
+ * <li>An outlier is <em>marked</em> slow until its {@link Probation} ends, unless a majority would then be marked. A node that has recovered leaves its mark to a new outlier.
+ * <li>A delay that arrives just after a neighbour was marked for it, and has left that neighbour, follows the leadership. Another move would not help, so the delay is tolerated.
+ * <li>A link is <em>cut</em> when a neighbour is silent here, but answers another one. Neither end is marked, because neither is to blame. Silence at an overloaded end is no cut.
  * </ul>
  *
  * <p>Pure: time comes with each call, in nanoseconds. Not thread-safe.
@@ -49,7 +44,9 @@ final class Judge {
   /** From a verdict until the load has arrived at the new leader. */
   private static final long MOVE_MILLIS = 5_000;
 
-  /** Then the lead moves once more, in case two faults have merely coincided. */
+  /**
+   * Then the leadership moves once more, in case two faults have merely coincided.
+   */
   private static final long TOLERANCE_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private record Mark(String reason, String detail) {}
@@ -105,7 +102,9 @@ final class Judge {
     }
   }
 
-  /** A leader here gave up because its log stalled. Once is too little for a mark. */
+  /**
+   * A leader here stepped down because its log stalled. Once is too little for a mark.
+   */
   void abdicated(long now) {
     stalls.fault(now);
   }

@@ -3,8 +3,7 @@ package io.silkkv.node.health;
 import io.silkkv.node.runtime.ReadTimes;
 
 /**
- * How much of a node's delays its own load explains, in milliseconds. Such delays would follow the
- * lead to the next node, so they must not move it. Not thread-safe.
+ * How much of a node's delays its own load explains, in milliseconds. Such delays would follow the leadership to the next node, so they must not move it. Not thread-safe.
  */
 final class OwnLoad {
   /** The first samples of a process, which loads classes and replays its logs, do not count. */
@@ -34,10 +33,14 @@ final class OwnLoad {
   /** Quicker reads are no sign of a queue in the volume. */
   private static final int QUEUE_MILLIS = 4;
 
-  /** A disk probe may slip through a queue, so a new crowd of reads has this long to meet some. */
+  /**
+   * A disk probe may slip through a queue, so a new burst of reads has this long to delay some.
+   */
   private static final int PROBING_SAMPLES = 6;
 
-  /** A crowd of reads is new after so many samples without one. */
+  /**
+   * A burst of reads is new after so many samples without one.
+   */
   private static final int CALM_SAMPLES = 30;
 
   /** A sync or a disk probe is up to this many requests, each of which waits as a read does. */

@@ -142,7 +142,7 @@ public final class Sensors {
               : rate < intake.peak * Judge.TIMES;
       return limits ? Refused.SOME : Refused.NONE;
     } catch (EngineClosedException replaced) {
-      // A repair gives up the lead by itself.
+      // A repair gives up the leadership by itself.
       return Refused.NONE;
     }
   }

@@ -22,8 +22,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * How a node gives a lead away: it orders the candidates by {@link Rank}, and lets the group
- * {@linkplain Group#handOver try them in turn}. Thread-safe; never waits.
+ * Transfers the leadership of a group: it orders the candidates by {@link Rank}, and lets the group {@linkplain Group#handOver try them in turn}. Thread-safe; never waits.
  */
 public record Successors(ShardMapHolder maps, StatusSource peers, ControlLoop loop) {
 
@@ -50,7 +49,9 @@ public record Successors(ShardMapHolder maps, StatusSource peers, ControlLoop lo
     return handOver(group, answering(group, peerId::equals, LOOKS));
   }
 
-  /** To the best eligible voter that takes the lead. False if none is eligible. */
+  /**
+   * To the best eligible voter that takes the leadership. False if none is eligible.
+   */
   public CompletableFuture<Boolean> handOver(Group group, BiPredicate<NodeStatus, Rank> eligible) {
     return handOver(
         group,

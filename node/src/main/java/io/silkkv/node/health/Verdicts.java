@@ -26,7 +26,9 @@ public final class Verdicts {
     return health.getOutlier() || !health.getSlow().isEmpty();
   }
 
-  /** How well a node would lead, by its own word. */
+  /**
+   * How well a node would lead, by its own report.
+   */
   public static Rank rank(NodeStatus node) {
     if (!node.getReady() || node.getDisk().getSlow() || isUnfit(node.getHealth())) {
       return Rank.UNFIT;

@@ -1,4 +1,6 @@
-/** Finds out whether this node is slower than its neighbours, and then gives up its leads. */
+/**
+ * Finds out whether this node is slower than its neighbours, which should then lead in its place.
+ */
 @NullMarked
 package io.silkkv.node.health;
 

@@ -14,7 +14,7 @@ public final class Breakdown {
   }
 
   /**
-   * The same with the time before the call was read.
+   * A copy with the time before the call was read.
    *
    * @param paused within that time
    */

@@ -33,7 +33,7 @@ public final class Pauses {
   private static final Within NONE = new Within(0, 0, 0, 0);
 
   /**
-   * Pauses within a stretch of time.
+   * Pauses within a period of time.
    *
    * @param longestCpuNanos the latest tick, as far as the collector does not explain it
    * @param longestGcNanos the collector's pauses between two ticks

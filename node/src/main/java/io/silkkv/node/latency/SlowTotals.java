@@ -14,7 +14,7 @@ public final class SlowTotals {
   private static final Duration USUAL_THRESHOLD = Duration.ofMillis(100);
 
   /**
-   * The slow calls of a stretch of time.
+   * The slow calls of a period of time.
    *
    * @param forOthers those of them that another node had taken from its client
    * @param nanos their time together, in the stages that had any

@@ -24,9 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the whole cluster, at the node that leads the meta shard; every other node's rests.
- * It notes what has ended, and carries out what the {@link Placer} plans. Rounds of one kind do not
- * overlap; {@link #tick} and {@link #hurry} may be called from any thread.
+ * The placement coordinator. It works only at the node that leads the meta shard. It notes what has ended, and carries out what the {@link Placer} plans. Rounds of one kind do not overlap; {@link #tick} and {@link #hurry} may be called from any thread.
  */
 public final class Coordinator {
   private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
@@ -211,7 +209,7 @@ public final class Coordinator {
   }
 
   private CompletableFuture<Void> moveLeaders(Plan plan, StatusSnapshot snapshot) {
-    // These transfer their leads themselves, and a second transfer would race with theirs.
+    // These transfer their leaderships themselves, and a second transfer would race with theirs.
     Set<String> marked = snapshot.nodes(status -> !status.getHealth().getSlow().isEmpty());
     CompletableFuture<Void> all = done();
     for (Step step : plan.steps()) {

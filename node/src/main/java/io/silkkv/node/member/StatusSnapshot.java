@@ -121,7 +121,7 @@ public final class StatusSnapshot {
       // A merge rewrites tables. A split only links them, and lets a part of the shard move away.
       boolean needsRoom = added || (!shard.changing() && shard.split() == null);
       if (needsRoom && node != null && node.getDisk().getFull()) {
-        return "the disk of node " + replica.nodeId() + " is full; make room first";
+        return "the disk of node " + replica.nodeId() + " is full; free space first";
       }
     }
     List<String> down =
@@ -140,8 +140,7 @@ public final class StatusSnapshot {
   }
 
   /**
-   * Whether a group has its shards, and all its replicas work on nodes that are ready and have
-   * room.
+   * Whether a group has its shards, and all its replicas work on nodes that are ready and have free space.
    */
   boolean isHealthy(Group group) {
     for (ReplicaRef replica : group.replicas()) {

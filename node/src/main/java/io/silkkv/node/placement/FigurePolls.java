@@ -14,8 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the nodes for their figures beside the coordinator's rounds, which never wait for them. Used
- * by one round at a time.
+ * Asks the nodes for their statistics beside the coordinator's rounds, which never wait for them. Used by one round at a time.
  */
 public final class FigurePolls {
   private static final int POLLS_PER_WINDOW = 30;

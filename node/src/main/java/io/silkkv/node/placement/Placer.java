@@ -165,7 +165,9 @@ public final class Placer {
         .build();
   }
 
-  /** Nobody's word counts until all that are up have spoken: the quickest must not decide. */
+  /**
+   * No node's settings count until all that are up have spoken: the quickest must not decide.
+   */
   private static Map<String, ClusterSettings> given(Soundings soundings, Seen seen) {
     Map<String, ClusterSettings> given = new HashMap<>();
     soundings

@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The last figures of the nodes that answer, joined by shard. Immutable. */
+/**
+ * The last statistics of the nodes that answer, joined by shard. Immutable.
+ */
 final class Soundings {
   private final Map<String, GetFiguresResponse> byNode;
 

@@ -38,7 +38,9 @@ final class Planner {
   /** More than lost nodes can be ahead in map versions, epochs or terms, which clients remember. */
   private static final long LEAP = 1_000_000;
 
-  /** The same for versions of keys, which a restore raises by 2^32. */
+  /**
+   * Likewise for versions of keys, which a restore raises by 2^32.
+   */
   private static final long SEQUENCE_LEAP = 1L << 40;
 
   private final List<Survivor> survivors;
@@ -104,7 +106,7 @@ final class Planner {
         throw new IllegalArgumentException(
             "the cluster was founded twice, and "
                 + node
-                + " belongs to another founding than others; name survivors of one founding");
+                + " belongs to another incarnation than others; name survivors of one incarnation");
       }
       if (!seen.add(node)) {
         throw new IllegalArgumentException(

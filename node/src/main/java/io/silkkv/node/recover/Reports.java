@@ -34,7 +34,7 @@ public final class Reports {
 
   /**
    * @param file for the message
-   * @throws IllegalArgumentException when the bytes are no whole report of this release
+   * @throws IllegalArgumentException when the bytes are no intact report of this release
    */
   public static List<Survivor> decode(Path file, byte[] bytes) {
     byte[] body = Arrays.copyOfRange(bytes, Math.min(HEAD_BYTES, bytes.length), bytes.length);

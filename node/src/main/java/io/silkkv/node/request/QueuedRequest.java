@@ -62,7 +62,9 @@ public abstract class QueuedRequest {
     LATER
   }
 
-  /** For figures; null while it was never queued. */
+  /**
+   * For statistics; null while it was never queued.
+   */
   @Nullable RequestClass kind;
 
   /** Since when it waits for its present turn. */

@@ -4,7 +4,7 @@ import io.silkkv.raftsm.LaneFigures;
 import io.silkkv.raftsm.Waits;
 
 /**
- * What one class of requests does. Totals count from the start of the node.
+ * The statistics of one class of requests. Totals count from the start of the node.
  *
  * @param kind the class
  * @param waiting requests in queues
@@ -12,7 +12,7 @@ import io.silkkv.raftsm.Waits;
  * @param running requests that a worker has, or for small writes none
  * @param served requests of the class that were executed, pages of scans each
  * @param waits how long they had waited, since their arrival at the node or since their last page
- * @param requeued requests that were queued as this class after another one, or again for a page
+ * @param requeued requests that were queued again for a further turn
  * @param stolen requests that another class's worker took
  * @param refused requests that found no place
  */
@@ -32,7 +32,9 @@ public record RequestFigures(
     return new RequestFigures(kind, 0, 0, 0, served, Waits.NONE, 0, 0, 0);
   }
 
-  /** A class of writes: what waits here and what waits in the lanes of the led shards. */
+  /**
+   * A class of writes: what waits here and what waits in the proposal queues of the led shards.
+   */
   public RequestFigures plus(LaneFigures lanes) {
     return new RequestFigures(
         kind,

@@ -64,14 +64,16 @@ public final class ControlLoop implements MeterBinder, AutoCloseable {
     return add(new Reconciler(name, step, thread, nanoTime), period, () -> true);
   }
 
-  /** The same for a step that may wait for a disk, a lock or another node. */
+  /**
+   * Like {@link #every}, for a step that may wait for a disk, a lock or another node.
+   */
   @CanIgnoreReturnValue
   public Reconciler blocking(String name, Duration period, Runnable step) {
     return blocking(name, period, () -> true, step);
   }
 
   /**
-   * The same for one that mostly has nothing to do.
+   * For a step that may wait, and mostly has nothing to do.
    *
    * @param due whether a period needs a step; asked on the loop's thread
    */
@@ -106,7 +108,9 @@ public final class ControlLoop implements MeterBinder, AutoCloseable {
     thread.execute(task);
   }
 
-  /** The same after a delay. */
+  /**
+   * Like {@link #execute}, after a delay.
+   */
   public void after(Duration delay, Runnable task) {
     var unused = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
   }

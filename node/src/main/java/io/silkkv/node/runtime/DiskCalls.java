@@ -63,7 +63,9 @@ public final class DiskCalls extends ForwardingFileSystem {
     void run() throws IOException;
   }
 
-  /** Room for all threads of a node, so that few share a bin. */
+  /**
+   * Sized for all threads of a node, so that few share a bin.
+   */
   private final Set<Call> underWay = ConcurrentHashMap.newKeySet(512);
 
   public DiskCalls(FileSystem files) {

@@ -157,7 +157,9 @@ public final class MapBootstrap {
         .thenRun(this::refreshSoon);
   }
 
-  /** Waiting for the meta shard is usual at the start and worth a word only when it lasts. */
+  /**
+   * Waiting for the meta shard is usual at the start and worth a warning only when it lasts.
+   */
   private void complain(String what) {
     long now = nanoTime.getAsLong();
     if (now - lastWordNanos >= IMPATIENT_NANOS) {

@@ -76,8 +76,7 @@ public final class ShardMapHolder {
   }
 
   /**
-   * The {@linkplain ShardMap#foundingId founding id} of all maps that this node takes. It is null
-   * until the node has one, and then never changes.
+   * The {@linkplain ShardMap#foundingId incarnation id} of all maps that this node takes. It is null until the node has one, and then never changes.
    */
   public @Nullable UUID foundingId() {
     return foundingId;
@@ -92,7 +91,7 @@ public final class ShardMapHolder {
     synchronized (lock) {
       if (foundingId != null && !id.equals(foundingId)) {
         throw new IllegalArgumentException(
-            "the map is of founding " + id + " but this node is of founding " + foundingId);
+            "the map is of incarnation " + id + " but this node is of incarnation " + foundingId);
       }
       foundingId = id;
     }
@@ -135,8 +134,7 @@ public final class ShardMapHolder {
    * Takes a map that was read from the meta shard.
    *
    * @return whether anything changed; an older map than the current confirmed one changes nothing
-   * @throws IllegalArgumentException when it is the map of another cluster or founding, or from the
-   *     other side of a recovery
+   * @throws IllegalArgumentException when it is the map of another cluster or incarnation, or from the other side of a recovery
    */
   public boolean update(ShardMap read) {
     synchronized (lock) {

@@ -30,10 +30,10 @@ import org.slf4j.LoggerFactory;
  * data-dir/
  *   LOCK            held while a process uses the directory
  *   IDENTITY        who owns it, see {@link Identity}
- *   FOUNDING        which founding of that cluster, see {@link FoundingFile}
+ *   FOUNDING        which incarnation of that cluster, see {@link FoundingFile}
  *   SHARD_MAP       the newest shard map this node has seen (protobuf silkkv.v1.ShardMap)
- *   VOLUME          what the volume carries, see {@link VolumeFacts}
- *   DISK_PROBE      written to see how fast the volume is, see {@link DiskProbe}
+ *   VOLUME          its bandwidth and IOPS, see {@link VolumeFacts}
+ *   DISK_PROBE      written to see how fast the volume is, see {@link DiskWatch}
  *   MOVES           addresses that the map lacks (protobuf silkkv.v1.NodeMoves)
  *   RECOVERY        while a recovery replaces the replicas: the reports that its plan follows from
  *   FENCED          once the cluster was recovered without this directory; empty
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  *   raft-removed/   Raft logs of replicas that were removed
  *   shards/ID/      engine files of each shard
  *   shards/tables/  with several volumes; see {@link DataVolumes}
- *   witness/        how far each log reached, so that a loss is noticed
+ *   witness/        log end markers: how far each log reached, so that a loss is noticed
  * </pre>
  *
  * <p>Opening is for one thread; reading and writing the shard map is thread-safe.
@@ -248,7 +248,7 @@ public final class DataDirectory implements MeasuredDirectory {
   }
 
   /**
-   * The same as a map.
+   * The stored shard map, parsed.
    *
    * @throws DataDirectoryException when it is damaged
    */

@@ -4,12 +4,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the volume that a node's data is on.
+ * The statistics of the volume that a node's data is on.
  *
  * @param totalBytes its size
  * @param freeBytes what this process may still use
  * @param reserveBytes what writes of clients must leave free
- * @param full whether there is no room for new data
+ * @param full whether there is no space for new data
  * @param slow whether it has been too slow for a leader
  * @param probeNanos how long the last probe took, or the one under way takes already
  * @param hang the longest that holds up work of the node, which a probe does not; null without any
@@ -34,7 +34,9 @@ public record DiskFigures(
     }
   }
 
-  /** Before the first look. */
+  /**
+   * Before the first poll.
+   */
   public static final DiskFigures UNKNOWN = new DiskFigures(0, 0, 0, false, false, 0, null);
 
   public DiskFigures asSlow() {

@@ -28,16 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the volume of a directory: how much is free, from once a second to far more often when
- * that is little, because a fast disk fills in a second, and every second how long a small write
- * and a read of an SST file take. A disk that takes no write any more ends the node, also when
- * nobody else writes: it would stand for election, lead, and find out with the first write of a
- * client. A thread of its own does it, so that a disk that hangs holds up nobody who asks.
+ * Polls the volume of a directory: how much is free, from once a second to far more often when that is little, because a fast disk fills in a second, and every second how long a small write and a read of an SST file take. A disk that takes no write any more ends the node, also when nobody else writes: it would stand for election, lead, and find out with the first write of a client. A thread of its own does it, so that a disk that hangs holds up nobody who asks.
  *
- * <p>A second thread, which never touches the disk, looks each second at the calls under way. One
- * that stays for five looks <em>hangs</em>: it is logged, and the volume is slow. After twelve
- * times as long the volume is dead. Time is counted in looks, so a pause of the process or its
- * machine is no hang.
+ * <p>A second thread, which never touches the disk, polls each second the calls under way. One that stays for five polls <em>hangs</em>: it is logged, and the volume is slow. After twelve times as long the volume is dead. Time is counted in polls, so a pause of the process or its machine is no hang.
  *
  * <p>Thread-safe; the lock is a leaf and not held during I/O.
  */
@@ -54,7 +47,9 @@ public final class DiskWatch implements AutoCloseable {
 
   private static final long PROBE_MILLIS = 1_000;
 
-  /** A volume that cannot fill sooner is only looked at when it is probed. */
+  /**
+   * A volume that cannot fill sooner is only polled when it is probed.
+   */
   private static final long AMPLE_MILLIS = 10 * PROBE_MILLIS;
 
   /** Entries of that size may be deletes, which get the last bytes of a volume. */
@@ -94,7 +89,9 @@ public final class DiskWatch implements AutoCloseable {
   private volatile LongSupplier expected = () -> 0;
   private volatile Runnable whenChanged = () -> {};
 
-  /** As of the last look; written by the thread. */
+  /**
+   * As of the last poll; written by the thread.
+   */
   private volatile DiskFigures seen = DiskFigures.UNKNOWN;
 
   /** Used by the thread alone, once started. */
@@ -159,11 +156,13 @@ public final class DiskWatch implements AutoCloseable {
         directory,
         reserveBytes,
         slowMillis,
-        new Consequences("writes that need room are refused", faults::fatal, faults),
+        new Consequences("writes that need space are refused", faults::fatal, faults),
         platform);
   }
 
-  /** The same for a volume that the node can do without. */
+  /**
+   * For a volume that the node can do without.
+   */
   public DiskWatch(
       Mount files,
       Path directory,
@@ -186,9 +185,11 @@ public final class DiskWatch implements AutoCloseable {
     this.callsThread = platform.timer("silkkv-disk-calls");
   }
 
-  /** Looks at the free space once, and begins to look always. */
+  /**
+   * Polls the free space once, and then periodically.
+   */
   public void start() throws IOException {
-    new PeriodicTask("looking at disk calls", this::lookAtCalls)
+    new PeriodicTask("polling disk calls", this::lookAtCalls)
         .repeat(callsThread, CALLS_MILLIS, CALLS_MILLIS);
     look();
     schedule();
@@ -199,7 +200,9 @@ public final class DiskWatch implements AutoCloseable {
     expected = bytes;
   }
 
-  /** What runs, on the watch's thread, when the volume has become full or has room again. */
+  /**
+   * What runs, on the watch's thread, when the volume has become full or has free space again.
+   */
   public void whenChanged(Runnable task) {
     whenChanged = task;
   }
@@ -310,7 +313,9 @@ public final class DiskWatch implements AutoCloseable {
     }
   }
 
-  /** Whether there is no room; not even for the probe, perhaps. */
+  /**
+   * Whether there is no space; not even for the probe, perhaps.
+   */
   private boolean look() throws IOException {
     Mount.Usage usage = usage();
     long total = usage.totalBytes();
@@ -346,7 +351,7 @@ public final class DiskWatch implements AutoCloseable {
           last.reserveBytes(),
           consequences.whenFull());
     } else {
-      LOG.info("the disk of {} has room again: {} bytes", directory, last.freeBytes());
+      LOG.info("the disk of {} has free space again: {} bytes", directory, last.freeBytes());
     }
   }
 
@@ -381,8 +386,7 @@ public final class DiskWatch implements AutoCloseable {
   }
 
   /**
-   * How many bytes may be written besides what clients write, e.g. received checkpoints: as many as
-   * are free without the reserve, as of the last look. Never waits for the disk.
+   * How many bytes may be written besides what clients write, e.g. received checkpoints: as many as are free without the reserve, as of the last poll. Never waits for the disk.
    */
   public synchronized long room() {
     return Math.max(0, last.freeBytes() - expectedBytes - last.reserveBytes());

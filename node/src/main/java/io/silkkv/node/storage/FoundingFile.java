@@ -14,8 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * To which founding of its cluster a data directory belongs, and what its node has said to the
- * other founders. It is durable before the node opens its first Raft group.
+ * To which incarnation of its cluster a data directory belongs, and what its node has said to the other founders. It is durable before the node opens its first Raft group.
  *
  * <pre>
  * silkkv-founding 2
@@ -25,12 +24,11 @@ import org.jspecify.annotations.Nullable;
  * started GROUP,GROUP
  * </pre>
  *
- * A line without a value is absent. Format 1 has ballots in the place of the ticket and the
- * proposals; they are ignored.
+ * A line without a value is absent. Format 1 has ballots in the place of the ticket and the proposals; they are ignored.
  *
  * @param ticket tells this directory from any other that the node has had, or will have
- * @param proposals the founding ids to which the node has agreed, oldest first
- * @param started the groups that had started without it when the node learned its founding id
+ * @param proposals the incarnation ids to which the node has agreed, oldest first
+ * @param started the groups that had started without it when the node learned its incarnation id
  */
 public record FoundingFile(
     @Nullable UUID ticket, List<UUID> proposals, @Nullable UUID id, Set<Long> started) {
@@ -64,7 +62,7 @@ public record FoundingFile(
           directory.root().resolve(NAME)
               + " is damaged ("
               + e.getMessage()
-              + "); remove it, and the node takes the founding id of the other nodes");
+              + "); remove it, and the node takes the incarnation id of the other nodes");
     }
   }
 
@@ -96,19 +94,25 @@ public record FoundingFile(
     return line(name, values.isEmpty() ? null : text);
   }
 
-  /** The same with a ticket. */
+  /**
+   * A copy with a ticket.
+   */
   public FoundingFile holding(UUID newTicket) {
     return new FoundingFile(newTicket, proposals, id, started);
   }
 
-  /** The same with this as its latest proposal. */
+  /**
+   * A copy with this as its latest proposal.
+   */
   public FoundingFile proposing(UUID proposal) {
     Stream<UUID> others = proposals.stream().filter(each -> !each.equals(proposal));
     return new FoundingFile(
         ticket, Stream.concat(others, Stream.of(proposal)).toList(), id, started);
   }
 
-  /** The same with the founding id. */
+  /**
+   * A copy with the incarnation id.
+   */
   public FoundingFile belongingTo(UUID foundingId, Set<Long> startedGroups) {
     return new FoundingFile(ticket, proposals, foundingId, Set.copyOf(startedGroups));
   }

@@ -1,9 +1,7 @@
 package io.silkkv.node.storage;
 
 /**
- * Whether a volume has room for new data. Below the reserve it has none, until a half more than the
- * reserve is free again: what compaction frees would otherwise be filled at once, again and again.
- * Pure; not thread-safe.
+ * Whether a volume has space for new data. Below the reserve it has none, until a half more than the reserve is free again: what compaction frees would otherwise be filled at once, again and again. Pure; not thread-safe.
  */
 final class FreeSpace {
   /** Most that is kept free without a setting. */
@@ -26,7 +24,9 @@ final class FreeSpace {
     return configuredReserve >= 0 ? configuredReserve : Math.min(MOST_BYTES, totalBytes / SHARE);
   }
 
-  /** Takes note of what is free now; whether there is no room. */
+  /**
+   * Takes note of what is free now; whether there is no space.
+   */
   boolean isFull(long freeBytes, long totalBytes) {
     long reserve = reserve(totalBytes);
     full = full ? freeBytes < reserve + reserve / 2 : freeBytes < reserve;

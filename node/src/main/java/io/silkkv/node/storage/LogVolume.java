@@ -227,7 +227,7 @@ public final class LogVolume implements AutoCloseable {
       if (bytes > files.freeBytes(wanted)) {
         throw unfit(
             wanted,
-            "has no room for the " + bytes + " bytes of logs in " + from.path() + "; make some");
+            "has no space for the " + bytes + " bytes of logs in " + from.path() + "; make some");
       }
       LOG.info("moving {} bytes of Raft logs from {} to {}", bytes, from.path(), to.path());
       new LogPlaces(from, to).storeIn(data);

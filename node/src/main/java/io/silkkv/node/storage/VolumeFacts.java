@@ -10,8 +10,7 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * What was measured of a volume, and of which. Stored as text lines, so that a person can read and
- * change it; rates are bytes per second:
+ * The measured bandwidth and IOPS of a volume, and the identity of that volume. Stored as text lines, so that a person can read and change it; rates are bytes per second:
  *
  * <pre>
  * silkkv-volume 1
@@ -23,8 +22,7 @@ import java.util.Map;
  * iops NUMBER         optional
  * </pre>
  *
- * @param device name, type of the file system and size in bytes: when they differ, the data was
- *     moved to another volume and must be measured again
+ * @param device name, type of the file system and size in bytes: when they differ, the data was moved to another volume and must be measured again
  * @param measuredAt when
  * @param result what was found
  */

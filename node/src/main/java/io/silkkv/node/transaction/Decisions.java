@@ -45,7 +45,9 @@ final class Decisions {
 
   private static final int SENDS = 10;
 
-  /** Marks hold up nobody, so many of them share a command. */
+  /**
+   * Commit markers hold up nobody, so many of them share a command.
+   */
   private static final Duration FORGET_AFTER = Duration.ofMillis(50);
 
   private static final int FORGOTTEN_AT_ONCE = 1024;
@@ -69,7 +71,9 @@ final class Decisions {
    */
   record SecondPhase(List<Ended> ends, boolean isEverywhere) {
 
-    /** False also when some shard has dropped its mark, and its versions with it. */
+    /**
+     * False also when some shard has dropped its commit marker, and its versions with it.
+     */
     boolean hasAllVersions() {
       return isEverywhere && ends.stream().allMatch(end -> end.versions() != null);
     }
@@ -167,7 +171,9 @@ final class Decisions {
             loop::execute);
   }
 
-  /** Has all shards write what they have prepared. Their marks stay until {@link #tidy}. */
+  /**
+   * Has all shards write what they have prepared. Their commit markers stay until {@link #tidy}.
+   */
   CompletableFuture<SecondPhase> commit(Commit decision, List<Span> spans) {
     return tell(
             spans,
@@ -184,8 +190,7 @@ final class Decisions {
   }
 
   /**
-   * Drops the marks of a commit, if every shard has it: without them its parts would say no. They
-   * also hold the versions, so those go into the session first.
+   * Drops the commit markers of a commit, if every shard has it: without them its parts would say no. They also hold the versions, so those go into the session first.
    */
   void tidy(Attempt attempt, List<Span> spans, SecondPhase written) {
     if (!written.isEverywhere()) {
@@ -289,7 +294,9 @@ final class Decisions {
         .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
   }
 
-  /** A mark that this misses, as after a split, is left to the {@link Finisher}. */
+  /**
+   * A commit marker that this misses, as after a split, is left to the {@link Finisher}.
+   */
   private void forget(Attempt attempt, List<Span> spans) {
     ShardMap now = map.get();
     boolean first;

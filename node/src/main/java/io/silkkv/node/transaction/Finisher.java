@@ -24,8 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Finishes the attempts that linger in the shards which this node leads. Their coordinator may be
- * dead, or only slow. Confined to the thread of the control loop.
+ * Resolves the intents of attempts that linger in the shards which this node leads. Their coordinator may be dead, or only slow. Confined to the thread of the control loop.
  */
 final class Finisher {
   static final Duration PERIOD = Duration.ofMillis(100);
@@ -33,8 +32,7 @@ final class Finisher {
   private static final long LOCK_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /**
-   * For marks, which hold up nobody, for attempts whose coordinator is known to live, and for large
-   * intents, whose further parts take long to arrive.
+   * For commit markers, which hold up nobody, for attempts whose coordinator is known to live, and for large intents, whose further parts take long to arrive.
    */
   private static final long LONG_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -176,8 +174,7 @@ final class Finisher {
   }
 
   /**
-   * A coordinator that is only slow finds the versions of a call without a session nowhere but in
-   * the marks. So those are left to the next try.
+   * A coordinator that is only slow finds the versions of a call without a session nowhere but in the commit markers. So those are left to the next try.
    */
   private void commit(Leftover left, Prepared yes) {
     List<Span> spans = left.guide().spans();

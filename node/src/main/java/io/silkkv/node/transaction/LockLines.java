@@ -16,16 +16,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that wait for locks, in one line for each shard. A line is ordered by the age of the
- * calls, so a transaction has the same rank in all its shards and attempts, and none starves.
- * Prepares yield to older writes of their keys; plain writes take no locks, and yield to nobody.
- * Thread-safe.
+ * The writes that wait for locks, in one queue for each shard. A queue is ordered by the age of the calls, so a transaction has the same rank in all its shards and attempts, and none starves. Prepares yield to older writes of their keys; plain writes take no locks, and yield to nobody. Thread-safe.
  */
 final class LockLines {
   /** The most prepares that may wait for the same keys. Other writes go all at once. */
   static final int MOST_RIVALS = 256;
 
-  /** With {@link #MOST_KEYS}, it bounds the time that an event loop takes to walk a line. */
+  /**
+   * With {@link #MOST_KEYS}, it bounds the time that an event loop takes to walk a queue.
+   */
   private static final int MOST_PLACES = 1024;
 
   private static final int MOST_KEYS = 16_384;
@@ -36,7 +35,9 @@ final class LockLines {
               ? Long.compare(one.number, other.number)
               : Long.signum(one.beganNanos - other.beganNanos);
 
-  /** By shard. No line is empty. */
+  /**
+   * By shard. No queue is empty.
+   */
   private final ConcurrentMap<Long, Line> lines = new ConcurrentHashMap<>();
 
   private final AtomicLong lastNumber = new AtomicLong();
@@ -51,12 +52,16 @@ final class LockLines {
     return !lines.containsKey(shardId);
   }
 
-  /** The place of a write that takes no locks; not yet in the line. */
+  /**
+   * The place of a write that takes no locks; not yet in the queue.
+   */
   Place placeOf(long shardId, Access write, long beganNanos) {
     return new Place(shardId, write, beganNanos, false, other -> false, other -> false);
   }
 
-  /** The place of a prepare; not yet in the line. */
+  /**
+   * The place of a prepare; not yet in the queue.
+   */
   Place placeOf(long shardId, Command prepare, long beganNanos) {
     Access access = Access.of(prepare);
     List<Access.Keys> mustNotChange =
@@ -73,7 +78,9 @@ final class LockLines {
         new Access(mustNotChange).wouldBlock());
   }
 
-  /** One write's rank in the line of its shard. */
+  /**
+   * One write's rank in the queue of its shard.
+   */
   final class Place {
     private final long number = lastNumber.incrementAndGet();
     private final long shardId;
@@ -83,9 +90,7 @@ final class LockLines {
     private final Predicate<Access> yieldsTo;
 
     /**
-     * The writes that would make a condition of this one fail. It follows them into the log without
-     * waiting for their result: a line of outdated read-modify-writes then fails in one log entry,
-     * instead of one each.
+     * The writes that would make a condition of this one fail. It follows them into the log without waiting for their result: a queue of outdated read-modify-writes then fails in one log entry, instead of one each.
      */
     private final Predicate<Access> failsAfter;
 
@@ -126,7 +131,9 @@ final class LockLines {
           >= MOST_RIVALS;
     }
 
-    /** Joins the line, unless that is full. Without a place it still yields, but is overtaken. */
+    /**
+     * Joins the queue, unless that is full. Without a place it still yields, but is overtaken.
+     */
     void enter() {
       lines.compute(
           shardId,

@@ -119,7 +119,9 @@ public final class LockQueue {
     return new Turn(replica, place, prepare, nanosLeft, propose).begin();
   }
 
-  /** The same for an ingest that arrives now. */
+  /**
+   * Proposes an ingest that arrives now, as soon as its keys are free.
+   */
   public CompletableFuture<Outcome> inTurn(
       Replica replica,
       Access ingest,
@@ -242,7 +244,7 @@ public final class LockQueue {
 
     private void refuse(String addition) {
       List<Held> locks = replica.locks().heldAgainst(place.access());
-      // The right to delete a range is no right to learn its keys.
+      // The permission to delete a range is no permission to learn its keys.
       boolean namesKey = place.access().keys().stream().allMatch(keys -> keys.end() == null);
       String why = report.describe(replica.shardId(), locks.isEmpty() ? met : locks, namesKey);
       outcome.complete(new Outcome.Refused(why + addition));

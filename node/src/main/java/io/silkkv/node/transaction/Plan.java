@@ -34,7 +34,7 @@ final class Plan {
   private final boolean rooted;
 
   /**
-   * What the call asks for, beside its parts.
+   * The options of the call, beside its parts.
    *
    * @param session null when it has none, or writes nothing
    * @param homeKey whose shard keeps the session

@@ -274,14 +274,17 @@ final class Transaction {
           if (each.hasAllVersions()) {
             return answer(new CommandResult.Written(0, decision.counters(), each.versions()));
           }
-          // A finisher that has dropped the marks has first put the versions into the session.
+          // An intent resolver that has dropped the commit markers has first put the versions into
+          // the session.
           return each.isEverywhere() && plan.wishes().session() != null
               ? run()
               : fail(KvErrors.versionsPending());
         });
   }
 
-  /** What was read counts only if no finisher has taken the locks away meanwhile. */
+  /**
+   * What was read counts only if no intent resolver has taken the locks away meanwhile.
+   */
   private CompletableFuture<Answer> readAndRelease(Attempt attempt) {
     if (read == null) {
       var unused = node.decisions().abort(attempt, plan.spans());

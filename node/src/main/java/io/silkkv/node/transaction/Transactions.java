@@ -115,7 +115,9 @@ public final class Transactions {
         : run(calls, map, plan, null);
   }
 
-  /** The same for a snapshot get of at least one key. */
+  /**
+   * Coordinates a snapshot get of at least one key.
+   */
   public CompletableFuture<Answer> snapshotGet(
       Calls.ForClient calls, ShardMap map, List<ByteString> keys) {
     SnapshotGet get = new SnapshotGet(calls, map, replicas, keys);

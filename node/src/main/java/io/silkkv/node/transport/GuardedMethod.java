@@ -36,7 +36,9 @@ final class GuardedMethod<Q, R> implements ServerCallHandler<Q, R> {
     this.streamed = streamed;
   }
 
-  /** The same service with all its methods guarded. */
+  /**
+   * A service with all its methods guarded.
+   */
   static ServerServiceDefinition allOf(ServerServiceDefinition service) {
     List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
     service.getMethods().forEach(method -> methods.add(of(method)));

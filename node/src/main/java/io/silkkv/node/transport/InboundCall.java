@@ -90,7 +90,9 @@ public final class InboundCall {
   /** Confined to the serving thread. */
   private @Nullable ErrorDetail refusal;
 
-  /** The same. */
+  /**
+   * Confined to the serving thread, too.
+   */
   private @Nullable Status unreadable;
 
   InboundCall(Connection connection) {

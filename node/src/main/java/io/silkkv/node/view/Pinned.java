@@ -23,7 +23,9 @@ public final class Pinned extends Leased {
   private final long loggedBefore;
   private final ReadView view;
 
-  /** The latest TTL clock that a look has found. */
+  /**
+   * The latest TTL clock that a validation has found.
+   */
   private final AtomicLong lookedClock = new AtomicLong();
 
   /**

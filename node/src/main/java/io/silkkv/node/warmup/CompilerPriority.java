@@ -23,7 +23,9 @@ public final class CompilerPriority {
 
   private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);
 
-  /** The compilers starve below this part of a CPU, and the machine has room above it. */
+  /**
+   * The compilers starve below this part of a CPU, and the machine has time to spare above it.
+   */
   private static final int ONE_IN = 10;
 
   private final Compilers compilers;

@@ -31,8 +31,7 @@ public final class Quorums implements BooleanSupplier {
   private long askedAt;
 
   /**
-   * @param urgent whether clients wait even if no other node answers, as after an outage. Otherwise
-   *     all nodes rehearse until the first is up
+   * @param urgent whether clients wait even if no other node answers, as after an outage. Otherwise all nodes warm up until the first is up
    */
   public Quorums(String nodeId, ShardMap map, boolean urgent, Peers peers, LongSupplier nanoTime) {
     this.nodeId = nodeId;

@@ -25,7 +25,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Two small nodes on loopback, with ports that the system picks. For one thread. */
+/**
+ * The throw-away cluster of the warm-up: two small nodes on loopback, with ports that the system picks. For one thread.
+ */
 final class TrialCluster implements AutoCloseable {
   /** How the nodes' names begin. */
   static final String NAME = "warm-up-";
@@ -37,7 +39,9 @@ final class TrialCluster implements AutoCloseable {
   private static final long POLL_MILLIS = 20;
   private static final Capacity CAPACITY = new Capacity(128L << 20, 192L << 20, 2, 4096);
 
-  /** Memtables so small that the trial flushes and compacts. */
+  /**
+   * Memtables so small that the warm-up flushes and compacts.
+   */
   private static final List<String> SETTINGS =
       List.of(
           "engine.memtable-bytes=1MiB",
@@ -69,7 +73,7 @@ final class TrialCluster implements AutoCloseable {
     // Together, because founders wait for each other.
     CountDownLatch ready = new CountDownLatch(NODES);
     ExecutorService starts = Threads.onDemand(Threads.named("silkkv-warm-up"));
-    // A fault ends the trial's calls, and not the process.
+    // A fault ends the warm-up's calls, and not the process.
     List<CompletableFuture<Void>> started =
         configs.stream()
             .map(

@@ -27,7 +27,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
-/** Calls as the SDK sends them: alone and packed, small and large. For one thread. */
+/**
+ * The load of the warm-up: calls as the SDK sends them: alone and packed, small and large. For one thread.
+ */
 final class TrialLoad implements AutoCloseable {
   /** Each entry runs on two replicas, so this takes hot code past the JIT's thresholds. */
   private static final int MESSAGES = 4_000;
@@ -59,7 +61,7 @@ final class TrialLoad implements AutoCloseable {
   private int answered;
 
   /**
-   * How far a trial came.
+   * How far a warm-up came.
    *
    * @param calls that succeeded
    * @param percent of all its messages

@@ -21,8 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rehearses puts, gets, flushes and elections. The node's own ports are still closed, so no client
- * and no leadership reaches it while it is cold. A failure costs speed only.
+ * Runs puts, gets, flushes and elections on a throw-away cluster, so that the JIT compiles them. The node's own ports are still closed, so no client and no leadership reaches it while it is cold. A failure costs speed only.
  */
 public final class WarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
@@ -30,7 +29,9 @@ public final class WarmUp {
   /** In the data directory. */
   private static final String DIRECTORY = "warm-up";
 
-  /** Many times what the trial writes. */
+  /**
+   * Many times what the warm-up writes.
+   */
   private static final long FREE_BYTES = 1L << 30;
 
   private final Path scratch;
@@ -42,7 +43,9 @@ public final class WarmUp {
     Started start(NodeConfig config, FaultHandler faults);
   }
 
-  /** A node of the trial. */
+  /**
+   * A node of the warm-up cluster.
+   */
   public record Started(CompletableFuture<Void> ready, Supplier<ShardMap> map, Runnable close) {}
 
   public WarmUp(Path dataDirectory, LongSupplier nanoTime) {
@@ -69,7 +72,7 @@ public final class WarmUp {
           rehearse(() -> nanoTime.getAsLong() - end >= 0 || awaited.getAsBoolean(), starter);
       long millis = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - began);
       LOG.info(
-          "warmed up for {} ms: {} calls, which is {}% of the trial",
+          "warmed up for {} ms: {} calls, which is {}% of the warm-up",
           millis, done.calls(), done.percent());
     } catch (IOException | RuntimeException e) {
       LOG.warn("the warm-up failed, so the first calls may be slow", e);
@@ -82,7 +85,7 @@ public final class WarmUp {
 
   private TrialLoad.Progress rehearse(BooleanSupplier over, Starter starter)
       throws IOException, InterruptedException {
-    // An operator would take the trial's nodes for real ones.
+    // An operator would take the warm-up's nodes for real ones.
     QuietLog quiet = QuietLog.begin(nanoTime);
     try (quiet;
         TrialCluster cluster = new TrialCluster(PrivateDirectories.createNew(scratch))) {
@@ -90,7 +93,9 @@ public final class WarmUp {
     }
   }
 
-  /** Removes the files of a rehearsal, also of one that was killed. */
+  /**
+   * Removes the files of a warm-up, also of one that was killed.
+   */
   public void clear() throws IOException {
     if (Files.exists(scratch, LinkOption.NOFOLLOW_LINKS)) {
       try (Stream<Path> all = Files.walk(scratch)) {

@@ -29,7 +29,9 @@ final class Search {
   /** Nodes answer one after the other, while a shard may be on its way between them. */
   private static final long AGREED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** How long a node that is down or behind may be the last hope. */
+  /**
+   * How long a node that is down or behind is awaited as the last possible source.
+   */
   private static final long HOPE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final Cluster cluster;

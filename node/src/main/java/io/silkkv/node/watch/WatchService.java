@@ -158,7 +158,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
         .description("Size of the files that hold the changes of watched shards")
         .register(registry);
     FunctionCounter.builder("silkkv.watch.history.failures", history, NodeHistory::failures)
-        .description("Failed reads and writes of those files")
+        .description("Failed reads and writes of the watch history's files")
         .register(registry);
   }
 

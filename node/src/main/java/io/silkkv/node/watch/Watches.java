@@ -25,8 +25,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All watches that a node serves. It opens them, and renews the recording of their shards. Watch
- * thread only, but for the figures.
+ * All watches that a node serves. It opens them, and renews the recording of their shards. Watch thread only, but for the statistics.
  */
 final class Watches {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -73,7 +73,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every call of two whole nodes, with and without its right. */
+/**
+ * Every call of two whole nodes, with and without its permission.
+ */
 class AccessControlTest {
   /** Each may make all the calls of those before it. */
   private static final List<String> CALLERS = List.of(NOBODY, "ann", "watcher", "root", NODE);
@@ -196,7 +198,7 @@ class AccessControlTest {
             : Status.Code.PERMISSION_DENIED;
       }
     }
-    throw new AssertionError(call + " has no test: add it to CALLS, and its right to Right");
+    throw new AssertionError(call + " has no test: add it to CALLS, and its permission to Right");
   }
 
   @Test

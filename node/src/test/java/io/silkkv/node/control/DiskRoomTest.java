@@ -79,7 +79,7 @@ class DiskRoomTest {
   private String after(int seconds) {
     clock.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
     room.tick();
-    // Answers count from the next look on.
+    // Answers count from the next poll on.
     room.tick();
     return room.noRoom(map.byId(SHARD));
   }

@@ -74,7 +74,7 @@ class StandardStreamsTest {
     public static void main(String[] args) throws IOException, InterruptedException {
       StandardStreams.detach();
       new UncaughtErrors(new FaultHandler(StandardStreams::halt)).watchProcess();
-      // Whole pages, so that the pipe has no room for a short line either.
+      // Whole pages, so that the pipe has no memory for a short line either.
       for (int i = 0; i < 64; i++) {
         System.err.print("x".repeat(4095) + "\n");
       }

@@ -156,7 +156,7 @@ class PlannerTest {
             node("n2").toBuilder().setClusterId("other").build(),
             "two different",
             node("n1", copy(2, "", "m", 1, 1)),
-            "one founding",
+            "one incarnation",
             node("n2").toBuilder().setMap(MAP.foundedAs(new UUID(5, 5)).toProto()).build(),
             "no member",
             node("n9"),

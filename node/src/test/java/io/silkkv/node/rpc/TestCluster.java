@@ -184,7 +184,9 @@ public final class TestCluster implements AutoCloseable {
     public final ManagedChannel client;
     final List<Long> corrupt = new ArrayList<>();
 
-    /** Why this node refuses writes that need room. */
+    /**
+     * Why this node refuses writes that need space.
+     */
     volatile String noRoom = "";
 
     /** A node that no other one knows. */

@@ -103,7 +103,9 @@ public final class FakeShard {
   public volatile boolean founded;
   public volatile boolean whole = true;
 
-  /** The shards on the group's roster. */
+  /**
+   * The shards on the group's shard set.
+   */
   public final Set<Long> carried = new ConcurrentSkipListSet<>();
 
   /** Those of them that no replica holds. */
@@ -111,7 +113,9 @@ public final class FakeShard {
 
   public volatile List<ReleasedShard> released = List.of();
 
-  /** Roster changes that were proposed; they have no effect. */
+  /**
+   * Shard set changes that were proposed; they have no effect.
+   */
   public final List<RosterChange> changes = new ArrayList<>();
 
   /** Those that it was asked to prepare, and what it answers. */

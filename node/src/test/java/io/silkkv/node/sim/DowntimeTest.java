@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Lifetimes over times in which no replica counts. All wall clocks differ by minutes, and drift.
+ * TTLs over times in which no replica counts. All wall clocks differ by minutes, and drift.
  */
 class DowntimeTest {
   private static final Duration SHORT = Duration.ofSeconds(60);

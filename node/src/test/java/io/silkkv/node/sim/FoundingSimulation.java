@@ -137,7 +137,7 @@ final class FoundingSimulation {
     cluster.nodes.forEach(
         node -> founding(node).filter(id -> !id.equals(first)).ifPresent(foundings::add));
     if (foundings.size() > 1) {
-      world.found("there are the foundings " + foundings);
+      world.found("there are the incarnations " + foundings);
     }
   }
 
@@ -281,13 +281,15 @@ final class FoundingSimulation {
         });
   }
 
-  /** No value may pass from one founding to the other. */
+  /**
+   * No value may pass from one incarnation to the other.
+   */
   private void checkApart() {
     for (SimulatedNode node : cluster.nodes) {
       if (founding(node)
           .filter(id -> (id.equals(first) ? NEW : OLD).equals(stored(node)))
           .isPresent()) {
-        world.found(node.name + " has data of the other founding");
+        world.found(node.name + " has data of the other incarnation");
       }
     }
   }

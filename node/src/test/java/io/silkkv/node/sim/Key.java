@@ -24,7 +24,9 @@ final class Key {
     /** Puts, some of them large, and every fifth write a delete. */
     REGISTER,
     COUNTER,
-    /** Puts with a lifetime, mostly far enough apart to expire. */
+    /**
+     * Puts with a TTL, mostly far enough apart to expire.
+     */
     LEASE
   }
 

@@ -340,7 +340,9 @@ final class SimulatedNode {
     quotas.put(volume, disk.files().usedBytes(volume) + freeBytes);
   }
 
-  /** The same for all volumes and to the last byte, once a job has found room for an SST file. */
+  /**
+   * Fills all volumes to the last byte, once a job has found space for an SST file.
+   */
   void fillUnderATable(Duration time) {
     Predicate<Call> due =
         oneOfTheNext(

@@ -137,7 +137,7 @@ class StrandedLocksTest extends TransactionFixture {
     var range = Mutation.DeleteRange.newBuilder().setStart(bytes("b")).setEnd(bytes("d"));
     var deletion = write(Mutation.newBuilder().setDeleteRange(range)).setHeader(TWO_SECONDS);
     assertThat(call(StreamCall.newBuilder().setWrite(deletion)).getError().getMessage())
-        .as("for a caller who may lack the right to read")
+        .as("for a caller who may lack the permission to read")
         .startsWith("a key in shard 2")
         .contains(DOWN);
     for (SimulatedNode node : List.copyOf(contacts)) {

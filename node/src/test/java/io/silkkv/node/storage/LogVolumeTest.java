@@ -243,7 +243,7 @@ class LogVolumeTest {
             return 1_000;
           }
         };
-    assertRefused(data, log, "has no room");
+    assertRefused(data, log, "has no space");
     assertWholeIn(start("n1", data, null));
   }
 

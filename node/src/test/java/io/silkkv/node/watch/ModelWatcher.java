@@ -24,7 +24,9 @@ public final class ModelWatcher {
   boolean reads = true;
   boolean caughtUp;
 
-  /** How often its rights were looked at. */
+  /**
+   * How often its permissions were checked.
+   */
   int checks;
 
   /** The number of batches before it was first open; -1 until then. */

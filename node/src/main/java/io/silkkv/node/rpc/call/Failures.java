@@ -66,12 +66,12 @@ public final class Failures {
   /** The deadline passed before anything was done for the call. */
   public static ErrorDetail deadlineAlreadyPassed() {
     return KvErrors.refused(
-        Reason.DEADLINE_EXCEEDED, "the deadline had passed when the call was looked at");
+        Reason.DEADLINE_EXCEEDED, "the deadline had passed when the node came to the call");
   }
 
   /** Nobody gets this answer. */
   static ErrorDetail abandoned() {
-    return KvErrors.refused(Reason.UNAVAILABLE, "the caller had gone when the call was looked at");
+    return KvErrors.refused(Reason.UNAVAILABLE, "the caller had gone when the node came to the call");
   }
 
   public static ErrorDetail readTooLate(long retryMillis) {

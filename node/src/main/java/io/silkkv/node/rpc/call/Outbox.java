@@ -38,7 +38,7 @@ public final class Outbox<T> {
   private final AtomicLong queuedBytes = new AtomicLong();
 
   /**
-   * Reasons to look at the queue again; who moves it away from zero must drain, or have drained.
+   * Reasons to check the queue again; who moves it away from zero must drain, or have drained.
    */
   private final AtomicInteger reasons = new AtomicInteger();
 
@@ -77,7 +77,9 @@ public final class Outbox<T> {
     wake();
   }
 
-  /** Looks at the queue soon: the transport may have become ready. */
+  /**
+   * Checks the queue soon: the transport may have become ready.
+   */
   public void wake() {
     if (reasons.getAndIncrement() == 0) {
       try {

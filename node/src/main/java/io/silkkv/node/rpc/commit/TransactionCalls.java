@@ -93,7 +93,7 @@ public record TransactionCalls(
         contended = true;
       }
       if (contended) {
-        // The whole call ends with the timeline of its last part, and locks have cost all before
+        // The parent call ends with the timeline of its last part, and locks have cost all before
         // it.
         part.timeline().enter(Stage.LOCK, whole.arrivalNanos());
         part.timeline().enter(Stage.OTHER, node.nanoTime.getAsLong());

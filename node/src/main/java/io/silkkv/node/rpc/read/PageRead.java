@@ -14,9 +14,7 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of a scan while it is read, in one stretch or in several: what it has so far, and the
- * pinned state that the rest comes from. Between stretches others may use the thread. For one
- * thread at a time.
+ * One page of a scan while it is read, in one slice or in several: what it has so far, and the pinned state that the rest comes from. Between slices others may use the thread. For one thread at a time.
  */
 final class PageRead implements AutoCloseable {
   /** The longest that a page waits in all. It holds its view and its memory meanwhile. */
@@ -49,13 +47,13 @@ final class PageRead implements AutoCloseable {
   private boolean advanced;
 
   /**
-   * Where a page and a stretch of it end.
+   * Where a page and a slice of it end.
    *
    * @param pageBytes keys and values of the page; soft
    * @param pageEntries entries of the page
    * @param pageNanos time from the page's beginning
-   * @param stretchBytes keys and values of a stretch; soft
-   * @param stretchNanos time of a stretch
+   * @param stretchBytes keys and values of a slice; soft
+   * @param stretchNanos time of a slice
    */
   record PageLimits(
       long pageBytes, int pageEntries, long pageNanos, long stretchBytes, long stretchNanos) {}
@@ -96,7 +94,9 @@ final class PageRead implements AutoCloseable {
     page.setSequence(sequence);
   }
 
-  /** A step that takes longer than a whole stretch has waited for the rest of that time. */
+  /**
+   * A step that takes longer than a whole slice has waited for the rest of that time.
+   */
   private void excuseWait(long now) {
     long excused = Math.max(0, Math.min(patienceNanos, now - steppedNanos - limits.stretchNanos()));
     patienceNanos -= excused;
@@ -105,7 +105,7 @@ final class PageRead implements AutoCloseable {
   }
 
   /**
-   * Reads a stretch; it passes at least one key, live or dead, so that a scan always moves on.
+   * Reads a slice; it passes at least one key, live or dead, so that a scan always moves on.
    *
    * @return the page when it has ended; null when others may go first
    */

@@ -117,7 +117,9 @@ public final class ReadSites {
     whenFresh(call, shard, site -> locks.read(call, shard, site, () -> read.accept(site)));
   }
 
-  /** The same without a barrier, for a read that {@link #whenConfirmed} will prove later. */
+  /**
+   * Runs a read at the leader without a barrier, for a read that {@link #whenConfirmed} will prove later.
+   */
   void whenLeading(PendingCall call, Shard shard, Consumer<ReadSite> read) {
     Replica leader = leaderHere(shard);
     if (leader == null) {

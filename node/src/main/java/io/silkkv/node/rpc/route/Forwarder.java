@@ -112,8 +112,7 @@ public final class Forwarder implements AutoCloseable {
   }
 
   /**
-   * After an abdication, the retries of all held calls arrive at once, and would be lost on the way
-   * like the entries. A caller with a stream, and so with call ids, can go to the leader itself.
+   * After a leader has stepped down, the retries of all held calls arrive at once, and would be lost on the way like the entries. A caller with a stream, and so with call ids, can go to the leader itself.
    */
   private boolean sendsBack(PendingCall call, Shard shard) {
     return call.call().getCallId() != 0 && !call.isOwn() && leaders.hasJustFailedToReplicate(shard);
@@ -178,7 +177,9 @@ public final class Forwarder implements AutoCloseable {
             entry -> entry.getValue().abandon(shard -> isBypassed(entry.getKey().nodeId(), shard)));
   }
 
-  /** Silence alone proves nothing: a sound relay is silent too while its calls wait for locks. */
+  /**
+   * Silence alone proves nothing: a healthy relay is silent too while its calls wait for locks.
+   */
   private boolean isBypassed(String peer, Shard shard) {
     relays.probe(shard);
     String leader = leaders.knows(shard) ? leaders.leaderOf(shard) : null;
@@ -209,7 +210,9 @@ public final class Forwarder implements AutoCloseable {
     return leaders.leaderOf(shard);
   }
 
-  /** By small calls and probes: a large call may take long on a sound link. */
+  /**
+   * By small calls and probes: a large call may take long on a healthy link.
+   */
   private boolean isSilent(String peer) {
     PeerStream stream = streams.get(new Route(peer, Link.SHORT));
     return stream != null && stream.isSilent();

@@ -25,10 +25,14 @@ public final class Retries {
   /** A refusal must beat the deadline, which would leave the outcome of a write unknown. */
   private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Between looks, for what no event tells: the end of patience, or a node that is back. */
+  /**
+   * Between polls, for what no event tells: the end of a wait, or a node that is back.
+   */
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** More for each call of the last look, so that thousands do not keep an event loop busy. */
+  /**
+   * More for each call of the last poll, so that thousands do not keep an event loop busy.
+   */
   private static final long LOOK_NANOS_PER_CALL = TimeUnit.MICROSECONDS.toNanos(20);
 
   private record Parked(PendingCall call, ErrorDetail refusal) {}
@@ -45,7 +49,9 @@ public final class Retries {
   @GuardedBy("this")
   private boolean woken;
 
-  /** Whether a look is to come. One timer serves all calls. */
+  /**
+   * Whether a poll is to come. One timer serves all calls.
+   */
   @GuardedBy("this")
   private boolean looking;
 
@@ -96,7 +102,9 @@ public final class Retries {
     }
   }
 
-  /** A leader, a roster, the map or a shard's logged time has changed. Returns at once. */
+  /**
+   * A leader, a shard set, the map or a shard's logged time has changed. Returns at once.
+   */
   public void wake() {
     synchronized (this) {
       changedNanos = nanoTime.getAsLong();

@@ -118,8 +118,7 @@ public final class ShardLocator {
   }
 
   /**
-   * Retries a call at a node that is believed to lead, but is gaining or losing the shard or the
-   * lead.
+   * Retries a call at a node that is believed to lead, but is gaining or losing the shard or the leadership.
    */
   void notLeading(PendingCall call, long shardId) {
     moved(call, shardId, serving.inTransit(shardId) ? Stage.MOVE : Stage.LEADER);

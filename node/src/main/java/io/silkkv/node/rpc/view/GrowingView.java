@@ -173,8 +173,7 @@ final class GrowingView extends View {
   }
 
   /**
-   * Pins further shards beside those that it has. A single new pin is itself the moment, so only
-   * the others need a second look.
+   * Pins further shards beside those that it has. A single new pin is itself the moment, so only the others need to be validated.
    *
    * @return false, and nothing has changed, if the run's reads would not be valid then
    */
@@ -223,7 +222,9 @@ final class GrowingView extends View {
                         }));
   }
 
-  /** Whether all that this run has read was still true at a look. */
+  /**
+   * Whether all that this run has read was still true at a validation.
+   */
   private boolean keepsReads(Moment pinned, Pins.Since since) {
     Moment unwritten = pinned.without(since.changed());
     return (readLifetime ? unwritten.without(since.aged()) : unwritten).shows(reach.keysRead());

@@ -9,10 +9,7 @@ import io.silkkv.router.ShardMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the runs of a {@link GrowingView} have read, and how much more the view takes in for that.
- * At first it is modest, and pins only the shards that are read and insists only on the keys that
- * are. The more runs or shards a function needs, the more the view anticipates, so that writers
- * cannot starve it and a walk over many shards takes few steps. Not thread-safe.
+ * Decides which shards a {@link GrowingView} pins, and which keys must be valid, from what its runs have read. At first it pins only the shards that are read and insists only on the keys that are. The more runs or shards a function needs, the more the view anticipates, so that writers cannot starve it and a walk over many shards takes few steps. Not thread-safe.
  */
 final class Reach {
   /** From so many reruns on it insists on whole shards, and pins their neighbours. */

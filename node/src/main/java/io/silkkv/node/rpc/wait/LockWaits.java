@@ -25,7 +25,9 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public record LockWaits(LockQueue queue, CallWork work, Consumer<PendingCall> route) {
-  /** A caller that comes back at once would find the same line. */
+  /**
+   * A caller that comes back at once would find the same queue.
+   */
   private static final int CONFLICT_RETRY_MILLIS = 100;
 
   /** Runs an admitted read once the locks have ended. */

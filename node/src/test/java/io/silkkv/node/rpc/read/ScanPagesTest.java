@@ -143,7 +143,9 @@ class ScanPagesTest {
     assertThat(stretchesOfAPage("requests.scan-micros=8ms")).isEqualTo(3);
   }
 
-  /** The page has 20 ms, and each look at the clock takes a tenth of a millisecond. */
+  /**
+   * The page has 20 ms, and each reading of the clock takes a tenth of a millisecond.
+   */
   private int stretchesOfAPage(String... settings) {
     var slow = new ScanPages(Options.rpc(Configs.with(settings)), () -> clock.addAndGet(100_000));
     try (PageRead page = begin(slow, scan("", ""))) {

@@ -329,9 +329,10 @@ public final class AdminHttp implements AutoCloseable {
     }
     try {
       Verdict verdict = verdict(exchange, path);
-      return verdict.refusal == null
-          ? handler.apply(new Request(exchange.getRequestURI(), verdict.withKeys))
-          : refuse(exchange, verdict.refusal);
+      ErrorDetail refusal = verdict.refusal();
+      return refusal == null
+          ? handler.apply(new Request(exchange.getRequestURI(), verdict.withKeys()))
+          : refuse(exchange, refusal);
     } catch (RuntimeException e) {
       // The border of the process: the asker gets an answer, the log gets the cause.
       LOG.warn("answering {} failed", path, e);

@@ -264,7 +264,8 @@ public record PeerClient(NodeChannels channels) implements Peers {
         method);
   }
 
-  static <S, R> CompletableFuture<R> call(
+  /** Makes a unary call to a node, and completes with its answer. */
+  public static <S, R> CompletableFuture<R> call(
       String nodeId, Supplier<S> stub, BiConsumer<S, StreamObserver<R>> method) {
     CompletableFuture<R> answer = new CompletableFuture<>();
     try {

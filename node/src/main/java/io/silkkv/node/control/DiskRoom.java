@@ -101,14 +101,14 @@ public final class DiskRoom {
   }
 
   /** What is known of this node's own disk. */
-  DiskFigures own() {
+  public DiskFigures own() {
     return disk.get();
   }
 
   /**
    * Polls the disks; never waits. Call it often, from one thread.
    */
-  void tick() {
+  public void tick() {
     long now = nanoTime.getAsLong();
     if (!asked || now - askedAt >= PERIOD_NANOS) {
       asked = true;

@@ -96,31 +96,20 @@ class ArchitectureTest {
   static final ArchRule chaosAndBenchmarksDoNotKnowEachOther =
       slices().matching("io.silkkv.ops.(bench|chaos)..").should().notDependOnEachOther();
 
-  /** The API package of raft-sm holds both its entry points, on top, and its values, below all. */
-  private static final DescribedPredicate<JavaClass> RAFT_SM_ENTRY_POINTS =
-      DescribedPredicate.describe(
-          "entry points of raft-sm",
-          type ->
-              type.getName()
-                  .matches(
-                      "io\\.silkkv\\.raftsm\\.(ReplicaServer|GroupReplica|ShardReplica|OpenReplicas|Rosters|Expirer"
-                          + "|ReplicaTicks|StoredReplicas|GroupRefusals)(\\$.*)?"));
-
   @ArchTest
   static final ArchRule packagesAreFreeOfCycles =
       slices()
           .matching("io.silkkv.(**)")
           .should()
           .beFreeOfCycles()
-          .ignoreDependency(RAFT_SM_ENTRY_POINTS, resideInAPackage(RAFT_SM))
+          
           .allowEmptyShould(true);
 
+  /** The roots of these modules only wire their packages together. */
   @ArchTest
-  static final ArchRule raftSmDoesNotKnowItsEntryPoints =
-      noClasses()
-          .that(resideInAPackage(RAFT_SM).and(DescribedPredicate.not(RAFT_SM_ENTRY_POINTS)))
-          .should()
-          .dependOnClassesThat(RAFT_SM_ENTRY_POINTS);
+  static final ArchRule noPackageUsesTheRootOfItsModule =
+      CompositeArchRule.of(keepsOffItsRoot("io.silkkv.engine"))
+          .and(keepsOffItsRoot("io.silkkv.raftsm"));
 
   @ArchTest
   static final ArchRule engineIsFreeOfConsensusAndNetwork =
@@ -172,8 +161,10 @@ class ArchitectureTest {
                               "io.silkkv.engine",
                               "io.silkkv.engine.api",
                               "io.silkkv.engine.ingest",
-                              "io.silkkv.engine.rebuild",
+                              "io.silkkv.engine.options",
+"io.silkkv.engine.rebuild",
                               "io.silkkv.engine.setting",
+"io.silkkv.engine.tools",
                               "io.silkkv.engine.volume",
                               "io.silkkv.engine.io"))))
           .allowEmptyShould(true);
@@ -345,6 +336,15 @@ class ArchitectureTest {
         .flatMap(layer -> Arrays.stream(layer.split(" ")))
         .map(name -> name.isEmpty() ? root : root + "." + name)
         .toArray(String[]::new);
+  }
+
+  private static ArchRule keepsOffItsRoot(String root) {
+    return noClasses()
+        .that()
+        .resideInAPackage(root + ".*..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(root);
   }
 
   /** Classes of the module may depend on the module, on the given ones and on what is not ours. */

@@ -23,6 +23,7 @@ import io.silkkv.raftsm.ratis.log.LogWatch;
 import io.silkkv.raftsm.ratis.log.Segment;
 import io.silkkv.raftsm.ratis.transport.CacheEviction;
 import io.silkkv.raftsm.ratis.transport.CachedEntries;
+import io.silkkv.raftsm.ratis.transport.LogChecksum;
 import io.silkkv.raftsm.ratis.transport.SegmentSize;
 import io.silkkv.raftsm.shard.ShardStores;
 import java.io.IOException;
@@ -205,9 +206,14 @@ public final class KvStateMachine extends BaseStateMachine {
             start, passed, tail, member, own.ban(), own.members()::durable, environment);
   }
 
+  /** On the log's thread, after each sync. */
   private void logWritten(long bytes, long zeros, boolean extended) {
     listener.logWritten(bytes, extended);
     listener.logPreallocated(zeros);
+    RaftLog log = openLog;
+    if (log != null) {
+      LogChecksum.install(log);
+    }
   }
 
   /** Ratis syncs none of the directories that it creates. */

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.stub.AbstractStub;
 import org.apache.ratis.util.AwaitToRun;
+import org.apache.ratis.util.PureJavaCrc32C;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.TimeoutExecutor;
 import org.apache.ratis.util.function.CheckedFunction;
@@ -43,6 +44,10 @@ public enum RatisMember {
   OPEN_SEGMENT(RatisMember.CACHE, "openSegment", Use.READ, Object.class),
   CACHED_ENTRIES(RatisMember.SEGMENT, "entryCache", Use.READ, Map.class),
   CACHED_BYTES(RatisMember.SEGMENT, "totalCacheSize", Use.READ, AtomicLong.class),
+  LOG_WORKER(RatisMember.LOG, "fileLogWorker", Use.READ, Object.class),
+  SEGMENT_OUTPUT(RatisMember.LOG + "Worker", "out", Use.READ, Object.class),
+  CHECKSUM(RatisMember.LOG + "OutputStream", "checksum", Use.WRITE, PureJavaCrc32C.class),
+  REQUEST_TIMER("grpc.server.GrpcLogAppender", "scheduler", Use.WRITE, TimeoutExecutor.class),
   CONNECTOR("util.PeerProxyMap", "createProxy", Use.WRITE, CheckedFunction.class),
   ASYNC_STUB(RatisMember.CLIENT, "asyncStub", Use.WRITE, AbstractStub.class),
   HEARTBEAT_STUB(RatisMember.CLIENT, "hbAsyncStub", Use.WRITE, AbstractStub.class),

@@ -5,6 +5,7 @@ import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,6 +25,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.TimeoutExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +89,8 @@ final class SilkLogAppender extends GrpcLogAppender {
     this.nanoTime = transport.nanoTime();
     this.transfer = transport.transfer(server.getMemberId().getGroupId());
     this.pausedUntil = nanoTime.getAsLong();
+    RatisMember.REQUEST_TIMER.set(
+        this, new CoarseTimer(TimeoutExecutor.getInstance(), InstantSource.system()));
   }
 
   /** Called when a leader starts or adds a peer, and for the successor of a lost appender. */

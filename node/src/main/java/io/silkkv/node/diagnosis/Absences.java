@@ -4,6 +4,7 @@ import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import com.google.common.primitives.Longs;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Absence;
 import io.silkkv.v1.Interval;
 import java.util.ArrayList;
@@ -93,6 +94,8 @@ final class Absences {
         Long silent = Longs.tryParse(each.detail("silent_millis"));
         long since = each.is("node_down") && silent != null ? silent : 0;
         alive.put(each.event().getUnixMillis() - since, each.is("node_up"));
+      } else if (namesUnreadCoordinator(each, past)) {
+        alive.putIfAbsent(each.event().getUnixMillis(), true);
       }
     }
     RangeSet<Long> silence = TreeRangeSet.create();
@@ -105,6 +108,15 @@ final class Absences {
           }
         });
     return silence;
+  }
+
+  /** Only the coordinator records a node's return, so what it cannot tell is unknown. */
+  private static boolean namesUnreadCoordinator(Past.Reported reported, Past past) {
+    String leader = reported.detail("leader");
+    return reported.is(RecordedEvents.LEADER_CHANGED)
+        && reported.event().getShardId() == ShardMap.META_SHARD_ID
+        && !leader.isEmpty()
+        && !past.nodes().contains(leader);
   }
 
   /** Those in which a node is known not to have served. */

@@ -38,7 +38,8 @@ final class Past {
               for (Event event : recording.getEventsList()) {
                 events
                     .computeIfAbsent(event.getUnixMillis(), time -> new ArrayList<>())
-                    .add(new Reported(node, event));
+                    .add(
+                        new Reported(node, RecordedEvents.withNodeIds(event, recordings.keySet())));
               }
             });
   }

@@ -4,6 +4,8 @@ import io.silkkv.v1.Event;
 import io.silkkv.v1.EventDetail;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Prepares the events of one node for its recording, in their order. Not thread-safe. */
 public final class RecordedEvents {
@@ -19,6 +21,7 @@ public final class RecordedEvents {
   static final String PREVIOUS = "previous";
 
   private static final int MOST_GROUPS = 10_000;
+  private static final Pattern PEER_SUFFIX = Pattern.compile("-\\p{XDigit}{8}$");
 
   /** By group, the least recently changed first. */
   private final Map<Long, String> leaders = new LinkedHashMap<>();
@@ -41,6 +44,24 @@ public final class RecordedEvents {
       }
     }
     return prepared.build();
+  }
+
+  /**
+   * A change of leader names Raft peers. That of a node which has joined is the node's name and a
+   * random suffix; it becomes the name if that is one of these.
+   */
+  static Event withNodeIds(Event event, Set<String> nodes) {
+    if (!event.getKind().equals(LEADER_CHANGED)) {
+      return event;
+    }
+    Event.Builder named = event.toBuilder();
+    for (EventDetail.Builder peer : named.getDetailsBuilderList()) {
+      String node = PEER_SUFFIX.matcher(peer.getValue()).replaceFirst("");
+      if (!nodes.contains(peer.getValue()) && nodes.contains(node)) {
+        peer.setValue(node);
+      }
+    }
+    return named.build();
   }
 
   /** Empty if the event has none of that name. */

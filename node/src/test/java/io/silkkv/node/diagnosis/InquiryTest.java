@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.TextFormat;
 import io.silkkv.v1.Cause;
+import io.silkkv.v1.Finding;
 import io.silkkv.v1.Recording;
 import io.silkkv.v1.WhyReport;
 import java.util.List;
@@ -174,6 +175,27 @@ class InquiryTest extends MadeUpCluster {
 
     assertThat(Diagnosis.slowPeriods(past, List.of()).get(0).getCauses(0).getCause())
         .isEqualTo(Cause.LACK_OF_CPU);
+  }
+
+  @Test
+  void aNodeThatHasJoinedIsKnownByItsPeerId() throws Exception {
+    String waiting = "intervals {end_millis: 4000 millis: 2000 " + slowIn("leader") + "}";
+    String handing =
+        "events {unix_millis: 3000 kind: 'transfer_started'}"
+            + "events {unix_millis: 3100 kind: 'leader_changed' shard_id: 2"
+            + " details {name: 'leader' value: 'a-0badcafe'}"
+            + " details {name: 'previous' value: 'b-1a2b3c4d'}}";
+    Past past =
+        new Past(
+            Map.of(
+                "a",
+                TextFormat.parse(waiting, Recording.class),
+                "b",
+                TextFormat.parse(handing, Recording.class)));
+
+    assertThat(Diagnosis.slowPeriods(past, List.of()).get(0).getCauses(0))
+        .extracting(Finding::getNodeId, Finding::getEvidence)
+        .containsExactly("b", "it handed the lead of group 2 to a");
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pinned states of shards, and the keys for which they agree with one moment. Never changed.
@@ -65,32 +66,38 @@ record Moment(NavigableMap<Slice, Pin> byStart, RangeSet<Slice> valid) {
 
   /** The pin in which a scan begins, which must be there. */
   Pin pinOf(ScanRequest scan) {
+    return Objects.requireNonNull(nearest(scan)).getValue();
+  }
+
+  /** The only pin in which a scan may begin. */
+  private Map.@Nullable Entry<Slice, Pin> nearest(ScanRequest scan) {
     if (!scan.getReverse()) {
-      return pinOf(Bytes.slice(scan.getStart()));
+      return byStart.floorEntry(Bytes.slice(scan.getStart()));
     }
-    Map.Entry<Slice, Pin> last =
-        scan.getEnd().isEmpty()
-            ? byStart.lastEntry()
-            : byStart.lowerEntry(Bytes.slice(scan.getEnd()));
-    return Objects.requireNonNull(last).getValue();
+    return scan.getEnd().isEmpty()
+        ? byStart.lastEntry()
+        : byStart.lowerEntry(Bytes.slice(scan.getEnd()));
+  }
+
+  /** The pins that follow one in the direction of a scan. It copies nothing. */
+  Moment beyond(Pin pin, boolean reverse) {
+    Slice start = pin.range().lowerEndpoint();
+    return new Moment(
+        reverse ? byStart.headMap(start, false) : byStart.tailMap(start, false), valid);
   }
 
   /** Whether the first key of a scan, in its direction, is pinned. */
   boolean begins(ScanRequest scan) {
     Range<Slice> range = Ranges.of(scan);
-    for (Pin pin : byStart.values()) {
-      if (pin.range().isConnected(range)) {
-        Range<Slice> common = pin.range().intersection(range);
-        boolean first =
-            scan.getReverse()
-                ? Ranges.end(common).equals(scan.getEnd())
-                : Ranges.start(common).equals(scan.getStart());
-        if (first && !common.isEmpty()) {
-          return true;
-        }
-      }
+    Map.Entry<Slice, Pin> nearest = nearest(scan);
+    if (nearest == null || !nearest.getValue().range().isConnected(range)) {
+      return false;
     }
-    return false;
+    Range<Slice> common = nearest.getValue().range().intersection(range);
+    return !common.isEmpty()
+        && (scan.getReverse()
+            ? Ranges.end(common).equals(scan.getEnd())
+            : Ranges.start(common).equals(scan.getStart()));
   }
 
   /** The keys that one of its pages says something about. */

@@ -9,10 +9,10 @@ import io.silkkv.node.rpc.call.Failures;
 import io.silkkv.node.rpc.view.Moment.Pin;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /**
  * The view of a snapshot scan. A scan cannot run again, so all that it may read is valid before its
@@ -106,12 +106,16 @@ final class ScanView extends View {
             scan.getReverse()
                 ? Ranges.of(ByteString.EMPTY, scan.getEnd())
                 : Ranges.of(scan.getStart(), null));
-    Map<Boolean, List<Pin>> isAhead =
-        moment().pins().stream()
-            .collect(Collectors.partitioningBy(pin -> ahead.intersects(pin.range())));
-    List<Pin> passed = isAhead.getOrDefault(false, List.of());
+    NavigableMap<Slice, Pin> pins = moment().byStart();
+    List<Pin> passed = new ArrayList<>();
+    for (Pin pin : (scan.getReverse() ? pins.descendingMap() : pins).values()) {
+      if (ahead.intersects(pin.range())) {
+        break;
+      }
+      passed.add(pin);
+    }
     if (!passed.isEmpty()) {
-      show(Moment.of(isAhead.getOrDefault(true, List.of()), moment().valid()));
+      narrow(moment().beyond(passed.get(passed.size() - 1), scan.getReverse()));
       node.release(passed);
     }
     return moment();

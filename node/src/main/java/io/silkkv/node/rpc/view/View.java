@@ -48,6 +48,11 @@ abstract sealed class View extends Leased permits GrowingView, ScanView {
         next.pins().stream().mapToInt(Pin::leaseMillis).min().orElse(Integer.MAX_VALUE);
   }
 
+  /** Goes on with some of its pins. Their leases are no shorter than those of all. */
+  final void narrow(Moment rest) {
+    moment = rest;
+  }
+
   /** Takes over pins, in the place of all that it had. */
   final void replace(Moment next) {
     List<Pin> old = moment.pins();

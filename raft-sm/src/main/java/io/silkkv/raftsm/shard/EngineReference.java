@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,6 +123,11 @@ final class EngineReference implements StorageEngine {
   @Override
   public @Nullable VersionedValue get(Slice key) {
     return this.<@Nullable VersionedValue>ask(engine -> engine.get(key));
+  }
+
+  @Override
+  public List<@Nullable VersionedValue> getAll(List<Slice> keys, IntConsumer loaded) {
+    return ask(engine -> engine.getAll(keys, loaded));
   }
 
   @Override

@@ -11,7 +11,7 @@ public final class Verdicts {
   /** The reason of a node whose disk is slow. */
   public static final String DISK = "disk";
 
-  static final String NETWORK = "network";
+  public static final String NETWORK = "network";
 
   /** The reason of a node that refuses writes which other replicas would take. */
   public static final String WRITES = "writes";

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
-  static final String PROBE_FILE = "DISK_PROBE";
+  public static final String PROBE_FILE = "DISK_PROBE";
 
   private static final long PERIOD_MILLIS = 100;
 

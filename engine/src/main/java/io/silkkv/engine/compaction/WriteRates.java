@@ -73,6 +73,7 @@ public final class WriteRates {
 
   /** What the engines of the node add up to at one look. */
   private static final class Totals {
+    double put;
     double flushed;
     double waitingBytes;
     double memtableBytes;
@@ -176,7 +177,9 @@ public final class WriteRates {
       node = lower(node, node.limitedBy(), MaxMinShare.level(total, taken, growth));
     }
     // Each may take the level at once. Together they fill at most half of the rest in one look.
-    double rest = left < band ? left / (2 * LOOK_NANOS / 1e9) : Double.POSITIVE_INFINITY;
+    // Where memory is small for the load, one look's writes could cross the whole band.
+    boolean isShort = left < Math.max(band, 2 * all.put);
+    double rest = isShort ? left / (2 * LOOK_NANOS / 1e9) : Double.POSITIVE_INFINITY;
     for (Account engine : engines) {
       double part = (engine.taken / sum + 1.0 / taken.length) / 2;
       engine.settle(lower(node, Backlog.MEMORY, part * rest), Math.max(space, crowding));
@@ -252,6 +255,7 @@ public final class WriteRates {
       own = lower(own, Backlog.LEVEL_ZERO, byRuns(now, seconds));
       own = lower(own, Backlog.LEVEL_ZERO, byRunBytes(now, flushed, seconds, stop * full / 2.0));
 
+      all.put += put;
       all.flushed += flushed;
       all.waitingBytes += (double) memtables.waitingBytes;
       all.memtableBytes = Math.min((double) memoryBytes, all.memtableBytes + full);

@@ -199,19 +199,24 @@ class OverloadModelTest {
     assertThat(result.space.getMax()).as("a twentieth of the data, at its budget").isLessThan(1.4);
   }
 
-  /** Each shard alone may hold several times its data. */
+  /**
+   * Each shard alone may hold several times its data. The writes between two looks take a fifth of
+   * the memtables' memory, which only some orders of keys make matter.
+   */
   @Test
   void manySmallShardsTogetherKeepTheNodesBudget() {
     var setup =
         new NodeModel.Setup(
             options(MIB / 8, 2 * MIB).build(), Keys.UNIFORM, 16, MIB, 100, MIB / 2, 2 * MIB);
-    var node = new NodeModel(setup, seeded.random());
+    RandomGenerator random = seeded.random();
+    for (int round = 0; round < 4; round++) {
+      var node = new NodeModel(setup, random);
+      node.offer(200, MIB);
 
-    node.offer(200, MIB);
-
-    Result result = node.takeResult();
-    assertWritesGoOn(result, "small shards");
-    assertThat(result.space.getMax()).isLessThan(2.5);
+      Result result = node.takeResult();
+      assertWritesGoOn(result, "small shards, round " + round);
+      assertThat(result.space.getMax()).isLessThan(2.5);
+    }
   }
 
   @Test

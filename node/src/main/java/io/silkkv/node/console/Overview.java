@@ -1,6 +1,5 @@
 package io.silkkv.node.console;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.silkkv.node.console.Polled.Reading;
 import io.silkkv.node.diagnosis.Figure;
@@ -86,7 +85,7 @@ final class Overview {
     if (recent.getIntervalsCount() == 0) {
       return;
     }
-    Interval newest = Iterables.getLast(recent.getIntervalsList());
+    Interval newest = recent.getIntervals(recent.getIntervalsCount() - 1);
     if (recent.getNowMillis() - newest.getEndMillis() <= FRESH_MILLIS) {
       Figure.DRAWN.forEach(figure -> row.putNow(figure.key(), figure.of(newest)));
     }

@@ -16,13 +16,13 @@ const TEXTS = new Map(Object.entries({
   node_slow_ended: (d) => [`Node ${d.node} is no longer marked slow`],
   link_cut: (d) => [`${d.node} cannot reach ${d.to}`, "Other nodes can"],
   link_cut_ended: (d) => [`The link from ${d.node} to ${d.to} no longer counts as cut`],
-  abdicated: (d, node, id) => [`${node} gave up the lead of group ${id}`, d.cause === "apply" ? "It was far behind in applying its log" : `${d.cause === "replication" ? "It could not commit" : "Its disk stalled"} for ${d.stalled_millis} ms`],
+  abdicated: (d, node, id) => [`${node} gave up the leadership of group ${id}`, d.cause === "apply" ? "It was far behind in applying its log" : `${d.cause === "replication" ? "It could not commit" : "Its disk stalled"} for ${d.stalled_millis} ms`],
   leader_changed: (d, _, id) => [`${d.leader} leads group ${id}`],
-  transfer_started: (d, node, id) => [`${node} offers the lead of group ${id} to ${d.to}`],
+  transfer_started: (d, node, id) => [`${node} offers the leadership of group ${id} to ${d.to}`],
   transfer_ended: (d, node, id) =>
     d.outcome === "taken"
-      ? [`${node} handed the lead of group ${id} to ${d.to}`, `in ${d.millis} ms`]
-      : [`${d.to} did not take the lead of group ${id}`, d.outcome],
+      ? [`${node} handed the leadership of group ${id} to ${d.to}`, `in ${d.millis} ms`]
+      : [`${d.to} did not take the leadership of group ${id}`, d.outcome],
   members_changed: (d, _, id) => [`Group ${id} has voters on ${d.voters.replaceAll(",", ", ")}`],
   roster_changed: (d, _, id) => [`Shards of group ${id} changed`, d.change],
   split: (d, _, id) => [`Shard ${id} was split`, `The new shard is ${d.new_shard}`],

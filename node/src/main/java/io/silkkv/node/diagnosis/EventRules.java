@@ -92,7 +92,7 @@ final class EventRules {
   private static Suspect abdication(Reported reported) {
     if (reported.detail("cause").equals("apply")) {
       String evidence =
-          "it gave up the lead of group "
+          "it gave up the leadership of group "
               + reported.event().getShardId()
               + ", because it was far behind in applying its log";
       return new Suspect(Cause.REPLICA_LAG, reported.node(), POSSIBLE, evidence);
@@ -102,22 +102,24 @@ final class EventRules {
         disk ? Cause.SLOW_DISK : Cause.NETWORK,
         reported.node(),
         disk ? Suspect.CERTAIN : VERDICT,
-        "it gave up the lead of group "
+        "it gave up the leadership of group "
             + reported.event().getShardId()
             + (disk ? ", because its log stalled for " : ", because it could not commit for ")
             + reported.detail("stalled_millis")
             + " ms");
   }
 
-  /** The node is the one that has lost the lead. */
+  /**
+   * The node is the one that has lost the leadership.
+   */
   private Optional<Suspect> leaderChange(Reported reported) {
     if (!changesLeader(reported)) {
       return Optional.empty();
     }
     String previous = reported.detail(RecordedEvents.PREVIOUS);
     long group = reported.event().getShardId();
-    String what = "the lead of group " + group + " to " + reported.detail("leader");
-    // The calls of a node that stood still waited for it, wherever the lead went meanwhile.
+    String what = "the leadership of group " + group + " to " + reported.detail("leader");
+    // The calls of a node that stood still waited for it, wherever the leadership went meanwhile.
     boolean unfit =
         past.stoodStill(symptoms)
             || hasReported(previous, "node_slow")

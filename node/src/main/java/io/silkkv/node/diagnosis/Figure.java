@@ -6,7 +6,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 
-/** The numbers of an {@link Interval}. Each has the name of its field, and NaN stands for none. */
+/**
+ * The statistics of an {@link Interval}. Each has the name of its field, and NaN stands for none.
+ */
 public enum Figure {
   READS(false),
   WRITES(false),

@@ -69,7 +69,9 @@ final class Past {
     return intervals.keySet();
   }
 
-  /** The intervals of all nodes that overlap a stretch of time. */
+  /**
+   * The intervals of all nodes that overlap a period of time.
+   */
   List<Interval> during(long fromMillis, long toMillis) {
     return nodes().stream().flatMap(node -> during(node, fromMillis, toMillis).stream()).toList();
   }
@@ -82,7 +84,9 @@ final class Past {
                 node.getValue().values().stream().map(each -> new Symptoms(node.getKey(), each)));
   }
 
-  /** A node's intervals that overlap a stretch of time, in order. */
+  /**
+   * A node's intervals that overlap a period of time, in order.
+   */
   List<Interval> during(String node, long fromMillis, long toMillis) {
     List<Interval> found = new ArrayList<>();
     for (Interval each :

@@ -162,7 +162,7 @@ final class ResourceRules {
     String farthest = "";
     for (var link : new TreeMap<>(figures.getRoundTripsMap()).entrySet()) {
       Interval other = measured.get(link.getKey());
-      // Without the other node's figures, its own pause or end would look like a slow link.
+      // Without the other node's statistics, its own pause or end would look like a slow link.
       if (other == null || !past.outlived(link.getKey(), Intervals.start(symptoms.interval()))) {
         continue;
       }
@@ -192,7 +192,9 @@ final class ResourceRules {
     }
   }
 
-  /** Such a node delays probes by itself, also those that were sent before its figures begin. */
+  /**
+   * Such a node delays probes by itself, also those that were sent before its statistics begin.
+   */
   private boolean isSlowToAnswer(String node, Interval figures, double roundTrip) {
     long sent =
         Intervals.start(figures) - Intervals.PERIOD.toMillis() - Math.round(1e3 * roundTrip);
@@ -217,7 +219,9 @@ final class ResourceRules {
     return Math.min(CERTAIN, WAITS_PER_CALL * seconds / symptoms.delay());
   }
 
-  /** The same for a cause that has a stage of its own. */
+  /**
+   * How much of a slow call a cause with a stage of its own can explain.
+   */
   private double seen(Stage stage) {
     return Math.min(CERTAIN, WAITS_PER_CALL * symptoms.share(stage));
   }

@@ -8,13 +8,15 @@ import java.util.Locale;
  *
  * @param node where the cause lies
  * @param score about the share of the delay that it can explain
- * @param evidence the figures that show it, for people
+ * @param evidence the statistics that show it, for people
  */
 record Suspect(Cause cause, String node, double score, String evidence) {
   /** With a lower score, a suspect is not named. */
   static final double CONVINCING = 0.35;
 
-  /** Of a measured fault that explains all. An event that ends a lead or a shard ranks above it. */
+  /**
+   * Of a measured fault that explains all. An event that ends a leadership or a shard ranks above it.
+   */
   static final double CERTAIN = 1;
 
   static String time(double seconds) {

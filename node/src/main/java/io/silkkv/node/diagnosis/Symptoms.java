@@ -98,7 +98,9 @@ record Symptoms(String node, Interval interval) {
     return slowSeconds() == 0 ? 1 : share(Stream.concat(Stream.of(stages), UNSPECIFIC.stream()));
   }
 
-  /** The same for other nodes and the links to them, which do not fill this node's own queues. */
+  /**
+   * Like {@link #reach}, for other nodes and the links to them, which do not fill this node's own queues.
+   */
   double reachOfOthers() {
     return reach(Stage.REPLICATION, Stage.FORWARD) - share(Stage.SOCKET, Stage.QUEUE);
   }

@@ -189,7 +189,9 @@ public final class Pulse {
     Figure.LONGEST_GC.set(interval, pauses.longestGcNanos() / 1e9);
   }
 
-  /** Of a figure that is 0 while it is not known. */
+  /**
+   * Of a value that is 0 while it is not known.
+   */
   private static double known(long figure) {
     return figure == 0 ? Double.NaN : (double) figure;
   }

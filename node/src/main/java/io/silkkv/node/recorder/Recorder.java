@@ -166,7 +166,7 @@ public final class Recorder {
   }
 
   /**
-   * Hands over the records that end within a stretch of time, the oldest first.
+   * Hands over the records that end within a period of time, the oldest first.
    *
    * @return what is missing, for people; empty if nothing is known to be
    */

@@ -171,9 +171,9 @@ public final class RecordingFiles {
   }
 
   /**
-   * Hands over the records that end within a stretch of time, in the order of their writing.
+   * Hands over the records that end within a period of time, in the order of their writing.
    *
-   * @return whether all files of that time were whole
+   * @return whether all files of that time were intact
    */
   boolean read(long fromMillis, long toMillis, Consumer<RecordedInterval> records) {
     Consumer<RecordedInterval> wanted =

@@ -1,4 +1,6 @@
-/** Records a node's figures, events and slow calls, and keeps them on disk. */
+/**
+ * Records a node's statistics, events and slow calls, and keeps them on disk.
+ */
 @NullMarked
 package io.silkkv.node.recorder;
 

@@ -195,7 +195,7 @@ class InquiryTest extends MadeUpCluster {
 
     assertThat(Diagnosis.slowPeriods(past, List.of()).get(0).getCauses(0))
         .extracting(Finding::getNodeId, Finding::getEvidence)
-        .containsExactly("b", "it handed the lead of group 2 to a");
+        .containsExactly("b", "it handed the leadership of group 2 to a");
   }
 
   @Test

@@ -5,12 +5,10 @@ import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.IdentityHashMap;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -58,8 +56,7 @@ final class Logins {
   private final Map<String, Entry> byToken = new LinkedHashMap<>(MAX_TOKENS, 1, true);
 
   /** At most {@link #MAX_TOKENS}, while new ones come. */
-  private final Set<CompletableFuture<Void>> closing =
-      Collections.newSetFromMap(new IdentityHashMap<>());
+  private final List<CompletableFuture<Void>> closing = new ArrayList<>();
 
   /** Its queue is bounded by {@link #byToken}. */
   private final ExecutorService connecting =
@@ -205,7 +202,8 @@ final class Logins {
             .thenAcceptAsync(Keyspace::close, task -> new Thread(task, "silkkv-resp-close").start())
             .exceptionally(neverOpened -> null);
     closing.add(closed);
-    var unused = closed.thenRunAsync(() -> closing.remove(closed), around.loop());
+    var unused =
+        closed.thenRunAsync(() -> closing.removeIf(CompletableFuture::isDone), around.loop());
   }
 
   static Refusal wrongToken() {

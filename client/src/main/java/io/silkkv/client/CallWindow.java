@@ -19,14 +19,14 @@ final class CallWindow {
   static final int LEAST_CALLS = 8;
 
   /** A call may queue for one part in this many of its timeout. Nodes shed from a third on. */
-  private static final int QUEUE_PART = 4;
+  private static final int QUEUE_DIVISOR = 4;
 
   /** The queueing time that every call is allowed, because a sound node has such hiccups. */
-  private static final long LEAST_QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MIN_QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
    * The most calls, sent or held, of a light client. Its target is twice as long: all clients wait
-   * for the work that is in the log, and those with a flood must give way first.
+   * for the work that is in the log, and those with a flood must yield first.
    */
   private static final int LIGHT_CALLS = 256;
 
@@ -131,8 +131,8 @@ final class CallWindow {
   }
 
   /**
-   * The same at a silent node. That may be dead, so the wait tells nothing of the latency. It may
-   * also be swamped, so the limit falls all the same.
+   * Like {@link #unanswered}, at a silent node. That may be dead, so the wait tells nothing of the
+   * latency. It may also be swamped, so the limit falls all the same.
    */
   void unheard(Sample call, long nowNanos) {
     if (isCongested(call)) {
@@ -146,7 +146,7 @@ final class CallWindow {
     return call.sentNanos() - quickSentNanos >= 0 && call.tookNanos() >= targetNanos(call);
   }
 
-  /** An attempt that began at this moment has run out of time, or its caller out of patience. */
+  /** An attempt that began at this moment has run out of time, or its call has ended. */
   void missed(long sentNanos) {
     if (!isStalled()) {
       missedNanos = sentNanos;
@@ -179,7 +179,8 @@ final class CallWindow {
   }
 
   private long targetNanos(Sample call) {
-    long queue = Math.max(LEAST_QUEUE_NANOS, Math.min(attemptNanos, call.leftNanos()) / QUEUE_PART);
+    long queue =
+        Math.max(MIN_QUEUE_NANOS, Math.min(attemptNanos, call.leftNanos()) / QUEUE_DIVISOR);
     return (baseNanos + queue) * (inFlight + held.size() <= LIGHT_CALLS ? 2 : 1);
   }
 

@@ -1,63 +1,45 @@
 package io.silkkv.client;
 
 import io.silkkv.router.HostPort;
-import io.silkkv.router.KvErrors;
-import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.Applied;
 import io.silkkv.v1.CloseSession;
-import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.Reason;
-import io.silkkv.v1.RequestHeader;
-import io.silkkv.v1.StreamCall;
-import io.silkkv.v1.StreamReply;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings calls from their start to their outcome: route, send, give up. {@link Retries} decides
- * what follows a failed attempt. Deadlines and attempts that take too long are found by a tick
- * every ten milliseconds while calls are in flight, which is cheaper than a timer per call; so a
- * call may end up to one tick after its deadline.
+ * One of the {@link IoThreads}, with its own connections, routes and sessions. It assembles the
+ * stages of a call, starts calls and keeps their time. A call passes the stages in one direction:
  *
- * <p>Each of the {@link IoThreads} has one, which is confined to it.
+ * <pre>
+ * start -&gt; {@link WriteOrder} (writes only) -&gt; {@link CallSender} -&gt; {@link NodeStream} -&gt; {@link ReplyHandler} -&gt; {@link ActiveCalls#finish}
+ * </pre>
+ *
+ * <p>A tick every ten milliseconds finds deadlines that have passed, and attempts that take too
+ * long. That is cheaper than a timer per call, but a call may end up to one tick late.
+ *
+ * <p>Confined to its thread.
  */
-final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.Calls {
+final class Dispatcher implements ActiveCalls.Owner {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** How long the client tries to close a session. */
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final ClientLoop loop;
-  private final ClientRuntime runtime;
-  private final ClientOptions options;
-  private final InFlightLimit limit;
-  private final RetryPolicy retryPolicy;
-  private final WriteSessions sessions;
-  private final NodeStreams streams;
-  private final RouteCache routes;
-  private final MapLoader loader;
-  private final NodeChoice nodes;
-  private final Probes probes;
-  private final Liveness liveness;
-  private final CallWindows windows;
-  private final RetryBudget budget;
-  private final Hedges hedges;
-  private final WatchStreams watches;
   private final IoThreads threads;
-  private final WriteOrder order;
-  private final Retries retries;
-  private final Set<Operation<?>> active = new LinkedHashSet<>();
+  private final RetryPolicy retryPolicy;
+  private final CallContext context;
+  private final ActiveCalls calls;
+  private final CallSender sender;
+  private final ReplyHandler replies;
+  private final Probes probes;
+  private final WatchStreams watches;
   private boolean ticking;
-  private boolean closed;
-  private long lastCallId;
 
   Dispatcher(
       ClientLoop loop,
@@ -66,489 +48,167 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
       InFlightLimit limit,
       IoThreads threads) {
     this.threads = threads;
-    this.loop = loop;
-    this.runtime = runtime;
-    this.options = options;
-    this.limit = limit;
     this.retryPolicy = new RetryPolicy(runtime.random());
-    this.sessions = new WriteSessions(runtime.sessionIds(), this::closeSession);
-    this.streams =
+    LongSupplier nanoTime = runtime.nanoTime();
+    List<HostPort> endpoints = options.endpoints();
+    var sessions = new WriteSessions(runtime.sessionIds(), this::closeSession);
+    var streams =
         new NodeStreams(
-            this::open,
-            options.endpointsOnly() ? options.endpoints() : List.of(),
+            this::open, options.endpointsOnly() ? endpoints : List.of(), loop, nanoTime);
+    var routes = new RouteCache(endpoints, streams, sessions::retain);
+    var loader =
+        new MapLoader(endpoints, routes, streams, loop, nanoTime, retryPolicy, this::dispatch);
+    var nodes = new NodeChoice(routes, streams, nanoTime);
+    var budget = new RetryBudget(options.maxInFlightCalls(), options.hedgePercent(), nanoTime);
+    this.context =
+        new CallContext(
             loop,
-            runtime.nanoTime());
-    this.routes = new RouteCache(options.endpoints(), streams, sessions::retain);
-    this.loader =
-        new MapLoader(
-            options.endpoints(),
-            routes,
-            streams,
-            loop,
-            runtime.nanoTime(),
-            retryPolicy,
-            this::dispatch);
-    this.nodes = new NodeChoice(routes, streams, runtime.nanoTime());
-    this.probes = new Probes(streams, routes, loader, loop, runtime.nanoTime());
-    this.liveness = new Liveness(options, streams, routes, loader);
-    this.windows =
-        new CallWindows(options.attemptNanos(), loop, runtime.nanoTime(), this::dispatch);
-    this.budget =
-        new RetryBudget(options.maxInFlightCalls(), options.hedgePercent(), runtime.nanoTime());
-    this.watches =
-        new WatchStreams(
-            loop,
+            nanoTime,
+            options,
             routes,
             loader,
             streams,
-            retryPolicy,
-            options.endpoints(),
-            runtime.random().nextInt());
-    this.order = new WriteOrder(this, loop);
-    this.retries = new Retries(this, loop, routes, loader, sessions, retryPolicy);
-    this.hedges =
-        new Hedges(
-            options.hedgePercent() > 0,
+            sessions,
+            new CallWindows(options.attemptNanos(), loop, nanoTime, this::dispatch),
             budget,
-            nodes,
-            runtime.nanoTime(),
-            loop::schedule,
-            this::hedge);
+            new Hedges(
+                options.hedgePercent() > 0, budget, nodes, nanoTime, loop::schedule, this::hedge),
+            new Liveness(options, streams, routes, loader));
+    this.calls = new ActiveCalls(context, limit, this);
+    this.sender = new CallSender(context, calls, nodes);
+    this.replies = new ReplyHandler(context, calls, sender, retryPolicy);
+    this.probes = new Probes(streams, routes, loader, loop, nanoTime);
+    this.watches =
+        new WatchStreams(
+            loop, routes, loader, streams, retryPolicy, endpoints, runtime.random().nextInt());
   }
 
   @Nullable ShardMap map() {
-    return routes.map();
+    return context.routes().map();
   }
 
   /** See {@link MapLoader#load}. */
   CompletableFuture<Void> loadMap() {
-    return loader.load();
+    return context.loader().load();
   }
 
   ClientLoop loop() {
-    return loop;
+    return context.loop();
   }
 
-  /** Only that of the main thread is in use. */
-  WriteOrder order() {
-    return order;
+  ActiveCalls calls() {
+    return calls;
+  }
+
+  CallSender sender() {
+    return sender;
   }
 
   WatchStreams watches() {
     return watches;
   }
 
-  /** Takes over a call whose room the caller acquired. */
+  /** Takes over a call whose capacity the caller has acquired from the {@link InFlightLimit}. */
   void start(Operation<?> operation) {
-    active.add(operation);
-    if (closed) {
-      fail(operation, new KvException.Closed(false));
+    if (!calls.accept(operation)) {
       return;
     }
-    keepTicking();
-    loader.refreshIfOld();
+    context.loader().refreshIfOld();
     if (operation instanceof WriteOperation<?> write && this == threads.main()) {
-      if (order.enter(write)) {
-        release(write);
-      }
+      threads.order().enter(write);
     } else {
-      dispatch(operation);
+      sender.dispatch(operation);
     }
   }
 
+  /** Starts a call of the client's own, which waits for no earlier write. */
+  void begin(Operation<?> operation) {
+    calls.begin(operation);
+  }
+
   @Override
-  public void release(WriteOperation<?> write) {
-    Dispatcher sender = threads.senderOf(write);
-    if (sender == this) {
-      dispatch(write);
-    } else if (active.remove(write)) {
-      sender.loop.execute(() -> sender.start(write));
+  public void dispatch(Operation<?> operation) {
+    sender.dispatch(operation);
+  }
+
+  private void hedge(Attempt slow, NodeInfo node) {
+    sender.hedge(slow, node);
+  }
+
+  @Override
+  public void writeEnded(WriteOperation<?> write, FenceOperation.@Nullable Target doubt) {
+    threads.ended(this, write, doubt);
+  }
+
+  @Override
+  public void keepTicking() {
+    if (!ticking) {
+      ticking = true;
+      loop().schedule(this::tick, TICK_NANOS);
+    }
+  }
+
+  private void tick() {
+    List<Runnable> due = new ArrayList<>();
+    long now = context.now();
+    for (Operation<?> operation : calls.all()) {
+      Attempt attempt = operation.attempt();
+      if (operation.isObsolete()) {
+        due.add(() -> calls.finish(operation, () -> {}));
+      } else if (now - operation.deadlineNanos() >= 0) {
+        due.add(() -> calls.expire(operation));
+      }
+      if (attempt != null) {
+        Liveness.Verdict verdict = context.liveness().judge(attempt, now);
+        if (verdict != Liveness.Verdict.WAIT) {
+          due.add(() -> replies.giveUp(attempt, verdict));
+        }
+      }
+    }
+    due.forEach(Runnable::run);
+    context.budget().tick(this::dispatch);
+    context.windows().tick();
+    probes.tick();
+    ticking = !calls.all().isEmpty();
+    if (ticking) {
+      loop().schedule(this::tick, TICK_NANOS);
     }
   }
 
   /** Fails all calls, closes the sessions and then the connections, and ends the thread. */
   void close() {
-    closed = true;
+    calls.refuseNew();
     watches.close();
-    for (Operation<?> operation : List.copyOf(active)) {
-      if (!(operation instanceof CloseSessionOperation)) {
-        fail(operation, new KvException.Closed(mayHaveEffect(operation)));
-      }
-    }
-    sessions.close();
+    calls.failAll();
+    context.sessions().close();
     CompletableFuture<?>[] closes =
-        active.stream()
+        calls.all().stream()
             .filter(operation -> operation.parent() == null)
             .map(Operation::future)
             .toArray(CompletableFuture<?>[]::new);
     var unused =
-        CompletableFuture.allOf(closes).whenCompleteAsync((done, failure) -> disconnect(), loop);
+        CompletableFuture.allOf(closes).whenCompleteAsync((done, failure) -> disconnect(), loop());
   }
 
   private void disconnect() {
-    loader.close();
-    streams.shutdown();
-    loop.shutdown();
+    context.loader().close();
+    context.streams().shutdown();
+    loop().shutdown();
   }
 
   private void closeSession(CloseSession request, Shard range) {
-    begin(new CloseSessionOperation(request, range, now() + CLOSE_NANOS));
-  }
-
-  @Override
-  public void begin(Operation<?> operation) {
-    active.add(operation);
-    keepTicking();
-    // Not from here: a caller may be in the middle of a list of failures.
-    loop.execute(() -> dispatch(operation));
-  }
-
-  private void keepTicking() {
-    if (!ticking) {
-      ticking = true;
-      loop.schedule(this::tick, TICK_NANOS);
-    }
-  }
-
-  @Override
-  public void replied(Attempt attempt, StreamReply reply) {
-    if (attempt.isAbandoned()) {
-      return;
-    }
-    boolean namesLeader = !reply.getLeaderNodeId().isEmpty();
-    if (namesLeader && routes.ledBy(attempt.shard(), reply.getLeaderNodeId())) {
-      loader.refresh();
-    }
-    if (reply.hasError()) {
-      ErrorDetail error = reply.getError();
-      failed(attempt, namesLeader ? retries.ofFollower(attempt, error) : error);
-      return;
-    }
-    Operation<?> operation = attempt.operation();
-    if (!operation.accepts(reply)) {
-      failed(attempt, misfit(attempt, reply));
-      return;
-    }
-
-    windows.answered(attempt);
-    streams.served(attempt, reply);
-    budget.succeeded(operation);
-    if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
-      sessions.known(write.ticket());
-      if (write.advance(now())) {
-        sessions.finish(write.ticket());
-        write.setTicket(null);
-        loop.execute(() -> dispatch(write));
-        return;
-      }
-      write.answered();
-    }
-
-    streams.markReachable(attempt.stream().address());
-    finish(operation, operation.completion(reply));
-  }
-
-  @Override
-  public void failed(Attempt attempt, ErrorDetail failure) {
-    if (!attempt.isAbandoned()) {
-      streams.failed(attempt.stream());
-      attemptFailed(attempt, failure);
-    }
-  }
-
-  private void attemptFailed(Attempt attempt, ErrorDetail failure) {
-    Operation<?> operation = attempt.operation();
-    windows.failed(attempt, failure);
-    streams.unserved(attempt, failure.getReason());
-    hedges.failed(attempt, failure);
-    if (attempt == operation.hedge()) {
-      operation.setHedge(null);
-      return;
-    }
-    retries.after(attempt, failure);
-  }
-
-  @Override
-  public void dispatch(Operation<?> operation) {
-    if (!active.contains(operation)) {
-      return;
-    }
-    ShardMap map = routes.map();
-    if (operation.isObsolete()) {
-      finish(operation, () -> {});
-    } else if (remainingNanos(operation) <= 0) {
-      expire(operation);
-    } else if (map == null) {
-      awaitFirstMap(operation);
-    } else if (!startParts(operation.split(map))) {
-      send(operation, map);
-    }
-  }
-
-  private void awaitFirstMap(Operation<?> operation) {
-    ErrorDetail last = operation.lastFailure();
-    if (last != null && Denials.isFinal(last)) {
-      refuse(operation, last);
-    } else {
-      loader.await(operation);
-    }
-  }
-
-  private void send(Operation<?> operation, ShardMap map) {
-    Shard shard = operation.target(map);
-    CallWindow window = windows.of(operation, shard);
-    if (operation instanceof WriteOperation<?> write
-        && write.metContention()
-        && write.isTooLate(now(), window.latencyNanos(now()))) {
-      expire(operation);
-      return;
-    }
-    if (!budget.admits(operation) || !windows.admits(window, operation)) {
-      return;
-    }
-    if (operation instanceof WriteOperation<?> write && write.ticket() == null) {
-      write.setTicket(sessions.open(shard));
-    }
-    Attempt attempt =
-        attempt(
-            operation, shard, nodes.choose(map, shard, operation), operation.readMode(), window);
-    attempt.enterWindow();
-    operation.begin(attempt);
-    attempt.stream().send(attempt);
-    hedges.began(attempt);
-  }
-
-  /** Takes none of the application's room: its call has that, and the budget bounds the rest. */
-  private void hedge(Attempt slow, NodeInfo node) {
-    Operation<?> read = slow.operation();
-    Attempt hedge =
-        attempt(read, slow.shard(), node, read.readMode().atAnyReplica(), slow.window());
-    read.setHedge(hedge);
-    hedge.stream().send(hedge);
-  }
-
-  private Attempt attempt(
-      Operation<?> operation, Shard shard, NodeInfo node, ReadMode mode, CallWindow window) {
-    long now = now();
-    String address = streams.allowedFor(routes.address(node));
-    long timeout = liveness.timeoutNanos(operation, window, now);
-    long millis = TimeUnit.NANOSECONDS.toMillis(Math.min(operation.deadlineNanos() - now, timeout));
-    String leader = routes.leaderOf(shard);
-    RequestHeader.Builder header =
-        RequestHeader.newBuilder()
-            .setTimeoutMillis((int) Math.max(1, millis))
-            .setTraceId(operation.traceId())
-            .setBackground(options.background() && !operation.isUrgent());
-    if (operation.namesShard()) {
-      header.setShardId(shard.shardId()).setEpoch(shard.epoch().toProto());
-      // Only once: the leader may be out of this client's reach. A load balancer may lead to any
-      // node.
-      header.setRedirect(
-          operation.attempts() == 0
-              && node.nodeId().equals(leader)
-              && address.equals(node.address()));
-    }
-    mode.writeTo(header);
-    StreamCall.Builder call = StreamCall.newBuilder().setCallId(++lastCallId);
-    operation.fill(call, header.build());
-    StreamCall request = call.build();
-    Link link = options.bulk().apart() ? Link.of(request) : Link.SHORT;
-    NodeStream stream = streams.forCall(request, address, link);
-    Attempt attempt = new Attempt(operation, shard, node.nodeId(), stream, request, window, now);
-    boolean needsLeader = !mode.spreads() && operation.wantedNode() == null;
-    attempt.expect(timeout, needsLeader ? leader : null);
-    if (needsLeader && !node.nodeId().equals(leader) && routes.reachableLeader(shard) == null) {
-      attempt.markMakeshift();
-    }
-    return attempt;
-  }
-
-  private boolean startParts(@Nullable List<? extends Operation<?>> parts) {
-    if (parts == null) {
-      return false;
-    }
-    parts.forEach(active::add);
-    parts.forEach(this::dispatch);
-    return true;
-  }
-
-  @Override
-  public void refuse(Operation<?> operation, ErrorDetail failure) {
-    if (failure.getReason() == Reason.BATCH_TOO_LARGE && startParts(operation.splitSmaller())) {
-      return;
-    }
-    fail(
-        operation,
-        KvException.of(failure, operation.maybeApplied() || operation.isPartlyApplied()));
-  }
-
-  private void tick() {
-    List<Runnable> due = new ArrayList<>();
-    long now = now();
-    for (Operation<?> operation : active) {
-      Attempt attempt = operation.attempt();
-      if (operation.isObsolete()) {
-        due.add(() -> finish(operation, () -> {}));
-      } else if (now - operation.deadlineNanos() >= 0) {
-        due.add(() -> expire(operation));
-      }
-      if (attempt != null) {
-        Liveness.Verdict verdict = liveness.judge(attempt, now);
-        if (verdict != Liveness.Verdict.WAIT) {
-          due.add(() -> giveUp(attempt, verdict));
-        }
-      }
-    }
-    due.forEach(Runnable::run);
-    budget.tick(this::dispatch);
-    windows.tick();
-    probes.tick();
-    ticking = !active.isEmpty();
-    if (ticking) {
-      loop.schedule(this::tick, TICK_NANOS);
-    }
-  }
-
-  /** Repeats a call, unless it has ended. A silent node is avoided from now on. */
-  private void giveUp(Attempt attempt, Liveness.Verdict verdict) {
-    NodeStream stream = attempt.stream();
-    long millis =
-        TimeUnit.NANOSECONDS.toMillis(
-            verdict == Liveness.Verdict.TIMED_OUT
-                ? attempt.timeoutNanos()
-                : attempt.operation().attemptNanos(options));
-    String why =
-        "node "
-            + attempt.nodeId()
-            + (verdict == Liveness.Verdict.DEPOSED
-                ? " had not answered when the leader changed"
-                : " did not answer within " + millis + " ms");
-    if (!attempt.hasEnded()) {
-      Applied applied = attempt.isSent() ? Applied.MAYBE : Applied.NEVER;
-      stream.abandon(attempt);
-      // Other nodes would only forward the calls of a busy leader back to it.
-      boolean busy =
-          verdict == Liveness.Verdict.TIMED_OUT && attempt.nodeId().equals(attempt.awaitedLeader());
-      Reason reason = busy ? Reason.DEADLINE_EXCEEDED : Reason.UNAVAILABLE;
-      if (verdict == Liveness.Verdict.TIMED_OUT) {
-        attempt.operation().chargeToken();
-      }
-      attemptFailed(attempt, KvErrors.detail(reason, applied, why));
-      if (verdict == Liveness.Verdict.DEPOSED) {
-        // The node that forwarded the call may be the new leader.
-        attempt.operation().avoid(null);
-      }
-    }
-    if (verdict == Liveness.Verdict.SILENT) {
-      streams.markUnreachable(stream.address());
-      stream.reset(why);
-    }
-  }
-
-  @Override
-  public void expire(Operation<?> operation) {
-    Attempt attempt = operation.attempt();
-    if (attempt != null && attempt.isSent()) {
-      streams.unserved(attempt, Reason.DEADLINE_EXCEEDED);
-    }
-    boolean maybeApplied = mayHaveEffect(operation);
-    ErrorDetail replaced = loader.replaced();
-    ErrorDetail last = replaced != null ? replaced : operation.lastFailure();
-    KvException cause = last == null ? null : KvException.of(last, maybeApplied);
-    String message =
-        "the "
-            + operation.what()
-            + " did not end before its deadline"
-            + switch (operation.attempts()) {
-              case 0 -> "";
-              case 1 -> ", after 1 attempt";
-              default -> ", after " + operation.attempts() + " attempts";
-            }
-            + (cause == null ? "" : "; last failure: " + cause.reason() + ": " + cause.getMessage())
-            + (maybeApplied ? "; it may have been applied" : "");
-    fail(operation, new KvException.DeadlineExceeded(message, maybeApplied, cause));
-  }
-
-  private void fail(Operation<?> operation, KvException failure) {
-    finish(operation, () -> operation.future().completeExceptionally(failure));
-  }
-
-  /** The end of a call, once: gives back its room and its session number, then tells the caller. */
-  @Override
-  public void finish(Operation<?> operation, Runnable completion) {
-    if (!active.remove(operation)) {
-      return;
-    }
-    if (operation instanceof WriteOperation<?> write) {
-      threads.ended(this, write, mayStillApply(write) ? write.fence() : null);
-    }
-    Attempt attempt = operation.attempt();
-    if (attempt != null) {
-      attempt.stream().abandon(attempt);
-      windows.abandoned(attempt);
-      operation.endAttempt();
-    }
-    Attempt hedge = operation.hedge();
-    if (hedge != null) {
-      hedge.stream().abandon(hedge);
-      operation.setHedge(null);
-    }
-    if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
-      sessions.finish(write.ticket());
-    }
-    if (operation.hasRoom()) {
-      limit.release(operation.weight());
-    }
-    completion.run();
-    Operation<?> parent = operation.parent();
-    Runnable parentCompletion = parent == null ? null : parent.partEnded();
-    if (parent != null && parentCompletion != null) {
-      finish(parent, parentCompletion);
-    } else if (parent != null) {
-      var unused = startParts(parent.furtherParts());
-    }
-  }
-
-  private static boolean mayHaveEffect(Operation<?> operation) {
-    return operation.isPartlyApplied() || mayStillApply(operation);
-  }
-
-  private static boolean mayStillApply(Operation<?> operation) {
-    Attempt attempt = operation.attempt();
-    return operation.isWrite()
-        && (operation.maybeApplied() || (attempt != null && attempt.isSent()));
-  }
-
-  private static ErrorDetail misfit(Attempt attempt, StreamReply reply) {
-    return KvErrors.detail(
-        Reason.INTERNAL,
-        Applied.MAYBE,
-        "node "
-            + attempt.nodeId()
-            + " answered a "
-            + attempt.operation().what()
-            + " with a "
-            + reply.getReplyCase()
-            + " that does not fit");
+    calls.begin(new CloseSessionOperation(request, range, context.now() + CLOSE_NANOS));
   }
 
   private NodeStream open(String address) {
+    ClientOptions options = context.options();
     return new NodeStream(
         address,
-        loop.channel(HostPort.parse(address), options.credentials(), options.cluster()),
-        loop,
-        runtime.nanoTime(),
+        loop().channel(HostPort.parse(address), options.credentials(), options.cluster()),
+        loop(),
+        context.nanoTime(),
         retryPolicy,
         options.bulk().windowBytes(),
-        this);
-  }
-
-  private long remainingNanos(Operation<?> operation) {
-    return operation.deadlineNanos() - now();
-  }
-
-  @Override
-  public long now() {
-    return runtime.nanoTime().getAsLong();
+        replies);
   }
 }

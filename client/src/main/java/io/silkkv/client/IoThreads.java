@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * routes and sessions. A call stays on one thread through all its attempts, so it is still applied
  * once.
  *
- * <p>Every write first waits for its turn in the main thread's {@link WriteOrder}, and reports its
- * end there. So the order of writes does not depend on who sends them, and the number of workers
- * can change at any time. Thread-safe.
+ * <p>Every write first passes the main thread's {@link WriteOrder}, and reports its end there. So
+ * the order of writes does not depend on who sends them, and the number of workers can change at
+ * any time. Thread-safe.
  */
 final class IoThreads {
   /** This many calls in a row go to one worker, so that they can share a message. */
@@ -35,6 +35,10 @@ final class IoThreads {
   private final InFlightLimit limit;
   private final IntConsumer widthChanged;
   private final Dispatcher main;
+
+  /** Confined to the main thread. */
+  private final WriteOrder order;
+
   private final AtomicInteger calls = new AtomicInteger();
 
   /** They stay until the client is closed. Only the main thread adds to them after the start. */
@@ -65,6 +69,7 @@ final class IoThreads {
     this.limit = limit;
     this.widthChanged = widthChanged;
     this.main = new Dispatcher(mainLoop, runtime, options, limit, this);
+    this.order = new WriteOrder(main.calls(), this::send, mainLoop);
     if (!options.threads().onDemand()) {
       use(options.threads().count());
       connected.addAll(workers);
@@ -75,13 +80,27 @@ final class IoThreads {
     return main;
   }
 
+  WriteOrder order() {
+    return order;
+  }
+
   /** Where a new call starts. */
   Dispatcher starterOf(Operation<?> operation) {
     return operation.isWrite() ? main : senderOf(operation);
   }
 
+  /** Passes a write that has left the order to the thread that sends it. On the main thread. */
+  private void send(WriteOperation<?> write) {
+    Dispatcher thread = senderOf(write);
+    if (thread == main) {
+      main.sender().dispatch(write);
+    } else if (main.calls().handOver(write)) {
+      thread.loop().execute(() -> thread.start(write));
+    }
+  }
+
   /** Who sends a call that may go now. */
-  Dispatcher senderOf(Operation<?> operation) {
+  private Dispatcher senderOf(Operation<?> operation) {
     // A scan's snapshot belongs to its connection, and large writes share one window.
     if (options.threads().count() < 2
         || !operation.isMovable()
@@ -100,9 +119,9 @@ final class IoThreads {
   /** See {@link WriteOrder#ended}. Called on the sender's thread, before the caller learns it. */
   void ended(Dispatcher sender, WriteOperation<?> write, FenceOperation.@Nullable Target doubt) {
     if (sender == main) {
-      main.order().ended(write, doubt);
+      order.ended(write, doubt);
     } else {
-      onMain(() -> main.order().ended(write, doubt));
+      onMain(() -> order.ended(write, doubt));
     }
   }
 
@@ -118,7 +137,7 @@ final class IoThreads {
    * Uses as many threads as the recent work needs. The first calls load classes, and do not count.
    */
   private void review() {
-    long elapsed = main.now() - reviewedNanos;
+    long elapsed = runtime.nanoTime().getAsLong() - reviewedNanos;
     boolean first = reviewedBusyNanos < 0;
     if (closed || (!first && elapsed < REVIEW_NANOS)) {
       return;
@@ -159,10 +178,10 @@ final class IoThreads {
 
   /** Waits for the end of all threads, or for a time. */
   void awaitEnd(long nanos) throws InterruptedException {
-    long deadline = main.now() + nanos;
+    long deadline = runtime.nanoTime().getAsLong() + nanos;
     main.loop().awaitEnd(nanos);
     for (Dispatcher worker : workers) {
-      worker.loop().awaitEnd(Math.max(0, deadline - main.now()));
+      worker.loop().awaitEnd(Math.max(0, deadline - runtime.nanoTime().getAsLong()));
     }
   }
 }

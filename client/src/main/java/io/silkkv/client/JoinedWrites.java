@@ -77,11 +77,11 @@ final class JoinedWrites {
       deadline += Math.max(0, write.deadlineNanos() - deadline);
       write.carried(true);
     }
-    var whole = new WriteOperation<WriteResponse>(request.build(), response -> response, deadline);
-    whole.ofTheClient();
+    var batch = new WriteOperation<WriteResponse>(request.build(), response -> response, deadline);
+    batch.ofTheClient();
     var unused =
-        whole.future().whenComplete((response, failure) -> end(calls, refused, response, failure));
-    return whole;
+        batch.future().whenComplete((response, failure) -> end(calls, refused, response, failure));
+    return batch;
   }
 
   private void end(
@@ -105,13 +105,13 @@ final class JoinedWrites {
   }
 
   /** The changes of a batch have consecutive versions. */
-  private StreamReply part(WriteResponse whole, int index) {
-    long version = whole.getApplied() ? whole.getVersion() - (writes.size() - 1 - index) : 0;
+  private StreamReply part(WriteResponse batch, int index) {
+    long version = batch.getApplied() ? batch.getVersion() - (writes.size() - 1 - index) : 0;
     WriteResponse.Builder part =
-        whole.toBuilder().setVersion(version).clearCounters().clearVersions();
+        batch.toBuilder().setVersion(version).clearCounters().clearVersions();
     if (increments(writes.get(index))) {
       part.addCounters(
-          whole.getCounters(
+          batch.getCounters(
               (int) writes.stream().limit(index).filter(JoinedWrites::increments).count()));
     }
     return StreamReply.newBuilder().setWrite(part).build();

@@ -11,43 +11,21 @@ import io.silkkv.v1.Reason;
  * has the call sent again or ended. Confined to the I/O thread.
  */
 final class Retries {
-  /** What the dispatcher does for it. */
-  interface Calls {
-    /** The client's clock, in nanoseconds. */
-    long now();
-
-    /** Sends a call again. */
-    void dispatch(Operation<?> operation);
-
-    /** Ends a call, unless it has ended. */
-    void finish(Operation<?> operation, Runnable completion);
-
-    /** Ends a call that cannot be sent before its deadline. */
-    void expire(Operation<?> operation);
-
-    /** Fails a call with a node's error, unless smaller calls can replace it. */
-    void refuse(Operation<?> operation, ErrorDetail failure);
-  }
-
-  private final Calls calls;
+  private final ActiveCalls calls;
+  private final CallSender sender;
   private final ClientLoop loop;
   private final RouteCache routes;
   private final MapLoader loader;
   private final WriteSessions sessions;
   private final RetryPolicy retryPolicy;
 
-  Retries(
-      Calls calls,
-      ClientLoop loop,
-      RouteCache routes,
-      MapLoader loader,
-      WriteSessions sessions,
-      RetryPolicy retryPolicy) {
+  Retries(CallContext context, ActiveCalls calls, CallSender sender, RetryPolicy retryPolicy) {
     this.calls = calls;
-    this.loop = loop;
-    this.routes = routes;
-    this.loader = loader;
-    this.sessions = sessions;
+    this.sender = sender;
+    this.loop = context.loop();
+    this.routes = context.routes();
+    this.loader = context.loader();
+    this.sessions = context.sessions();
     this.retryPolicy = retryPolicy;
   }
 
@@ -161,7 +139,7 @@ final class Retries {
 
   private void retry(Operation<?> operation, ErrorDetail failure) {
     long delay = retryPolicy.delayNanos(operation, failure);
-    later(operation, failure, delay, () -> calls.dispatch(operation));
+    later(operation, failure, delay, () -> sender.dispatch(operation));
   }
 
   private void later(Operation<?> operation, ErrorDetail failure, long delayNanos, Runnable next) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes writes to one key take effect in the order of their calls. A write is sent only when the
- * earlier ones to its keys have ended, because connections, lanes and retries all reorder.
+ * earlier ones to its keys have ended, because connections, queues and retries all reorder.
  *
  * <ul>
  *   <li>A synchronous write holds up nobody: later calls come from other threads, and so are
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Simple writes that wait for one key go together ({@link JoinedWrites}).
  *   <li>A write that ended with an unknown outcome keeps its place until a later one needs it. Then
  *       a {@link FenceOperation} ends the doubt.
- *   <li>A write whose turn comes just before its deadline is not sent. Under overload that is every
+ *   <li>A write whose wait ends just before its deadline is not sent. Under overload that is every
  *       write, and each would end in doubt.
  * </ul>
  *
@@ -51,13 +51,10 @@ final class WriteOrder {
       KvErrors.detail(
           Reason.UNAVAILABLE, Applied.NEVER, "an earlier write to the same key had not ended");
 
-  /** What the dispatcher does for it. */
+  /** The main thread's calls; see {@link ActiveCalls}. */
   interface Calls {
     /** The client's clock, in nanoseconds. */
     long now();
-
-    /** Sends a write whose turn has come. From now on it may belong to another thread. */
-    void release(WriteOperation<?> write);
 
     /** Starts a call of the client's own. */
     void begin(Operation<?> operation);
@@ -70,10 +67,10 @@ final class WriteOrder {
   }
 
   /** A write's place in the order. */
-  private static final class Turn {
+  private static final class Place {
     final long number;
     final WriteKeys keys;
-    final List<Turn> waiters = new ArrayList<>();
+    final List<Place> waiters = new ArrayList<>();
 
     /** Null once it has ended. */
     @Nullable WriteOperation<?> write;
@@ -85,20 +82,20 @@ final class WriteOrder {
     /** Its joined write was refused, perhaps for its sake. */
     boolean alone;
 
-    Turn(long number, WriteOperation<?> write) {
+    Place(long number, WriteOperation<?> write) {
       this.number = number;
       this.keys = write.keys();
       this.write = write;
     }
 
-    boolean holdsUp(Turn other) {
+    boolean holdsUp(Place other) {
       return number < other.number && (write == null || !write.isAwaited() || write.isObsolete());
     }
   }
 
   /** The writes that name one key, in the order of their calls. */
-  private static final class Line {
-    final Deque<Turn> turns = new ArrayDeque<>(2);
+  private static final class KeyQueue {
+    final Deque<Place> places = new ArrayDeque<>(2);
 
     /** How many of them do not only test the key. */
     int changers;
@@ -107,15 +104,15 @@ final class WriteOrder {
      * A new change waits for the write just before it, so that the end of a write wakes one other
      * and not all.
      */
-    @Nullable Turn holdingUp(Turn turn, ByteString key, boolean isNewest) {
-      boolean changes = turn.keys.changes(key);
+    @Nullable Place holdingUp(Place place, ByteString key, boolean isNewest) {
+      boolean changes = place.keys.changes(key);
       boolean backward = changes && isNewest;
-      Iterator<Turn> others = backward ? turns.descendingIterator() : turns.iterator();
+      Iterator<Place> others = backward ? places.descendingIterator() : places.iterator();
       while ((changes || changers > 0) && others.hasNext()) {
-        Turn other = others.next();
-        if (other.holdsUp(turn) && (changes || other.keys.changes(key))) {
+        Place other = others.next();
+        if (other.holdsUp(place) && (changes || other.keys.changes(key))) {
           return other;
-        } else if (!backward && other.number >= turn.number) {
+        } else if (!backward && other.number >= place.number) {
           break;
         }
       }
@@ -123,130 +120,132 @@ final class WriteOrder {
     }
 
     /** Null once no write is left. */
-    @Nullable Line without(Turn turn, ByteString key) {
-      changers -= turns.remove(turn) && turn.keys.changes(key) ? 1 : 0;
-      return turns.isEmpty() ? null : this;
+    @Nullable KeyQueue without(Place place, ByteString key) {
+      changers -= places.remove(place) && place.keys.changes(key) ? 1 : 0;
+      return places.isEmpty() ? null : this;
     }
   }
 
   private final Calls calls;
+  private final Consumer<WriteOperation<?>> nextStage;
   private final Executor loop;
 
   /** Sorted from the first range on, until no write is left. Hashing is cheaper for the others. */
-  private Map<ByteString, Line> byKey = new HashMap<>();
+  private Map<ByteString, KeyQueue> byKey = new HashMap<>();
 
   // Like the keys, bounded by the calls in flight and MAX_DOUBT_BYTES.
-  private final OwnedSpans<Turn> tested = new OwnedSpans<>();
-  private final OwnedSpans<Turn> deleted = new OwnedSpans<>();
-  private final Set<Turn> doubts = new LinkedHashSet<>();
-  private final Map<WriteOperation<?>, Turn> turns = new HashMap<>();
+  private final OwnedSpans<Place> tested = new OwnedSpans<>();
+  private final OwnedSpans<Place> deleted = new OwnedSpans<>();
+  private final Set<Place> doubts = new LinkedHashSet<>();
+  private final Map<WriteOperation<?>, Place> places = new HashMap<>();
   private long doubtBytes;
   private long lastNumber;
 
-  WriteOrder(Calls calls, Executor loop) {
+  /**
+   * @param nextStage sends a write that no longer waits; from then on it may belong to another
+   *     thread
+   */
+  WriteOrder(Calls calls, Consumer<WriteOperation<?>> nextStage, Executor loop) {
     this.calls = calls;
+    this.nextStage = nextStage;
     this.loop = loop;
   }
 
-  /**
-   * Gives a new write its place.
-   *
-   * @return true if the caller may send it now; else {@link Calls#release} gets it in its turn
-   */
-  boolean enter(WriteOperation<?> write) {
+  /** Gives a new write its place, and passes it on once no earlier one is in its way. */
+  void enter(WriteOperation<?> write) {
     write.started(calls.now());
-    Turn turn = new Turn(++lastNumber, write);
-    turns.put(write, turn);
-    for (ByteString key : turn.keys.keys()) {
-      Line line = byKey.computeIfAbsent(key, unused -> new Line());
-      line.turns.addLast(turn);
-      line.changers += turn.keys.changes(key) ? 1 : 0;
+    Place place = new Place(++lastNumber, write);
+    places.put(write, place);
+    for (ByteString key : place.keys.keys()) {
+      KeyQueue queue = byKey.computeIfAbsent(key, unused -> new KeyQueue());
+      queue.places.addLast(place);
+      queue.changers += place.keys.changes(key) ? 1 : 0;
     }
     // It is the newest write, so there is none to join it.
-    turn.sent = write.lastFailure() == null && holdingUp(turn) == null;
-    if (turn.keys.hasRanges()) {
-      tested.add(turn, turn.keys.tested());
-      deleted.add(turn, turn.keys.deleted());
+    place.sent = write.lastFailure() == null && holdingUp(place) == null;
+    if (place.keys.hasRanges()) {
+      tested.add(place, place.keys.tested());
+      deleted.add(place, place.keys.deleted());
     }
-    if (turn.sent) {
-      return true;
+    if (place.sent) {
+      nextStage.accept(write);
+    } else {
+      advance(place);
     }
-    advance(turn);
-    return false;
   }
 
   /**
    * @param doubt null when no attempt of the write can be applied any more
    */
   void ended(WriteOperation<?> write, FenceOperation.@Nullable Target doubt) {
-    Turn turn = turns.remove(write);
-    if (turn == null) {
+    Place place = places.remove(write);
+    if (place == null) {
       return;
     }
-    turn.write = null;
+    place.write = null;
     if (doubt == null) {
-      remove(turn);
+      remove(place);
       return;
     }
-    turn.doubt = doubt;
-    doubts.add(turn);
-    doubtBytes += turn.keys.bytes();
-    wake(turn);
+    place.doubt = doubt;
+    doubts.add(place);
+    doubtBytes += place.keys.bytes();
+    wake(place);
     while (doubtBytes > MAX_DOUBT_BYTES) {
       remove(doubts.iterator().next());
     }
   }
 
-  private void advance(Turn turn) {
-    WriteOperation<?> write = turn.write;
-    if (write == null || turn.sent) {
+  private void advance(Place place) {
+    WriteOperation<?> write = place.write;
+    if (write == null || place.sent) {
       return;
     }
-    Turn earlier = holdingUp(turn);
+    Place earlier = holdingUp(place);
     if (earlier == null) {
       if (write.lastFailure() != null && write.isTooLate(calls.now())) {
         calls.expire(write);
       } else {
-        send(turn, write);
+        send(place, write);
       }
       return;
     }
     write.blocked(WAITING);
     // Behind a long wait, writes come and expire.
-    if (earlier.waiters.size() > 2 * turns.size()) {
+    if (earlier.waiters.size() > 2 * places.size()) {
       earlier.waiters.removeIf(waiter -> waiter.write == null);
     }
-    earlier.waiters.add(turn);
+    earlier.waiters.add(place);
     if (earlier.doubt != null && !earlier.fencing) {
       fence(earlier, new FenceOperation(earlier.doubt, write.deadlineNanos()));
     }
   }
 
-  private @Nullable Turn holdingUp(Turn turn) {
-    boolean isNewest = turn.number == lastNumber;
-    for (ByteString key : queued(turn.keys)) {
-      Turn other = line(key).holdingUp(turn, key, isNewest);
+  private @Nullable Place holdingUp(Place place) {
+    boolean isNewest = place.number == lastNumber;
+    for (ByteString key : queued(place.keys)) {
+      Place other = queueOf(key).holdingUp(place, key, isNewest);
       if (other != null) {
         return other;
       }
     }
-    return rangeHoldingUp(turn);
+    return rangeHoldingUp(place);
   }
 
   /** The latest of the writes whose ranges are in its way. */
-  private @Nullable Turn rangeHoldingUp(Turn turn) {
+  private @Nullable Place rangeHoldingUp(Place place) {
     if (tested.isEmpty() && deleted.isEmpty()) {
       return null;
     }
-    AtomicReference<@Nullable Turn> latest = new AtomicReference<>();
-    Consumer<Turn> found =
+    AtomicReference<@Nullable Place> latest = new AtomicReference<>();
+    Consumer<Place> found =
         other -> {
-          Turn known = latest.get();
-          if (other.holdsUp(turn) && (known == null || known.number < other.number)) {
+          Place known = latest.get();
+          if (other.holdsUp(place) && (known == null || known.number < other.number)) {
             latest.set(other);
           }
         };
-    WriteKeys keys = turn.keys;
+    WriteKeys keys = place.keys;
     keys.keys().forEach(key -> deleted.ownersOf(key, found));
     keys.changed().forEach(key -> tested.ownersOf(key, found));
     keys.ranges().forEach(span -> deleted.ownersOf(span, found));
@@ -264,30 +263,31 @@ final class WriteOrder {
     return all;
   }
 
-  private NavigableMap<ByteString, Line> sortedByKey() {
-    if (byKey instanceof NavigableMap<ByteString, Line> sorted) {
+  private NavigableMap<ByteString, KeyQueue> sortedByKey() {
+    if (byKey instanceof NavigableMap<ByteString, KeyQueue> sorted) {
       return sorted;
     }
-    NavigableMap<ByteString, Line> sorted = new TreeMap<>(KeyOrder::compare);
+    NavigableMap<ByteString, KeyQueue> sorted = new TreeMap<>(KeyOrder::compare);
     sorted.putAll(byKey);
     byKey = sorted;
     return sorted;
   }
 
-  private Line line(ByteString key) {
+  private KeyQueue queueOf(ByteString key) {
     return Objects.requireNonNull(byKey.get(key), "a key of a write that has not ended");
   }
 
-  private void send(Turn first, WriteOperation<?> write) {
+  private void send(Place first, WriteOperation<?> write) {
     first.sent = true;
-    Line line = JoinedWrites.suits(write) ? line(first.keys.keys().iterator().next()) : null;
-    if (line == null || line.turns.size() == 1 || first.alone) {
-      calls.release(write);
+    KeyQueue queue =
+        JoinedWrites.suits(write) ? queueOf(first.keys.keys().iterator().next()) : null;
+    if (queue == null || queue.places.size() == 1 || first.alone) {
+      nextStage.accept(write);
       return;
     }
     JoinedWrites joined = new JoinedWrites(write);
-    List<Turn> members = new ArrayList<>(List.of(first));
-    for (Turn next : line.turns) {
+    List<Place> members = new ArrayList<>(List.of(first));
+    for (Place next : queue.places) {
       WriteOperation<?> other = next.write;
       if (next.number > first.number && (other == null || !other.isAwaited())) {
         if (other == null || next.alone || rangeHoldingUp(next) != null || !joined.add(other)) {
@@ -298,49 +298,49 @@ final class WriteOrder {
       }
     }
     if (members.size() == 1) {
-      calls.release(write);
+      nextStage.accept(write);
       return;
     }
-    WriteOperation<?> whole = joined.write(calls, () -> separate(members));
-    whole.started(calls.now());
+    WriteOperation<?> batch = joined.write(calls, () -> separate(members));
+    batch.started(calls.now());
     // It outlasts members that expire.
-    Turn turn = new Turn(first.number, whole);
-    turn.sent = true;
-    turns.put(whole, turn);
-    line.turns.addFirst(turn);
-    line.changers++;
-    calls.begin(whole);
+    Place place = new Place(first.number, batch);
+    place.sent = true;
+    places.put(batch, place);
+    queue.places.addFirst(place);
+    queue.changers++;
+    calls.begin(batch);
   }
 
-  private void separate(List<Turn> members) {
-    for (Turn member : members) {
+  private void separate(List<Place> members) {
+    for (Place member : members) {
       member.sent = false;
       member.alone = true;
     }
     loop.execute(() -> members.forEach(this::advance));
   }
 
-  private void fence(Turn turn, FenceOperation fence) {
-    turn.fencing = true;
+  private void fence(Place place, FenceOperation fence) {
+    place.fencing = true;
     var unused =
         fence
             .future()
             .whenComplete(
                 (done, failure) -> {
-                  turn.fencing = false;
+                  place.fencing = false;
                   if (failure instanceof KvException.DeadlineExceeded) {
-                    expireWaiters(turn, fence);
-                    wake(turn);
-                  } else if (doubts.contains(turn)) {
+                    expireWaiters(place, fence);
+                    wake(place);
+                  } else if (doubts.contains(place)) {
                     // A session that has expired refuses the write too. Other refusals would stay.
-                    remove(turn);
+                    remove(place);
                   }
                 });
     calls.begin(fence);
   }
 
-  private void expireWaiters(Turn turn, FenceOperation fence) {
-    for (Turn waiter : List.copyOf(turn.waiters)) {
+  private void expireWaiters(Place place, FenceOperation fence) {
+    for (Place waiter : List.copyOf(place.waiters)) {
       WriteOperation<?> write = waiter.write;
       if (write != null && write.deadlineNanos() - fence.deadlineNanos() <= 0) {
         ErrorDetail why = fence.lastFailure();
@@ -350,27 +350,27 @@ final class WriteOrder {
     }
   }
 
-  private void remove(Turn turn) {
-    if (doubts.remove(turn)) {
-      doubtBytes -= turn.keys.bytes();
+  private void remove(Place place) {
+    if (doubts.remove(place)) {
+      doubtBytes -= place.keys.bytes();
     }
-    for (ByteString key : turn.keys.keys()) {
-      byKey.computeIfPresent(key, (same, line) -> line.without(turn, key));
+    for (ByteString key : place.keys.keys()) {
+      byKey.computeIfPresent(key, (same, queue) -> queue.without(place, key));
     }
-    if (turn.keys.hasRanges()) {
-      tested.remove(turn);
-      deleted.remove(turn);
+    if (place.keys.hasRanges()) {
+      tested.remove(place);
+      deleted.remove(place);
     }
-    if (turns.isEmpty() && byKey.isEmpty() && byKey instanceof NavigableMap) {
+    if (places.isEmpty() && byKey.isEmpty() && byKey instanceof NavigableMap) {
       byKey = new HashMap<>();
     }
-    wake(turn);
+    wake(place);
   }
 
-  private void wake(Turn turn) {
-    if (!turn.waiters.isEmpty()) {
-      List<Turn> waiters = List.copyOf(turn.waiters);
-      turn.waiters.clear();
+  private void wake(Place place) {
+    if (!place.waiters.isEmpty()) {
+      List<Place> waiters = List.copyOf(place.waiters);
+      place.waiters.clear();
       // Not from here: a caller may be in the middle of a list of failures.
       loop.execute(() -> waiters.forEach(this::advance));
     }

@@ -49,18 +49,18 @@ class CallWindowTest {
     window.answered(sample(0, 0, 1), 0);
     // At exactly the target, the calls ahead and the constant part are enough.
     window.unanswered(sample(0, 1_000 * MILLI, calls - CallWindow.LEAST_CALLS), 0);
-    assertThat(room()).isEqualTo(calls);
+    assertThat(capacity()).isEqualTo(calls);
   }
 
-  private int room() {
-    int room = 0;
-    for (; window.hasRoom() && room < 100_000; room++) {
+  private int capacity() {
+    int capacity = 0;
+    for (; window.hasRoom() && capacity < 100_000; capacity++) {
       window.enter();
     }
-    for (int i = 0; i < room; i++) {
+    for (int i = 0; i < capacity; i++) {
       window.leave();
     }
-    return room;
+    return capacity;
   }
 
   @ParameterizedTest
@@ -89,7 +89,7 @@ class CallWindowTest {
 
     int calls = 0;
     for (int round = 1; round <= 8; round++) {
-      calls = room();
+      calls = capacity();
       for (int ahead = 1; ahead <= calls; ahead++) {
         now = (round + 1) * 2_000L * MILLI;
         window.answered(sample(now - 2_000 * MILLI, 2_000 * MILLI, ahead), now);
@@ -101,7 +101,7 @@ class CallWindowTest {
 
   @ParameterizedTest
   @CsvSource({"0, false", "1000, true"})
-  void atTheSameLatencyOnlyAFloodGivesWay(int heldCalls, boolean limited) {
+  void atTheSameLatencyOnlyAFloodYields(int heldCalls, boolean limited) {
     window.answered(sample(0, 1_000 * MILLI, 1), 1_000 * MILLI);
     hold(heldCalls);
 
@@ -117,7 +117,7 @@ class CallWindowTest {
 
     window.age(10_000 * MILLI);
 
-    assertThat(room()).isEqualTo(100);
+    assertThat(capacity()).isEqualTo(100);
   }
 
   @Test
@@ -149,7 +149,7 @@ class CallWindowTest {
 
     window.unheard(sample(MILLI, 900 * MILLI, 100), 901 * MILLI);
 
-    assertThat(room()).isBetween(CallWindow.LEAST_CALLS, 99);
+    assertThat(capacity()).isBetween(CallWindow.LEAST_CALLS, 99);
     assertThat(window.latencyNanos(901 * MILLI)).isEqualTo(MILLI);
   }
 
@@ -174,7 +174,7 @@ class CallWindowTest {
 
     window.answered(sample(0, 1_500 * MILLI, 50), 1_500 * MILLI);
 
-    assertThat(room()).isEqualTo(100_000);
+    assertThat(capacity()).isEqualTo(100_000);
   }
 
   @Test
@@ -186,7 +186,7 @@ class CallWindowTest {
     window.refused(sample(0, MILLI, 100), MILLI);
     window.leave();
 
-    assertThat(room()).isEqualTo(75);
+    assertThat(capacity()).isEqualTo(75);
   }
 
   @Test
@@ -199,6 +199,6 @@ class CallWindowTest {
       window.leave();
     }
 
-    assertThat(room()).isEqualTo(75);
+    assertThat(capacity()).isEqualTo(75);
   }
 }

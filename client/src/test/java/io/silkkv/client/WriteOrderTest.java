@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The order of asynchronous batches, without a cluster. {@link KvClientOrderTest} has one. */
 class WriteOrderTest implements WriteOrder.Calls {
   private final Deque<Runnable> tasks = new ArrayDeque<>();
-  private final WriteOrder order = new WriteOrder(this, tasks::add);
   private final List<WriteOperation<?>> sent = new ArrayList<>();
+  private final WriteOrder order = new WriteOrder(this, sent::add, tasks::add);
 
   /** Writes that applications keep in flight by the thousand. */
   enum Kind {
@@ -50,7 +50,7 @@ class WriteOrderTest implements WriteOrder.Calls {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();
     for (int i = 0; i < inFlight; i++) {
-      enter(Requests.write(batches.apply(i), Long.MAX_VALUE));
+      order.enter(Requests.write(batches.apply(i), Long.MAX_VALUE));
     }
     for (int i = 0; i < inFlight; i++) {
       end(0);
@@ -69,7 +69,7 @@ class WriteOrderTest implements WriteOrder.Calls {
         WriteOperation<?> write = Requests.write(footprint.batch, Long.MAX_VALUE);
         footprints.put(write, footprint);
         open.add(write);
-        enter(write);
+        order.enter(write);
       } else {
         int index = random.nextInt(sent.size());
         open.remove(sent.get(index));
@@ -121,12 +121,6 @@ class WriteOrderTest implements WriteOrder.Calls {
         ByteString.copyFromUtf8(Character.toString(end)));
   }
 
-  private void enter(WriteOperation<?> write) {
-    if (order.enter(write)) {
-      sent.add(write);
-    }
-  }
-
   private void end(int index) {
     order.ended(sent.remove(index), null);
     while (!tasks.isEmpty()) {
@@ -137,11 +131,6 @@ class WriteOrderTest implements WriteOrder.Calls {
   @Override
   public long now() {
     return 0;
-  }
-
-  @Override
-  public void release(WriteOperation<?> write) {
-    sent.add(write);
   }
 
   @Override

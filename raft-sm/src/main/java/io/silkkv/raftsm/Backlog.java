@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Backlog {
   /** The longest wait before a retry. A client with the default deadline then gives up at once. */
-  public static final long LONGEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+  public static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** The time over which the speed is measured. It spans several entries of a slow log. */
   private static final long MEASURING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -22,7 +22,7 @@ public final class Backlog {
    * What a call must expect.
    *
    * @param waitNanos until it leaves the queue
-   * @param serviceNanos from then to its answer, with room for variation
+   * @param serviceNanos from then to its answer, with a margin for variation
    */
   public record Forecast(long waitNanos, long serviceNanos) {}
 
@@ -84,7 +84,7 @@ public final class Backlog {
       return 0;
     }
     long wait = Math.max(0, promisedNanos - now) + (long) (cost * nanosPerCost);
-    promisedNanos = now + Math.min(wait, LONGEST_RETRY_NANOS);
+    promisedNanos = now + Math.min(wait, MAX_RETRY_NANOS);
     return TimeUnit.NANOSECONDS.toMillis(promisedNanos - now);
   }
 }

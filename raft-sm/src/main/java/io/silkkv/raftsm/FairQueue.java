@@ -12,53 +12,54 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A queue that senders share evenly by cost, however much each of them has waiting (self-clocked
- * fair queueing). Each sender has a line of its own, and the line whose turn ends first is served.
- * So an item waits for about its own cost of each other sender, and not for their whole lines.
+ * fair queueing). Each sender is a <em>flow</em> with a queue of its own, and the flow with the
+ * earliest virtual finish time is served. So an item waits for about its own cost of each other
+ * sender, and not for all that they have waiting.
  *
  * <p>Not thread-safe. Its owner bounds it.
  *
  * @param <T> its items
  */
 public final class FairQueue<T> {
-  private final Supplier<Queue<T>> newLine;
+  private final Supplier<Queue<T>> newQueue;
   private final ToLongFunction<T> cost;
 
-  /** By sender. No line is empty. */
-  private final Map<@Nullable Object, Line> lines = new HashMap<>();
+  /** By sender. No flow is empty. */
+  private final Map<@Nullable Object, Flow> flows = new HashMap<>();
 
-  private final PriorityQueue<Line> turns = new PriorityQueue<>();
+  private final PriorityQueue<Flow> byFinishTime = new PriorityQueue<>();
 
-  /** Where the last turn that was served has ended, in units of cost. */
-  private long clock;
+  /** The virtual time: the finish time of the last item that was served, in units of cost. */
+  private long virtualTime;
 
-  private long turnsGiven;
+  private long lastSequence;
   private int size;
   private long totalCost;
 
   /**
-   * @param newLine an empty queue, which orders the items of one sender
+   * @param newQueue an empty queue, which orders the items of one sender
    * @param cost of an item; 1 or more, and always the same
    */
-  public FairQueue(Supplier<Queue<T>> newLine, ToLongFunction<T> cost) {
-    this.newLine = newLine;
+  public FairQueue(Supplier<Queue<T>> newQueue, ToLongFunction<T> cost) {
+    this.newQueue = newQueue;
     this.cost = cost;
   }
 
-  /** Adds an item to its sender's line. Null is a sender like any other. */
+  /** Adds an item to its sender's flow. Null is a sender like any other. */
   public void add(@Nullable Object sender, T item) {
-    Line line = lines.computeIfAbsent(sender, Line::new);
-    line.items.add(item);
-    line.waitingCost += cost.applyAsLong(item);
+    Flow flow = flows.computeIfAbsent(sender, Flow::new);
+    flow.items.add(item);
+    flow.waitingCost += cost.applyAsLong(item);
     totalCost += cost.applyAsLong(item);
     size++;
-    if (line.items.size() == 1) {
-      giveTurn(line);
+    if (flow.items.size() == 1) {
+      schedule(flow);
     }
   }
 
   /** What {@link #remove} would return. */
   public T element() {
-    return turns.element().items.element();
+    return byFinishTime.element().items.element();
   }
 
   /**
@@ -67,16 +68,16 @@ public final class FairQueue<T> {
    * @throws java.util.NoSuchElementException when there is none
    */
   public T remove() {
-    Line line = turns.remove();
-    T item = line.items.remove();
-    line.waitingCost -= cost.applyAsLong(item);
+    Flow flow = byFinishTime.remove();
+    T item = flow.items.remove();
+    flow.waitingCost -= cost.applyAsLong(item);
     totalCost -= cost.applyAsLong(item);
     size--;
-    clock = line.turnEnd;
-    if (line.items.isEmpty()) {
-      lines.remove(line.sender);
+    virtualTime = flow.finishTime;
+    if (flow.items.isEmpty()) {
+      flows.remove(flow.sender);
     } else {
-      giveTurn(line);
+      schedule(flow);
     }
     return item;
   }
@@ -90,10 +91,10 @@ public final class FairQueue<T> {
     return all;
   }
 
-  private void giveTurn(Line line) {
-    line.turnEnd = clock + cost.applyAsLong(line.items.element());
-    line.turnNumber = ++turnsGiven;
-    turns.add(line);
+  private void schedule(Flow flow) {
+    flow.finishTime = virtualTime + cost.applyAsLong(flow.items.element());
+    flow.sequence = ++lastSequence;
+    byFinishTime.add(flow);
   }
 
   public int size() {
@@ -111,37 +112,37 @@ public final class FairQueue<T> {
 
   /** How many items a sender has waiting. */
   public int sizeOf(@Nullable Object sender) {
-    Line line = lines.get(sender);
-    return line == null ? 0 : line.items.size();
+    Flow flow = flows.get(sender);
+    return flow == null ? 0 : flow.items.size();
   }
 
   /** What they cost together. */
   public long costOf(@Nullable Object sender) {
-    Line line = lines.get(sender);
-    return line == null ? 0 : line.waitingCost;
+    Flow flow = flows.get(sender);
+    return flow == null ? 0 : flow.waitingCost;
   }
 
   /** The most that is served before an item of this cost, if no further sender comes. */
   public long costAhead(@Nullable Object sender, long itemCost) {
-    return Math.min(totalCost, lines.size() * (costOf(sender) + itemCost));
+    return Math.min(totalCost, flows.size() * (costOf(sender) + itemCost));
   }
 
-  private final class Line implements Comparable<Line> {
+  private final class Flow implements Comparable<Flow> {
     private final @Nullable Object sender;
-    private final Queue<T> items = newLine.get();
+    private final Queue<T> items = newQueue.get();
     private long waitingCost;
-    private long turnEnd;
-    private long turnNumber;
+    private long finishTime;
+    private long sequence;
 
-    Line(@Nullable Object sender) {
+    Flow(@Nullable Object sender) {
       this.sender = sender;
     }
 
     @Override
-    public int compareTo(Line other) {
-      return turnEnd == other.turnEnd
-          ? Long.compare(turnNumber, other.turnNumber)
-          : Long.compare(turnEnd, other.turnEnd);
+    public int compareTo(Flow other) {
+      return finishTime == other.finishTime
+          ? Long.compare(sequence, other.sequence)
+          : Long.compare(finishTime, other.finishTime);
     }
   }
 }

@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides why a group refuses a write, a read or a roster change now, and words the error. Also
- * gathers its write rates. Null means no refusal. Thread-safe; nothing here blocks.
+ * Decides why a group refuses a write, a read or a change of its shard set now, and words the
+ * error. Also gathers its write rates. Null means no refusal. Thread-safe; nothing here blocks.
  */
 record GroupRefusals(RaftGroup raft, GroupState state, ProposalOptions options, InstantSource clock)
     implements ProposalBatcher.Limits {
@@ -38,7 +38,7 @@ record GroupRefusals(RaftGroup raft, GroupState state, ProposalOptions options, 
         "shard " + shardId + " is being split, merged, handed over or repaired");
   }
 
-  /** The hard stop: a shard whose engine has stalled refuses its own writes. */
+  /** The write stall: a shard whose engine has stalled refuses its own writes. */
   @Override
   public @Nullable ProposalException refusal(long shardId) {
     ReplicaStore store = state.stores().find(shardId);

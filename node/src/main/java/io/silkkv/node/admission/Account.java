@@ -10,7 +10,7 @@ public final class Account {
   private final Runnable onOverdraft;
   private final AtomicInteger waitingCalls = new AtomicInteger();
   private final AtomicLong wastedBytes = new AtomicLong();
-  private final Object urgentLine = new Object();
+  private final Object urgentSender = new Object();
 
   @GuardedBy("this")
   private long held;
@@ -36,14 +36,14 @@ public final class Account {
     return waitingCalls;
   }
 
-  /** Values that were read for it and dropped for overload, in this turn of its event loop. */
+  /** Values that were read for it and dropped for overload, in this iteration of its event loop. */
   public AtomicLong wastedBytes() {
     return wastedBytes;
   }
 
-  /** Stands for the connection's urgent calls where connections take turns. */
-  public Object urgentLine() {
-    return urgentLine;
+  /** Stands for the connection's urgent calls in queues that connections share evenly. */
+  public Object urgentSender() {
+    return urgentSender;
   }
 
   /** An empty reservation. */

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The clients that background work gives way to. Nodes that share a group share its log, and each
+ * The clients that background work yields to. Nodes that share a group share its log, and each
  * write takes processors and disks on all of them, so the clients of any of them count.
  * Thread-safe.
  */
@@ -19,7 +19,7 @@ public final class Foreground {
   /** How long after a background call the node expects another. */
   private static final long INTEREST_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** What metrics and statuses call the pressure while background calls give way. */
+  /** What metrics and statuses call the pressure while background calls yield. */
   private static final double PRESSURE = 0.25;
 
   private final LongAdder calls = new LongAdder();
@@ -90,12 +90,12 @@ public final class Foreground {
     return node.getForegroundCallsPerSecond() >= IDLE_RATE;
   }
 
-  /** {@link #isActive} as a figure for the metrics. */
+  /** {@link #isActive} as a number for the metrics. */
   public double pressure() {
     return isActive() ? PRESSURE : 0;
   }
 
-  /** The same for this node's own clients, for its status. */
+  /** The pressure of this node's own clients, for its status. */
   public double pressureHere() {
     return rateHere >= IDLE_RATE ? PRESSURE : 0;
   }

@@ -19,13 +19,13 @@ public final class Overload {
   /** The time over which calls are counted. */
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** A period is crowded if one call in this many was held up. */
-  private static final int CROWDED_PART = 10;
+  /** A period is congested if one call in this many was held up. */
+  private static final int CONGESTED_DIVISOR = 10;
 
-  /** The fewest held-up calls that make a period crowded. */
+  /** The fewest held-up calls that make a period congested. */
   private static final int FEW_CALLS = 3;
 
-  /** This many crowded periods begin an overload, and as many others in a row end it. */
+  /** This many congested periods begin an overload, and as many others in a row end it. */
   private static final int PERIODS = 4;
 
   private final LongAdder[] shed = new LongAdder[Shed.values().length];
@@ -39,7 +39,7 @@ public final class Overload {
 
   // Below: confined to the thread that ticks.
   private long periodBeganNanos;
-  private int crowded;
+  private int congested;
   private int calm;
   private int unserved;
 
@@ -87,17 +87,17 @@ public final class Overload {
     periodBeganNanos = nowNanos;
     long late = heldUp.sumThenReset();
     long all = late + prompt.sumThenReset();
-    if (late >= FEW_CALLS && late * CROWDED_PART >= all) {
+    if (late >= FEW_CALLS && late * CONGESTED_DIVISOR >= all) {
       calm = 0;
-      crowded = Math.min(PERIODS, crowded + 1);
+      congested = Math.min(PERIODS, congested + 1);
     } else {
       calm = Math.min(PERIODS, calm + 1);
       // A slow log answers its calls in batches, so a period without any proves little.
-      if (calm == PERIODS || (all > 0 && crowded < PERIODS)) {
-        crowded = 0;
+      if (calm == PERIODS || (all > 0 && congested < PERIODS)) {
+        congested = 0;
       }
     }
-    overloaded = crowded == PERIODS;
+    overloaded = congested == PERIODS;
     measureSockets(nowNanos);
   }
 

@@ -96,7 +96,7 @@ public enum Priority {
     return isForeground() || this == BACKGROUND;
   }
 
-  /** Whether it is load that background calls give way to, and whose waits show an overload. */
+  /** Whether it is load that background calls yield to, and whose waits show an overload. */
   public boolean isForeground() {
     return this == FOREGROUND || this == RENEWAL;
   }

@@ -4,9 +4,9 @@ import java.util.Locale;
 
 /** Why a call was not served. */
 public enum Shed {
-  /** Its deadline passed before its turn. */
+  /** Its deadline passed before it was served. */
   EXPIRED,
-  /** Its stream or call was closed before its turn. */
+  /** Its stream or call was closed before it was served. */
   CLOSED,
   /** Its answer would have come too late. */
   WAITING,

@@ -31,8 +31,8 @@ import java.util.function.LongSupplier;
  * took. Time measures processors, disk and log alike, on any hardware and for any kind of call. A
  * foreground call thus waits for one round at most, and half of them for none.
  *
- * <p>Connections take turns in a round. One with many calls gets as many more as it takes to start
- * each in time for its deadline. {@link InFlight} bounds the calls that are held.
+ * <p>A round serves the connections in round-robin order. One with many calls gets as many more as
+ * it takes to start each in time for its deadline. {@link InFlight} bounds the calls that are held.
  *
  * <p>Thread-safe. The lock is a leaf.
  */
@@ -50,10 +50,10 @@ public final class BackgroundCalls {
   private static final long UNSEEN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /** The longest time from one round's start to the next, also while a call hangs. */
-  private static final long LONGEST_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long MAX_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /** The longest delay of a call: half of the default lease of a pinned view. */
-  private static final long LONGEST_HOLD_NANOS = TimeUnit.SECONDS.toNanos(15);
+  private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final Foreground foreground;
   private final InFlight inFlight;
@@ -62,7 +62,7 @@ public final class BackgroundCalls {
   private final Consumer<PendingCall> start;
   private final LongAdder heldNanos = new LongAdder();
 
-  /** By connection, in the order of their turns. No queue is empty. */
+  /** By connection, in round-robin order. No queue is empty. */
   @GuardedBy("this")
   private final Map<Account, Deque<PendingCall>> held = new LinkedHashMap<>();
 
@@ -74,7 +74,7 @@ public final class BackgroundCalls {
   private long roundNanos;
 
   /**
-   * @param start serves a call whose turn has come, on an event loop
+   * @param start serves a call whose delay is over, on an event loop
    */
   BackgroundCalls(
       Foreground foreground,
@@ -89,13 +89,13 @@ public final class BackgroundCalls {
     this.start = start;
   }
 
-  /** Counts a call that arrives, and returns whether it meets foreground calls to give way to. */
+  /** Counts a call that arrives, and returns whether it meets foreground calls to yield to. */
   Load arrived(PendingCall call) {
     boolean background = call.priority() == Priority.BACKGROUND;
     if (call.priority().isClientLoad()) {
       foreground.count(background);
     }
-    // A forwarded call has had its turn where it arrived.
+    // A forwarded call has had its delay where it arrived.
     return background && call.header().getHops() == 0 && foreground.isActive()
         ? Load.FOREGROUND
         : Load.NONE;
@@ -135,13 +135,13 @@ public final class BackgroundCalls {
       }
     }
     held.values().removeIf(Deque::isEmpty);
-    long room = foreground.isActive() ? ROUND_BYTES : Long.MAX_VALUE;
-    while (room > 0 && !held.isEmpty()) {
+    long budget = foreground.isActive() ? ROUND_BYTES : Long.MAX_VALUE;
+    while (budget > 0 && !held.isEmpty()) {
       Account connection = held.keySet().iterator().next();
       Deque<PendingCall> queue = Objects.requireNonNull(held.remove(connection));
       PendingCall next = queue.remove();
       calls.add(next);
-      room -= cost(next.call());
+      budget -= cost(next.call());
       if (!queue.isEmpty()) {
         held.put(connection, queue);
       }
@@ -153,12 +153,12 @@ public final class BackgroundCalls {
 
   /**
    * How many calls must start in each period, for all to be gone when the time of the first is up.
-   * To start each only at its last moment would let a burst through whole.
+   * To start each only at its last moment would let all of a burst through at once.
    */
   private static long due(Deque<PendingCall> queue, long periodNanos, long now) {
     PendingCall first = queue.element();
     long timeout = first.deadlineNanos() - first.arrivalNanos();
-    long left = Math.min(timeout - timeout / 4, LONGEST_HOLD_NANOS) - (now - first.arrivalNanos());
+    long left = Math.min(timeout - timeout / 4, MAX_HOLD_NANOS) - (now - first.arrivalNanos());
     return left <= Math.max(0, periodNanos) ? queue.size() : queue.size() * periodNanos / left;
   }
 
@@ -200,17 +200,17 @@ public final class BackgroundCalls {
     }
   }
 
-  /** The load that background calls give way to. */
+  /** The load that background calls yield to. */
   public Foreground foreground() {
     return foreground;
   }
 
-  /** Calls that wait for their turn. */
+  /** Calls that wait for a round. */
   public synchronized int heldCalls() {
     return held.values().stream().mapToInt(Deque::size).sum();
   }
 
-  /** The sum of all calls' waits for their turns. */
+  /** The sum of all calls' waits for their rounds. */
   public double heldSeconds() {
     return heldNanos.sum() / 1e9;
   }
@@ -227,7 +227,7 @@ public final class BackgroundCalls {
 
     void begin(List<PendingCall> calls) {
       open.addAll(calls);
-      after(LONGEST_PERIOD_NANOS, this::end);
+      after(MAX_PERIOD_NANOS, this::end);
       for (PendingCall call : calls) {
         call.onAnswered(() -> answered(call));
         release(call, beganNanos);

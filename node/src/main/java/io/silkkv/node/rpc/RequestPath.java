@@ -93,7 +93,7 @@ final class RequestPath {
     } else if (!maps.usable()) {
       call.fail(Failures.mapNotLoaded(nodeId));
     } else {
-      switch (call.admission(overload.load(call.hadBacklog(), load), now, null)) {
+      switch (call.admission(overload.load(call.hadBacklog(), load), now)) {
         case SERVE -> {
           if (!call.shedIfOver(now)) {
             dispatch(call);

@@ -14,6 +14,7 @@ import io.silkkv.node.rpc.call.RequestPathOptions;
 import io.silkkv.node.rpc.call.StreamCalls;
 import io.silkkv.node.rpc.count.CallCounters;
 import io.silkkv.node.transport.InboundCall;
+import io.silkkv.raftsm.queue.Cancellable;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Plural;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * <p>Two bounds hold a client back. Calls in flight beyond {@code callsPerStream} are answered
  * OVERLOADED. When replies pile up because the client does not take them, the results of further
  * reads are dropped and answered OVERLOADED, and no further message of it is read until half of the
- * replies are gone. The same holds while its connection has used up its share of memory.
+ * replies are gone. That also holds while its connection has used up its share of memory.
  */
 final class StreamSession
     implements StreamObserver<StreamRequest>, Outbox.Transport<ReplyMemory.Reserved> {
@@ -86,8 +87,8 @@ final class StreamSession
   /** The client will send nothing more. */
   private volatile boolean halfClosed;
 
-  /** Nothing more may be sent. */
-  private volatile boolean ended;
+  /** Once it is cancelled, nothing more may be sent, and nobody waits for the calls. */
+  private final Cancellable stream = new Cancellable(null);
 
   /** To be called in the gRPC context of the call. */
   StreamSession(
@@ -161,13 +162,13 @@ final class StreamSession
     RequestHeader header = StreamCalls.header(call);
     long timeout = clock.deadlineAfter(0, header.getTimeoutMillis());
     Decision decision =
-        Admission.decide(Priority.of(call, header), load, timeout, inbound.socketNanos(), 0, null);
+        Admission.decide(Priority.of(call, header), load, timeout, inbound.socketNanos(), 0);
     return decision == Decision.SHED_WAITING && out.isReady();
   }
 
   /**
-   * Sheds a call without a {@link PendingCall}, in one message with the others of this turn of the
-   * loop. On the usual path, the refusals of a flood would take half of the node's capacity. A
+   * Sheds a call without a {@link PendingCall}, in one message with the others of this iteration of
+   * the loop. On the usual path, the refusals of a flood would take half of the node's capacity. A
    * follower names the leader, because a request for the map would wait here as long as the call
    * did.
    */
@@ -206,7 +207,7 @@ final class StreamSession
   /** Sends a message without replies; with a time of 0 it is a keepalive. On the loop. */
   private void sendReceiving(int millis) {
     try {
-      if (!ended && out.isReady()) {
+      if (!stream.isCancelled() && out.isReady()) {
         out.onNext(StreamResponse.newBuilder().setReceivingMillis(millis).build());
         if (millis > 0) {
           heard = true;
@@ -241,7 +242,7 @@ final class StreamSession
   }
 
   private void readOnUnlessFull() {
-    if (hasRoom(outboundBytes)) {
+    if (mayRead(outboundBytes)) {
       out.request(1);
       return;
     }
@@ -250,21 +251,21 @@ final class StreamSession
     resumeWhenDrained();
   }
 
-  /** With nothing queued there is room: no send would come that resumes the stream. */
-  private boolean hasRoom(long queuedLimit) {
+  /** With nothing queued it may always read: no send would come that resumes the stream. */
+  private boolean mayRead(long queuedLimit) {
     long queued = outbox.queuedBytes();
     return queued == 0 || (queued < queuedLimit && !memory.account().isFull());
   }
 
   private void resumeWhenDrained() {
-    if (paused.get() && hasRoom(outboundBytes / 2) && paused.compareAndSet(true, false)) {
+    if (paused.get() && mayRead(outboundBytes / 2) && paused.compareAndSet(true, false)) {
       out.request(1);
     }
   }
 
   @Override
   public boolean ready() {
-    return ended || out.isReady();
+    return stream.isCancelled() || out.isReady();
   }
 
   @Override
@@ -278,7 +279,7 @@ final class StreamSession
 
   private void write(List<StreamReply> replies) {
     try {
-      if (ended) {
+      if (stream.isCancelled()) {
         return;
       }
       out.onNext(StreamResponse.newBuilder().addAllReplies(replies).build());
@@ -289,7 +290,7 @@ final class StreamSession
     } catch (RuntimeException e) {
       // The client went away between the check and the send; nobody waits for these replies.
       LOG.debug("a stream ended while replies were sent", e);
-      ended = true;
+      stream.cancel();
     }
   }
 
@@ -308,8 +309,8 @@ final class StreamSession
   private void completeIfDone() {
     if (halfClosed && unsent.get() == 0) {
       synchronized (this) {
-        if (!ended) {
-          ended = true;
+        if (!stream.isCancelled()) {
+          stream.cancel();
           out.onCompleted();
         }
       }
@@ -317,7 +318,7 @@ final class StreamSession
   }
 
   private void end() {
-    ended = true;
+    stream.cancel();
     guard.views().releaseAllOf(this);
     // Replies that come later find nobody; the sender drops them.
     outbox.wake();
@@ -329,6 +330,7 @@ final class StreamSession
       super(
           message,
           memory.account(),
+          stream,
           now,
           clock.deadlineAfter(now, StreamCalls.header(message).getTimeoutMillis()),
           inbound.socketNanos());
@@ -349,11 +351,6 @@ final class StreamSession
       } catch (RejectedExecutionException stopping) {
         LOG.debug("a call still waited after the node's connections had ended", stopping);
       }
-    }
-
-    @Override
-    protected boolean isAbandoned() {
-      return ended;
     }
 
     /** Views that another node asked for stay: their scans do not end with its connection. */

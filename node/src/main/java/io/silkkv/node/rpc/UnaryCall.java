@@ -27,9 +27,6 @@ final class UnaryCall<R> extends PendingCall {
   private final ReplyMemory replies;
   private final boolean backlog;
 
-  /** Set by the event loop. */
-  private volatile boolean cancelled;
-
   UnaryCall(
       StreamCall call,
       Times times,
@@ -47,15 +44,6 @@ final class UnaryCall<R> extends PendingCall {
   @Override
   public boolean hadBacklog() {
     return backlog;
-  }
-
-  void cancel() {
-    cancelled = true;
-  }
-
-  @Override
-  protected boolean isAbandoned() {
-    return cancelled;
   }
 
   @Override

@@ -28,7 +28,7 @@ class MemoryPoolTest {
   }
 
   @Test
-  void greedyConnectionsLeaveRoomForModestOnesAndAllForTinyOnes() {
+  void greedyConnectionsLeaveMemoryForModestOnesAndAllForTinyOnes() {
     for (int i = 0; i < 100; i++) {
       fill(account(), MIB);
     }

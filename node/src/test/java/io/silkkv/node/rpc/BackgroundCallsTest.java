@@ -114,7 +114,7 @@ class BackgroundCallsTest {
               }
             }
           };
-      if (pending.admission(background.arrived(pending), sent, null) == Decision.DELAY) {
+      if (pending.admission(background.arrived(pending), sent) == Decision.DELAY) {
         background.delay(pending);
       } else {
         serve(pending);
@@ -188,7 +188,7 @@ class BackgroundCallsTest {
   }
 
   @Test
-  void connectionsTakeTurns() {
+  void connectionsAreServedRoundRobin() {
     foreground.heard(true);
     new Client(PUT, 4_000, LONG);
     Client light = new Client(PUT, 1, LONG);
@@ -203,7 +203,7 @@ class BackgroundCallsTest {
   }
 
   @Test
-  void isRefusedWhileThereIsRoomForForeground() {
+  void isRefusedWhileThereIsCapacityForForeground() {
     foreground.heard(true);
     Client bulk = new Client(PUT, 10_000, LONG);
     assertThat(background.heldCalls()).isEqualTo(8_192);

@@ -88,8 +88,7 @@ class HalfLoadTest {
       long socketNanos = wait.nanos();
       long timeout = MILLI << random.nextInt(14);
       Load load = overload.load(wait.mayHaveBacklog(), Load.NONE);
-      if (Admission.decide(Priority.FOREGROUND, load, timeout, socketNanos, 0, null)
-          == Decision.SERVE) {
+      if (Admission.decide(Priority.FOREGROUND, load, timeout, socketNanos, 0) == Decision.SERVE) {
         overload.waited(socketNanos);
         overload.served(0);
       } else {

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * <p>Thread-safe.
  */
 public final class ExpiryDebt {
-  /** Room for a burst, and for the writes that arrive during a few steps. */
+  /** Enough for a burst, and for the writes that arrive during a few steps. */
   static final long LIMIT_KEYS = 16L * Sweep.LATE_STEP_KEYS;
 
   private final AtomicLong keys = new AtomicLong();

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The apply lag of a group's replicas: how long the oldest committed entry has waited to be
- * applied. A new leader serves only when it has applied its whole log, so lag prolongs a failover.
+ * applied. A new leader serves only when it has applied all of its log, so lag prolongs a failover.
  *
  * <p>Each replica measures its own lag, and reports it in its replies to the leader. The leader
  * keeps its <em>best</em> follower near {@link #TARGET}: it logs as many bytes as that follower
@@ -33,7 +33,7 @@ public final class ApplyLag {
   /** The lag at which a leader logs exactly as fast as its follower applies. */
   private static final Duration TARGET = Duration.ofMillis(500);
 
-  /** From this lag on, a replica is not given the lead, and its leader slows down no further. */
+  /** From this lag on, a replica is not made the leader, and its leader slows down no further. */
   private static final Duration FAR = TARGET.multipliedBy(2);
 
   /** For how many ticks a follower must keep up before its leader stops being cautious. */

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /**
  * How the write rates of the followers' engines count. The slowest one sets a shard's rate, because
- * like nodes differ a little and take turns at being behind. But a minority lowers it to no less
+ * equal nodes differ a little, and each is behind at times. But a minority lowers it to no less
  * than half of what a majority allows. So while a majority has no limit, a slow node slows nobody.
  */
 final class FollowerRates {
@@ -24,13 +24,13 @@ final class FollowerRates {
     followers.forEach(rates -> rates.forEach((id, rate) -> slowest.merge(id, rate, Math::min)));
     Map<Long, Long> allowed = new HashMap<>();
     slowest.forEach(
-        (shardId, least) ->
+        (shardId, lowest) ->
             Stream.concat(Stream.of(leader), followers.stream())
                 .flatMap(rates -> Stream.ofNullable(rates.get(shardId)))
                 .sorted()
                 .skip((voters - 1) / 2)
                 .findFirst()
-                .ifPresent(ofMajority -> allowed.put(shardId, Math.max(least, ofMajority / 2))));
+                .ifPresent(ofMajority -> allowed.put(shardId, Math.max(lowest, ofMajority / 2))));
     return allowed;
   }
 }

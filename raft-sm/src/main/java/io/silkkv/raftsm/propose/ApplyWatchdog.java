@@ -25,7 +25,7 @@ public final class ApplyWatchdog implements ProposalSink {
   /** The timer wakes a thread, and nearly always in vain. */
   private static final int PERIOD_MICROS = 15_000;
 
-  /** From a suspicion to the look that confirms it. */
+  /** From a suspicion to the check that confirms it. */
   private static final int CONFIRM_MICROS = 2_000;
 
   private final ProposalSink log;

@@ -13,7 +13,7 @@ import java.util.Map;
  */
 public final class EntrySpacing {
   /** The longest spacing. It bounds the harm of IOPS that are set too low. */
-  private static final long LONGEST_NANOS = 100_000_000;
+  private static final long MAX_NANOS = 100_000_000;
 
   /**
    * The time over which a group's rate falls. Between two updates, one of many groups has only an
@@ -65,6 +65,6 @@ public final class EntrySpacing {
     double[] taken = logs.values().stream().mapToDouble(Log::taken).toArray();
     double share = MaxMinShare.level((double) syncsPerSecond, taken, MaxMinShare.GROWTH);
     updatedNanos = now;
-    nanos = syncsPerSecond == 0 ? 0 : (long) Math.min(LONGEST_NANOS, 1e9 / share);
+    nanos = syncsPerSecond == 0 ? 0 : (long) Math.min(MAX_NANOS, 1e9 / share);
   }
 }

@@ -4,9 +4,28 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the {@link SendRule} knows of a lane: what is queued and in flight, and what earlier entries
- * have shown of the log and its callers. A <em>step</em> is a command that finishes a transaction.
- * Nobody waits for it and returns, so only the other commands count as <em>callers</em>.
+ * What the {@link SendRule} knows of a {@link ProposalLane}: what is queued and in flight, and what
+ * earlier entries have shown of the log and its callers. A <em>step</em> is a command that finishes
+ * a transaction. Nobody waits for it and returns, so only the other commands count as
+ * <em>callers</em>.
+ *
+ * <p>Each group of fields below answers one clause of the rule. The invariants:
+ *
+ * <ol>
+ *   <li><b>The counts are exact.</b> Each command is {@link #queued} and {@link #dequeued} once,
+ *       and each entry is {@link #sent} and {@link #ended} once. So nothing is in flight without an
+ *       entry.
+ *   <li><b>No estimate can stop the lane.</b> The {@link #window} is at least 1, and {@link
+ *       #allowedBytes} holds an entry back only behind another one. With nothing in flight, only
+ *       the pause and the wait can delay an entry, and neither delays a full one.
+ *   <li><b>Every delay has an end that is known when it begins:</b> a pause lasts one spacing at
+ *       most, and a wait twice {@link LaneOptions#returnWaitMicros}. Neither accumulates.
+ * </ol>
+ *
+ * <p>These values are measured, and not set, because the best batch depends on the disk, the
+ * network, the CPUs and the callers, and all of those change. A measurement can be absurd, as after
+ * a pause of the process. By invariants 2 and 3 that costs some latency, and the next entries
+ * correct it. The class has no lock, thread or clock, so that its tests can play any history.
  *
  * <p>Not thread-safe: the lane's lock guards all fields.
  */
@@ -24,14 +43,14 @@ final class LaneState {
   private static final long ALLOWED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** Smaller batches would cost too much throughput. */
-  private static final int LEAST_PART_OF_ENTRY = 4;
+  private static final int MIN_ENTRY_DIVISOR = 4;
 
   /**
    * Where threads wait for a CPU, an entry is slow whatever its size. Fewer commands than these
    * would then cut the throughput, and not the time. Of large commands, two full entries suffice.
    * More would delay a modest client behind a flood where commands do take that time.
    */
-  private static final int LEAST_COMMANDS = 256;
+  private static final int MIN_COMMANDS = 256;
 
   /** Entries that may follow another one at once after a quiet time, so chance delays nobody. */
   private static final int BURST = 2;
@@ -45,12 +64,13 @@ final class LaneState {
   private static final int MANY_CALLERS = 32;
 
   /** Waits that are skipped after one in vain. The number doubles with each such wait in a row. */
-  private static final int FEWEST_SKIPS = 8;
+  private static final int MIN_SKIPS = 8;
 
-  private static final int MOST_SKIPS = 512;
+  private static final int MAX_SKIPS = 512;
 
   final LaneOptions options;
 
+  // The counts.
   int queuedCallers;
   int queuedSteps;
   long queuedBytes;
@@ -58,34 +78,43 @@ final class LaneState {
   int callersInFlight;
   long bytesInFlight;
 
+  // A light load, under which nobody waits for company.
+
   /** Entries in a row that ended under a light load, up to {@link #LIGHT_ENTRIES}. */
   int lightEntries;
 
-  /** Entries that may be in flight although they are not full. */
+  // The pipeline across a slow network.
+
+  /** Entries that may be in flight although they are not full; up to the options' limit. */
   int window = 1;
+
+  /** The moving average of an entry's time in flight. */
+  long latencyNanos;
+
+  // A slow log.
 
   /** The bytes in flight that the log can handle in time. */
   long allowedBytes;
 
+  /** What an entry takes with next to nothing ahead of it. */
+  private long baseNanos;
+
+  // The pause for the volume's IOPS.
+
   /** Until then, the volume has no request to spare for an entry that is not full. */
   long pauseEndNanos;
+
+  /** When all entries so far will have been paid for, at one per spacing. */
+  private long paidNanos;
+
+  // The wait for callers that were just answered.
 
   /** The queued callers that end the present wait, at the latest at its end; 0 without a wait. */
   int awaitedCallers;
 
   long waitEndNanos;
-
-  /** The moving average of an entry's time in flight. */
-  long latencyNanos;
-
-  /** What an entry takes with next to nothing ahead of it. */
-  private long baseNanos;
-
-  /** When all entries so far will have been paid for, at one per spacing. */
-  private long paidNanos;
-
   private int skipsLeft;
-  private int nextSkips = FEWEST_SKIPS;
+  private int nextSkips = MIN_SKIPS;
 
   /**
    * The commands of an entry in flight.
@@ -121,8 +150,8 @@ final class LaneState {
     queuedBytes += bytes;
     queuedSteps += step ? 1 : 0;
     queuedCallers += step ? 0 : 1;
-    judgeWait(now);
-    if (step && queuedCommands() == 1 && awaitedCallers == 0 && takeTurnToWait()) {
+    reviewWait(now);
+    if (step && queuedCommands() == 1 && awaitedCallers == 0 && mayWait()) {
       await(1, options.returnWaitMicros(), now);
     }
   }
@@ -132,6 +161,7 @@ final class LaneState {
     queuedBytes -= bytes;
     queuedSteps -= step ? 1 : 0;
     queuedCallers -= step ? 0 : 1;
+    assert queuedCallers >= 0 && queuedSteps >= 0 && queuedBytes >= 0 : "invariant 1";
   }
 
   /**
@@ -140,7 +170,7 @@ final class LaneState {
    * @param spacingNanos see {@link EntrySpacing}
    */
   Batch sent(List<QueuedCommand> commands, int callers, long bytes, long spacingNanos, long now) {
-    judgeWait(now);
+    reviewWait(now);
     awaitedCallers = 0;
     entriesInFlight++;
     callersInFlight += callers;
@@ -150,6 +180,7 @@ final class LaneState {
     paidNanos = now + owed;
     if (owed > credit && now - pauseEndNanos >= 0) {
       pauseEndNanos = paidNanos - credit;
+      assert pauseEndNanos - now <= spacingNanos : "invariant 3";
     }
     return new Batch(commands, callers, bytes, bytesInFlight, now);
   }
@@ -166,8 +197,12 @@ final class LaneState {
     entriesInFlight--;
     callersInFlight -= entry.callers();
     bytesInFlight -= entry.bytes();
+    assert entriesInFlight > 0
+            || (entriesInFlight == 0 && callersInFlight == 0 && bytesInFlight == 0)
+        : "invariant 1";
     fitWindow(now - entry.sentNanos(), roundTripNanos);
     fitAllowedBytes(entry, now - entry.sentNanos());
+    assert window >= 1 : "invariant 2";
     if (entriesInFlight == 0 && !isLight()) {
       awaitCallersOf(entry, now);
     }
@@ -192,22 +227,22 @@ final class LaneState {
 
   /** If small entries are slow too, fewer bytes would not help, so twice their time is allowed. */
   private void fitAllowedBytes(Batch entry, long tookNanos) {
-    long leastBytes = options.entryBytes() / LEAST_PART_OF_ENTRY;
-    baseNanos = entry.aheadBytes() <= leastBytes ? tookNanos : Math.min(baseNanos, tookNanos);
+    long minBytes = options.entryBytes() / MIN_ENTRY_DIVISOR;
+    baseNanos = entry.aheadBytes() <= minBytes ? tookNanos : Math.min(baseNanos, tookNanos);
     long allowedNanos = Math.max(ALLOWED_NANOS, 2 * baseNanos);
     long fitting = (long) ((double) entry.aheadBytes() * allowedNanos / Math.max(1, tookNanos));
-    long ofLeastCommands = LEAST_COMMANDS * entry.bytes() / entry.commands().size();
-    long floor = Math.max(leastBytes, Math.min(2L * options.entryBytes(), ofLeastCommands));
+    long ofMinCommands = MIN_COMMANDS * entry.bytes() / entry.commands().size();
+    long floor = Math.max(minBytes, Math.min(2L * options.entryBytes(), ofMinCommands));
     allowedBytes = Math.max(tookNanos > allowedNanos ? floor : allowedBytes, fitting);
   }
 
   /** Begins a wait for the callers that an entry has answered, unless there is only one in all. */
   private void awaitCallersOf(Batch entry, long now) {
-    judgeWait(now);
+    reviewWait(now);
     awaitedCallers = 0;
     int answered = entry.callers();
     int enough = queuedCallers + answered - answered / STRAGGLERS;
-    if (takeTurnToWait() && answered > 0 && enough > 1) {
+    if (mayWait() && answered > 0 && enough > 1) {
       int weight = Math.max(FEW_CALLERS, Math.min(MANY_CALLERS, answered));
       int micros = Math.max(1, options.returnWaitMicros() * weight / MANY_CALLERS);
       // Callers of transactions may need the vote of another group before they return.
@@ -216,26 +251,27 @@ final class LaneState {
   }
 
   private void await(int callers, int micros, long now) {
+    assert micros <= 2L * options.returnWaitMicros() : "invariant 3";
     awaitedCallers = callers;
     waitEndNanos = now + TimeUnit.MICROSECONDS.toNanos(micros);
   }
 
-  /** False if the lane never waits, or skips this wait. */
-  private boolean takeTurnToWait() {
+  /** False if the lane never waits, or skips this wait, which uses up one of the skips. */
+  private boolean mayWait() {
     boolean skip = skipsLeft > 0;
     skipsLeft -= skip ? 1 : 0;
     return !skip && options.returnWaitMicros() > 0;
   }
 
   /** Learns from a wait that is over. In an open loop or after a burst, callers do not return. */
-  private void judgeWait(long now) {
+  private void reviewWait(long now) {
     if (awaitedCallers > 0 && queuedCallers >= awaitedCallers) {
       awaitedCallers = 0;
-      nextSkips = FEWEST_SKIPS;
+      nextSkips = MIN_SKIPS;
     } else if (awaitedCallers > 0 && now - waitEndNanos >= 0) {
       awaitedCallers = 0;
       skipsLeft = nextSkips;
-      nextSkips = Math.min(MOST_SKIPS, 2 * nextSkips);
+      nextSkips = Math.min(MAX_SKIPS, 2 * nextSkips);
     }
   }
 }

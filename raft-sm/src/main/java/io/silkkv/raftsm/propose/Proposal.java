@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Proposal {
   private static final long TOO_MANY_CLIENTS_RETRY_MILLIS = 1_000;
-  private static final long CROWDED_RETRY_MILLIS = 20;
+  private static final long TOO_MANY_INTENTS_RETRY_MILLIS = 20;
 
   private final byte[] bytes;
   private final LogEntry entry;
@@ -94,7 +94,7 @@ public final class Proposal {
           future.completeExceptionally(
               ProposalException.retryAfter(
                   ProposalException.Reason.OVERLOADED,
-                  CROWDED_RETRY_MILLIS,
+                  TOO_MANY_INTENTS_RETRY_MILLIS,
                   "the shard holds as many unfinished transactions as it can; retry later"));
         } else if (result instanceof CommandResult.Deferred) {
           future.completeExceptionally(

@@ -12,7 +12,6 @@ import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.ShardCommand;
 import io.silkkv.raftsm.command.TransactionStep;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.UUID;
@@ -22,19 +21,15 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the commands of a group's shards wait for the log, in two lanes: the queues of SILK+'s
- * classes SHORT_WRITE and LONG_WRITE (Algorithm 2). Small commands share entries; a command from
- * {@link ProposalOptions#largeBytes} on travels in an entry of its own. The lanes share nothing but
- * the log behind them: each has its own queue with its own bounds, and its own entries in flight.
- * The log is one sequence, so what is proposed waits for what is in it before; but since so few
- * large entries are in flight at once (by default one, or more across a slow network), a small
- * command never waits for more than those, however many large ones there are, and large ones are
- * never kept back by small ones. Commands of different lanes may overtake each other, as concurrent
- * calls may.
+ * The way of a group's commands into its log. It checks and encodes a command, and passes it to the
+ * first of these stages. Each knows only the next one:
  *
- * <p>While a {@link WriteRate} is limited, commands first wait for their turn in a {@link
- * Throttle}: their shard's, and then the group's. So a shard that is held back takes no place in a
- * lane.
+ * <pre>
+ * the shard's {@link Throttle} -&gt; {@link GroupThrottle} -&gt; {@link ProposalLane} -&gt; {@link ProposalSink}
+ * </pre>
+ *
+ * <p>A command skips a throttle whose {@link WriteRate} is unlimited. The throttles come first, so
+ * that a shard which is held back takes no place in the {@link Lanes} of its group.
  *
  * <p>A retry of a command that is still on its way shares its outcome instead of becoming a command
  * itself. Else, once commands wait longer than callers do, the log would carry little but repeated
@@ -43,20 +38,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class ProposalBatcher implements AutoCloseable {
-  /**
-   * Followers measure their rate over a second, so one that is lower than a command in this time is
-   * no measurement. A longer pause would also be worse than the failover that it keeps short.
-   */
-  private static final Duration LONGEST_APPLY_DEBT = Duration.ofSeconds(3);
-
   private final int commandBytes;
-  private final int largeBytes;
+
   private final Limits limits;
   private final ProposalThreads threads;
-  private final ProposalLane small;
-  private final ProposalLane large;
-
-  private final Throttle groupThrottle;
+  private final Lanes lanes;
+  private final GroupThrottle groupThrottle;
 
   /** By shard, from when its rate is first limited until the group no longer serves it. */
   private final ConcurrentMap<Long, Throttle> throttles = new ConcurrentHashMap<>();
@@ -86,12 +73,12 @@ public final class ProposalBatcher implements AutoCloseable {
   }
 
   /** Commands that may be retried; as many as the lanes and the log hold. */
-  private final ConcurrentMap<Record, QueuedCommand> underWay = new ConcurrentHashMap<>();
+  private final ConcurrentMap<Record, QueuedCommand> inFlight = new ConcurrentHashMap<>();
 
   /** What all attempts of a command have in common. */
   private record Numbered(long shardId, UUID clientId, long sequence) {}
 
-  /** The same for a step that finishes a transaction. */
+  /** What all attempts of a step that finishes a transaction have in common. */
   private record Repeatable(long shardId, TransactionStep step) {}
 
   /** Commands and the entries that they shared. */
@@ -109,18 +96,14 @@ public final class ProposalBatcher implements AutoCloseable {
       InstantSource clock,
       ProposalThreads threads) {
     this.commandBytes = options.commandBytes();
-    this.largeBytes = options.largeBytes();
     this.limits = limits;
     this.threads = threads;
-    this.small = new ProposalLane(group, LaneOptions.small(options), sink, clock, threads);
-    this.large = new ProposalLane(group, LaneOptions.large(options), sink, clock, threads);
-    this.groupThrottle =
-        new Throttle(
-            "group " + group,
-            LONGEST_APPLY_DEBT,
-            small::serviceNanos,
-            command -> laneOf(command).propose(command, threads.now()),
-            threads);
+    this.lanes =
+        new Lanes(
+            new ProposalLane(group, LaneOptions.small(options), sink, clock, threads),
+            new ProposalLane(group, LaneOptions.large(options), sink, clock, threads),
+            options.largeBytes());
+    this.groupThrottle = new GroupThrottle(group, limits::ofGroup, lanes, threads);
   }
 
   /** Like {@link #propose(long, Command, Object)}, for a command of the node itself. */
@@ -139,16 +122,16 @@ public final class ProposalBatcher implements AutoCloseable {
   }
 
   /**
-   * The same, but the command is refused or dropped if its outcome would come too late.
+   * Proposes a command for a caller. It is refused or dropped if its outcome would come too late.
    *
    * @param caller null if the command is to be logged however long that takes
    */
   public CompletableFuture<CommandResult> propose(
       long shardId, Command command, @Nullable Object sender, @Nullable Caller caller) {
     Record identity = identity(shardId, command);
-    QueuedCommand earlier = identity == null ? null : underWay.get(identity);
+    QueuedCommand earlier = identity == null ? null : inFlight.get(identity);
     if (earlier != null && earlier.share(caller)) {
-      claim(caller);
+      QueuedCommand.claimInAnyCase(caller);
       return earlier.future;
     }
     byte[] encoded = EntryCodec.encode(command);
@@ -158,7 +141,7 @@ public final class ProposalBatcher implements AutoCloseable {
     }
     if (command.finishes()) {
       // It frees locks, whoever still waits for it.
-      claim(caller);
+      QueuedCommand.claimInAnyCase(caller);
     }
     var queued =
         new QueuedCommand(
@@ -171,12 +154,12 @@ public final class ProposalBatcher implements AutoCloseable {
     if (rate.isLimited()) {
       throttleOf(shardId).offer(queued, rate);
     } else {
-      toGroup(queued, queued.sinceNanos);
+      groupThrottle.offer(queued, queued.sinceNanos);
     }
     if (identity != null && !queued.future.isDone()) {
-      underWay.put(identity, queued);
+      inFlight.put(identity, queued);
       var unused =
-          queued.future.whenComplete((result, failure) -> underWay.remove(identity, queued));
+          queued.future.whenComplete((result, failure) -> inFlight.remove(identity, queued));
     }
     return queued.future;
   }
@@ -193,35 +176,15 @@ public final class ProposalBatcher implements AutoCloseable {
             new Throttle(
                 "shard " + id,
                 ChronoUnit.FOREVER.getDuration(),
-                small::serviceNanos,
-                command -> toGroup(command, threads.now()),
+                lanes.small()::serviceNanos,
+                groupThrottle::offer,
                 threads));
-  }
-
-  private void toGroup(QueuedCommand command, long now) {
-    WriteRate rate = limits.ofGroup();
-    if (rate.isLimited()) {
-      groupThrottle.offer(command, rate);
-    } else {
-      laneOf(command).propose(command, now);
-    }
-  }
-
-  private ProposalLane laneOf(QueuedCommand command) {
-    return command.encoded.length >= largeBytes ? large : small;
   }
 
   /** The rate that has held writes to a shard back within the last second. */
   public WriteRate rateInForce(long shardId) {
     Throttle own = throttles.get(shardId);
     return groupThrottle.inForce().min(own == null ? WriteRate.UNLIMITED : own.inForce());
-  }
-
-  /** For a caller whose giving up does not keep the command out of the log. */
-  static void claim(@Nullable Caller caller) {
-    if (caller != null) {
-      boolean unused = caller.claim();
-    }
   }
 
   /** Null when it is never repeated. The attempts of a transaction share a session number only. */
@@ -250,18 +213,18 @@ public final class ProposalBatcher implements AutoCloseable {
   }
 
   public Counts counts() {
-    return small.counts().plus(large.counts());
+    return lanes.small().counts().plus(lanes.large().counts());
   }
 
   public WriteLanes lanes() {
-    return new WriteLanes(small.figures(), large.figures());
+    return new WriteLanes(lanes.small().figures(), lanes.large().figures());
   }
 
   /** Refuses what waits and what comes; entries in flight end through the log. */
   @Override
   public void close() {
-    small.close();
-    large.close();
+    lanes.small().close();
+    lanes.large().close();
     groupThrottle.close();
     throttles.values().forEach(Throttle::close);
   }

@@ -28,23 +28,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One lane of a {@link ProposalBatcher}: packs concurrent commands of a group into shared log
- * entries. It tells its {@link LaneState} of every change, asks the {@link SendRule} whether an
- * entry leaves, and sets a timer if the answer depends on the time.
+ * A queue that packs the concurrent commands of a group into shared log entries, and keeps some of
+ * those in flight: Raft's group commit. A group has two such {@link Lanes}.
  *
- * <p>Steps that finish transactions go first in an entry, so that its other commands find their
- * locks gone.
+ * <p>The invariants:
  *
- * <p>When more waits than an entry takes, senders get equal shares of its bytes ({@link
- * FairQueue}). A command whose caller would not get the outcome in time is refused, or dropped
- * before it enters an entry ({@link Backlog}).
+ * <ol>
+ *   <li><b>A command is either logged or refused, and the refusal is certain.</b> It leaves the
+ *       queue once, and enters an entry only if it has {@linkplain Caller#claim claimed} its
+ *       caller. So a client that is told "not applied" may repeat the write, or report its failure.
+ *   <li><b>One task at a time closes entries and hands them to the log.</b> So a sender's commands
+ *       reach the log in the order in which they were queued. Only steps that finish transactions
+ *       overtake, so that the other commands of their entry find the locks gone.
+ *   <li><b>No command is forgotten.</b> While any is queued and the lock is free, that task is
+ *       scheduled, a timer is set, or an entry is in flight. The end of each asks the rule again,
+ *       and every entry ends exactly once, also if handing it over throws.
+ *   <li><b>The queue is bounded</b> by {@link LaneOptions}, in commands and in bytes. Only steps
+ *       that finish transactions, and senders that ask for little, may fill it to twice those
+ *       bounds.
+ *   <li><b>The lock is a leaf.</b> The log, timers, executors and callers' futures are called after
+ *       it is released. They may block, or propose the next command.
+ * </ol>
  *
- * <p>Entries are closed and handed over by one task at a time, not by the callers: until that task
- * runs, other callers join the batch. It runs on a shared executor. Under a light load that wakeup
- * would gather nobody, so it runs on the caller's event loop, after what that has read.
+ * <p>The algorithm: the lane tells its {@link LaneState} of every change, and asks the {@link
+ * SendRule} whether an entry leaves. If so, it schedules the task, which takes commands for as long
+ * as they fit, with equal bytes for each sender ({@link FairQueue}). If the answer depends on the
+ * time, it sets a timer. A command whose outcome would come too late by the queue's forecast
+ * ({@link Backlog}) is refused as it comes, or dropped as it leaves.
  *
- * <p>Thread-safe. The lock is a leaf: nothing is called while it is held, but the clock and the
- * {@link Caller}s.
+ * <p>Why commands queue here, and not in Ratis: most of an entry's cost does not depend on its
+ * size, and a command in the log can be neither dropped nor overtaken. With an entry for each
+ * command, a flood would use up everybody's deadlines there. And why a task closes the entry, and
+ * not the first caller: until the task runs, other callers join the batch. Under a light load its
+ * wakeup would gather nobody, so it then runs on the caller's event loop, after what that has read.
+ *
+ * <p>Thread-safe.
  */
 @SuppressWarnings("UnnecessaryLambda") // Its tasks are made once, and not for each command.
 final class ProposalLane implements AutoCloseable {
@@ -53,10 +71,10 @@ final class ProposalLane implements AutoCloseable {
   private static final Runnable NOTHING = () -> {};
 
   /** More is not copied on an event loop, where gets would wait for it. */
-  private static final int MOST_LOOP_BYTES = 128 << 10;
+  private static final int MAX_LOOP_BYTES = 128 << 10;
 
   /** For a sender with less than this part of the queue, the queue is twice as long. */
-  private static final int MODEST_PART = 64;
+  private static final int MODEST_DIVISOR = 64;
 
   private final long group;
   private final LaneOptions options;
@@ -133,7 +151,7 @@ final class ProposalLane implements AutoCloseable {
       refusal = refusal(command, now);
       if (refusal == null) {
         enqueue(command, now);
-        next = plan(now, state.isLight() && state.queuedBytes <= MOST_LOOP_BYTES);
+        next = plan(now, state.isLight() && state.queuedBytes <= MAX_LOOP_BYTES);
       }
     }
     if (refusal != null) {
@@ -150,7 +168,8 @@ final class ProposalLane implements AutoCloseable {
     int bytes = command.encoded.length;
     Object sender = command.sender;
     boolean full =
-        !hasRoom(bytes, 1) && !((command.finishes() || isModest(sender)) && hasRoom(bytes, 2));
+        !hasCapacity(bytes, 1)
+            && !((command.finishes() || isModest(sender)) && hasCapacity(bytes, 2));
     if (full || !command.hasTime(now, backlog.forecast(queue.costAhead(sender, bytes)))) {
       return shed(command, now);
     }
@@ -179,6 +198,11 @@ final class ProposalLane implements AutoCloseable {
       queue.add(command.sender, command);
     }
     state.queued(command.encoded.length, command.lingers(), now);
+    assert state.queuedCommands() == queue.size() + finishing.size()
+        : "the state mirrors the queue";
+    assert state.queuedCommands() <= 2L * options.queuedCommands()
+            && state.queuedBytes <= 2 * options.queuedBytes()
+        : "invariant 4";
   }
 
   @GuardedBy("lock")
@@ -189,7 +213,7 @@ final class ProposalLane implements AutoCloseable {
   }
 
   @GuardedBy("lock")
-  private boolean hasRoom(int bytes, long times) {
+  private boolean hasCapacity(int bytes, long times) {
     return state.queuedCommands() < times * options.queuedCommands()
         && state.queuedBytes + bytes <= times * options.queuedBytes();
   }
@@ -197,8 +221,8 @@ final class ProposalLane implements AutoCloseable {
   /** A sender that fills the queue must not lock out those that ask for little. */
   @GuardedBy("lock")
   private boolean isModest(@Nullable Object sender) {
-    return queue.sizeOf(sender) * MODEST_PART < options.queuedCommands()
-        && queue.costOf(sender) * MODEST_PART < options.queuedBytes();
+    return queue.sizeOf(sender) * MODEST_DIVISOR < options.queuedCommands()
+        && queue.costOf(sender) * MODEST_DIVISOR < options.queuedBytes();
   }
 
   /** What a command takes to its outcome: the rest of the entry before it, and its own. */
@@ -245,7 +269,7 @@ final class ProposalLane implements AutoCloseable {
             Reason.CLOSED, "group " + group + " was closed before the command left");
     for (QueuedCommand command : dropped) {
       // Its caller may go on to another log, and must not take itself for waiting here.
-      ProposalBatcher.claim(command.caller());
+      QueuedCommand.claimInAnyCase(command.caller());
       command.future.completeExceptionally(why);
     }
   }
@@ -266,6 +290,8 @@ final class ProposalLane implements AutoCloseable {
       draining = true;
       return onLoop ? drainOnLoop : drainOnExecutor;
     }
+    assert decision.isTimed() || state.entriesInFlight > 0 || state.queuedCommands() == 0
+        : "invariant 3: nothing would end " + decision;
     long until = decision.untilNanos(state);
     // Most waits end early. Their timer serves the next ones, which saves its thread a wakeup each.
     if (!decision.isTimed() || (timerSet && timerNanos - until <= 0)) {
@@ -314,7 +340,8 @@ final class ProposalLane implements AutoCloseable {
       // ever, and a task that never ends takes them all.
       Proposal proposal = null;
       try {
-        proposal = close(batch);
+        assert !Thread.holdsLock(lock) : "invariant 5";
+        proposal = toEntry(batch);
         sink.append(proposal);
       } catch (RuntimeException | Error failure) {
         LOG.error("group {}: handing an entry to the log failed", group, failure);
@@ -323,7 +350,7 @@ final class ProposalLane implements AutoCloseable {
     }
   }
 
-  private Proposal close(Batch taken) {
+  private Proposal toEntry(Batch taken) {
     List<QueuedCommand> batch = taken.commands();
     List<byte[]> encoded = new ArrayList<>(batch.size());
     List<ShardCommand> commands = new ArrayList<>(batch.size());
@@ -337,7 +364,7 @@ final class ProposalLane implements AutoCloseable {
     long now = Math.max(0, clock.millis());
     var entry = new LogEntry.Commands(now, threads.sessionBytes().getAsLong(), commands);
     return new Proposal(
-        EntryCodec.entry(group, entry, encoded), entry, callers, () -> slotFree(taken));
+        EntryCodec.entry(group, entry, encoded), entry, callers, () -> entryEnded(taken));
   }
 
   private void fail(Batch batch, @Nullable Proposal proposal, Throwable failure) {
@@ -348,7 +375,7 @@ final class ProposalLane implements AutoCloseable {
       proposal.fail(why);
       return;
     }
-    slotFree(batch);
+    entryEnded(batch);
     for (QueuedCommand waiting : batch.commands()) {
       waiting.future.completeExceptionally(why);
     }
@@ -362,6 +389,7 @@ final class ProposalLane implements AutoCloseable {
     long spacingNanos = threads.entrySpacingNanos().getAsLong();
     long now = threads.now();
     synchronized (lock) {
+      assert draining : "invariant 2";
       boolean leaves = SendRule.decide(state, now) == Decision.SEND;
       batch = leaves ? fill(spacingNanos, now, refusals) : null;
       draining = batch != null;
@@ -408,13 +436,13 @@ final class ProposalLane implements AutoCloseable {
   }
 
   @GuardedBy("lock")
-  private boolean nextFits(long room) {
+  private boolean nextFits(long freeBytes) {
     QueuedCommand next =
         finishing.isEmpty() && !queue.isEmpty() ? queue.element() : finishing.peek();
-    return next != null && next.encoded.length <= room;
+    return next != null && next.encoded.length <= freeBytes;
   }
 
-  private void slotFree(Batch batch) {
+  private void entryEnded(Batch batch) {
     long now = threads.now();
     long roundTripNanos = sink.roundTripNanos();
     Runnable next;

@@ -8,7 +8,7 @@ import io.silkkv.raftsm.command.ShardCommand;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A command in a {@link ProposalLane}, and who waits for it. Thread-safe. */
+/** A command in a {@link Throttle} or a {@link ProposalLane}, and who waits for it. Thread-safe. */
 final class QueuedCommand {
   final ShardCommand command;
   final byte[] encoded;
@@ -45,12 +45,12 @@ final class QueuedCommand {
   }
 
   /** What frees locks or a session, moves a clock or keeps a history going is urgent. */
-  Caller.Rank rank() {
+  Caller.WritePriority writePriority() {
     Command its = command.command();
     if (its.finishes() || its.isStamp() || its.watchMillis() > 0 || its.close() != null) {
-      return Caller.Rank.URGENT;
+      return Caller.WritePriority.URGENT;
     }
-    return first == null ? Caller.Rank.ORDINARY : first.rank();
+    return first == null ? Caller.WritePriority.ORDINARY : first.writePriority();
   }
 
   /** Whether any of its callers is still worth serving. */
@@ -94,5 +94,12 @@ final class QueuedCommand {
                             : null)
                 != null
             && first.claim());
+  }
+
+  /** For a caller whose giving up can no longer keep its command out of a log. */
+  static void claimInAnyCase(@Nullable Caller caller) {
+    if (caller != null) {
+      boolean unused = caller.claim();
+    }
   }
 }

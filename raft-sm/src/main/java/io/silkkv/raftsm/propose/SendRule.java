@@ -29,7 +29,7 @@ final class SendRule {
     AWAIT_VOLUME,
     /**
      * Callers that were just answered are likely to send their next commands. If they missed this
-     * entry, two half-full ones would take turns, each at the full price.
+     * entry, two half-full ones would alternate, each at the full price.
      */
     AWAIT_CALLERS,
     /** Enough entries are in flight. */
@@ -70,8 +70,8 @@ final class SendRule {
             && lane.callersInFlight + lane.queuedCallers <= LaneState.LIGHT_CALLERS
             && (lane.queuedCallers > 0 || !callersMissing);
     if (full || alone) {
-      boolean room = windowOpen || lane.entriesInFlight < lane.options.entriesInFlight();
-      return room ? Decision.SEND : Decision.AWAIT_ENTRY;
+      boolean hasPlace = windowOpen || lane.entriesInFlight < lane.options.entriesInFlight();
+      return hasPlace ? Decision.SEND : Decision.AWAIT_ENTRY;
     }
     if (callersMissing) {
       return Decision.AWAIT_CALLERS;

@@ -133,7 +133,7 @@ class LaneStateTest {
   }
 
   @Test
-  void oneSlowEntryLeavesRoomForHundredsOfCommands() {
+  void oneSlowEntryStillAllowsHundredsOfCommands() {
     commandBytes = 1_000;
     saturate(1, bytes -> 10);
     LaneState.Batch slow = send(100);

@@ -147,7 +147,7 @@ class LightLoadTest extends BatcherFixture {
     assertThat(drained).containsExactly(List.of("ends"));
   }
 
-  /** Leaves both in one entry, as the turn of an event loop does. */
+  /** Leaves both in one entry, as one iteration of an event loop does. */
   private void prepareTwo(ProposalBatcher through) {
     propose(through, "1", "2", "3");
     Span span = new Span(Slice.utf8("a"), Slice.utf8("a"));

@@ -37,7 +37,7 @@ class SendRuleTest {
           behind an entry               | 9 0 999  | 1 1 10   |                  | AWAIT_ENTRY
           full behind three             | 9 0 1000 | 3 9 3000 |                  | SEND
           full behind four              | 9 0 1000 | 4 9 4000 |                  | AWAIT_ENTRY
-          a slow log with room          | 9 0 300  | 1 9 300  | allowed=600      | SEND
+          a slow log with capacity      | 9 0 300  | 1 9 300  | allowed=600      | SEND
           a slow log without            | 9 0 1000 | 1 9 301  | allowed=600      | AWAIT_SLOW_LOG
           a slow log that is empty      | 1 0 2000 | 0 0 0    | allowed=0        | SEND
           a pause                       | 9 0 999  | 0 0 0    | pause now=9      | AWAIT_VOLUME

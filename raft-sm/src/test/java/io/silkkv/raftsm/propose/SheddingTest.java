@@ -95,7 +95,7 @@ class SheddingTest extends BatcherFixture {
     CompletableFuture<CommandResult> expired = propose(command("expired", 10), caller(TIMEOUT));
     CompletableFuture<CommandResult> abandoned = propose(command("abandoned", 10), leaving);
     var unused = propose(command("patient", 10), caller(Duration.ofMinutes(1)));
-    assertThat(leaving.giveUp()).isTrue();
+    assertThat(leaving.withdraw()).isTrue();
     nanos += TIMEOUT.toNanos();
 
     drainLog();
@@ -140,8 +140,8 @@ class SheddingTest extends BatcherFixture {
     CompletableFuture<CommandResult> outcome = propose(numbered("k"), retry);
     nanos += 2;
 
-    assertThat(first.giveUp()).isFalse();
-    assertThat(retry.giveUp()).isFalse();
+    assertThat(first.withdraw()).isFalse();
+    assertThat(retry.withdraw()).isFalse();
     drainLog();
 
     assertThat(drained).containsExactly(List.of("first"), List.of("k"));
@@ -154,7 +154,7 @@ class SheddingTest extends BatcherFixture {
     TestCaller hasty = new TestCaller("a", nanos - 1, Duration.ofNanos(1));
 
     assertThat(propose(numbered("k"), hasty)).isNotDone();
-    assertThat(hasty.giveUp()).isFalse();
+    assertThat(hasty.withdraw()).isFalse();
   }
 
   @Test
@@ -162,7 +162,7 @@ class SheddingTest extends BatcherFixture {
     occupyLog();
     TestCaller first = caller(TIMEOUT);
     var unused = propose(numbered("write"), first);
-    assertThat(first.giveUp()).isTrue();
+    assertThat(first.withdraw()).isTrue();
 
     unused = propose(numbered("fence"), caller(TIMEOUT));
     drainLog();
@@ -180,7 +180,7 @@ class SheddingTest extends BatcherFixture {
     CompletableFuture<CommandResult> outcome = propose(abort, caller);
     nanos += 10 * TIMEOUT.toNanos();
 
-    assertThat(caller.giveUp()).isFalse();
+    assertThat(caller.withdraw()).isFalse();
     complete(log.remove(), 1);
     complete(log.remove(), 2);
 

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.silkkv.raftsm.Backlog;
 import io.silkkv.raftsm.Caller;
-import io.silkkv.raftsm.Caller.Rank;
+import io.silkkv.raftsm.Caller.WritePriority;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.ProposalOptions;
@@ -150,7 +149,7 @@ class ThrottleTest {
     rates.put(1L, compaction(100));
     groupRate = WriteRate.of(0, Limit.APPLY);
     new Writer(1, 1_000).offer(RATE);
-    Writer renewals = new Writer(1, 100).as(Rank.URGENT).offer(50_000);
+    Writer renewals = new Writer(1, 100).as(WritePriority.URGENT).offer(50_000);
 
     run(SECONDS);
 
@@ -160,7 +159,7 @@ class ThrottleTest {
 
   @Test
   void aFloodOfUrgentWritesIsPacedToo() {
-    Writer flood = new Writer(1, 4_000).as(Rank.URGENT).offer(10 * RATE);
+    Writer flood = new Writer(1, 4_000).as(WritePriority.URGENT).offer(10 * RATE);
 
     run(SECONDS);
 
@@ -169,7 +168,7 @@ class ThrottleTest {
 
   @Test
   void backgroundWritesGetWhatIsLeft() {
-    Writer background = new Writer(1, 1_000).as(Rank.BACKGROUND).offer(4 * RATE);
+    Writer background = new Writer(1, 1_000).as(WritePriority.BACKGROUND).offer(4 * RATE);
     Writer foreground = new Writer(1, 1_000).offer(RATE * 3 / 4);
 
     run(SECONDS);
@@ -247,7 +246,7 @@ class ThrottleTest {
     final int bytes;
     final LongSummaryStatistics latencies = new LongSummaryStatistics();
     final LongSummaryStatistics refusalWaits = new LongSummaryStatistics();
-    Rank rank = Rank.ORDINARY;
+    WritePriority priority = WritePriority.ORDINARY;
     long timeout = 5 * SECOND;
     ProposalException lastRefusal;
     long lastWritten;
@@ -259,8 +258,8 @@ class ThrottleTest {
       this.bytes = EntryCodec.encode(command).length;
     }
 
-    Writer as(Rank other) {
-      rank = other;
+    Writer as(WritePriority other) {
+      priority = other;
       return this;
     }
 
@@ -283,7 +282,18 @@ class ThrottleTest {
       long began = now;
       var unused =
           batcher
-              .propose(shardId, command, this, new Call(this, rank, began + timeout))
+              .propose(
+                  shardId,
+                  command,
+                  this,
+                  new Caller(
+                      null,
+                      this,
+                      priority,
+                      priority != WritePriority.URGENT,
+                      began,
+                      began + timeout,
+                      0))
               .whenComplete(
                   (result, failure) -> {
                     if (failure instanceof ProposalException refusal) {
@@ -295,19 +305,6 @@ class ThrottleTest {
                       lastWritten = now;
                     }
                   });
-    }
-  }
-
-  private record Call(Object sender, Rank rank, long deadlineNanos) implements Caller {
-    @Override
-    public boolean hasTime(long nowNanos, Backlog.Forecast queue) {
-      return nowNanos + (queue == null ? 0 : queue.waitNanos() + queue.serviceNanos())
-          < deadlineNanos;
-    }
-
-    @Override
-    public boolean claim() {
-      return true;
     }
   }
 }

@@ -3,13 +3,13 @@ package io.silkkv.node.rpc.call;
 import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.Priority;
 import io.silkkv.node.admission.Shed;
+import io.silkkv.raftsm.queue.Cancellable;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
-import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,18 +24,11 @@ public abstract class PendingCall extends ReservedCall {
   /** The time between keepalives: a quarter of that after which a client gives up a silent node. */
   public static final long KEEPALIVE_NANOS = 500_000_000L;
 
-  private static final AtomicIntegerFieldUpdater<PendingCall> ANSWERED =
-      AtomicIntegerFieldUpdater.newUpdater(PendingCall.class, "answered");
-
   /** Why it was shed, if it was; set before it is answered. */
   private volatile @Nullable Shed shed;
 
-  /** 0 until answered. Written only through {@link #ANSWERED}. */
-  @SuppressWarnings("UnusedVariable")
-  private volatile int answered;
-
   /** The call that this one is a part of. */
-  private final @Nullable PendingCall whole;
+  private final @Nullable PendingCall parent;
 
   /** Written by the one thread that works on the call. */
   private volatile CallKind kind;
@@ -56,8 +49,19 @@ public abstract class PendingCall extends ReservedCall {
    */
   protected PendingCall(
       StreamCall call, Account account, long arrivalNanos, long deadlineNanos, long socketNanos) {
-    super(call, account, null, arrivalNanos, deadlineNanos, socketNanos);
-    this.whole = null;
+    this(call, account, null, arrivalNanos, deadlineNanos, socketNanos);
+  }
+
+  /** A call inside a stream, with which it is cancelled. */
+  protected PendingCall(
+      StreamCall call,
+      Account account,
+      @Nullable Cancellable stream,
+      long arrivalNanos,
+      long deadlineNanos,
+      long socketNanos) {
+    super(call, account, null, stream, arrivalNanos, deadlineNanos, socketNanos);
+    this.parent = null;
     this.kind = CallKind.first(call);
   }
 
@@ -65,15 +69,16 @@ public abstract class PendingCall extends ReservedCall {
    * A part of a call, which takes over a {@link #hold} of it. With reservations of their own, the
    * parts would crowd each other out like the calls of a greedy connection.
    */
-  protected PendingCall(StreamCall part, PendingCall whole) {
+  protected PendingCall(StreamCall part, PendingCall parent) {
     super(
         part,
-        whole.account(),
-        whole,
-        whole.arrivalNanos(),
-        whole.deadlineNanos(),
-        whole.socketNanos());
-    this.whole = whole;
+        parent.account(),
+        parent,
+        null,
+        parent.arrivalNanos(),
+        parent.deadlineNanos(),
+        parent.socketNanos());
+    this.parent = parent;
     this.kind = CallKind.first(part);
   }
 
@@ -100,7 +105,7 @@ public abstract class PendingCall extends ReservedCall {
 
   /** Whether it is made for another call, here or at the coordinator of a transaction. */
   final boolean isPart() {
-    return whole != null || call().hasPart();
+    return parent != null || call().hasPart();
   }
 
   /** The stream whose end releases the views that this call pins; null if there is none. */
@@ -124,12 +129,7 @@ public abstract class PendingCall extends ReservedCall {
 
   /** Whether its caller has closed the stream or call that the answer would take. */
   protected boolean isAbandoned() {
-    return whole != null && whole.isAbandoned();
-  }
-
-  @Override
-  final boolean hasGivenUp() {
-    return isAnswered() || isAbandoned();
+    return isCancelled() || (parent != null && parent.isAbandoned());
   }
 
   /**
@@ -141,7 +141,7 @@ public abstract class PendingCall extends ReservedCall {
 
   /** Fails the call for lack of time. */
   public final void shed(Shed reason, ErrorDetail error) {
-    for (PendingCall each = this; each != null; each = each.whole) {
+    for (PendingCall each = this; each != null; each = each.parent) {
       each.shed = reason;
     }
     fail(error);
@@ -186,13 +186,9 @@ public abstract class PendingCall extends ReservedCall {
     return isWrite() ? Applied.MAYBE : Applied.NEVER;
   }
 
-  public final boolean isAnswered() {
-    return answered != 0;
-  }
-
   /** Answers the call if nobody has yet. */
   public final void answer(StreamReply.Builder reply) {
-    if (!ANSWERED.compareAndSet(this, 0, 1)) {
+    if (!markAnswered()) {
       return;
     }
     release(reply);

@@ -3,6 +3,7 @@ package io.silkkv.node.rpc.call;
 import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.node.admission.Priority;
+import io.silkkv.raftsm.queue.Cancellable;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
@@ -27,7 +28,7 @@ public abstract class ReservedCall extends TimedCall {
   private final Account.Reservation memory;
 
   /** The call that this one is a part of, and whose reservation it shares. */
-  private final @Nullable ReservedCall whole;
+  private final @Nullable ReservedCall parent;
 
   /** Who counts this call while it waits; set before the call is shared with other threads. */
   private volatile @Nullable InFlight waitingIn;
@@ -44,15 +45,22 @@ public abstract class ReservedCall extends TimedCall {
   ReservedCall(
       StreamCall call,
       Account account,
-      @Nullable ReservedCall whole,
+      @Nullable ReservedCall parent,
+      @Nullable Cancellable stream,
       long arrivalNanos,
       long deadlineNanos,
       long socketNanos) {
-    super(Priority.of(call, StreamCalls.header(call)), arrivalNanos, deadlineNanos, socketNanos);
+    super(
+        parent == null ? stream : parent,
+        account,
+        Priority.of(call, StreamCalls.header(call)),
+        arrivalNanos,
+        deadlineNanos,
+        socketNanos);
     this.call = call;
     this.account = account;
-    this.whole = whole;
-    this.memory = whole == null ? account.open() : whole.memory;
+    this.parent = parent;
+    this.memory = parent == null ? account.open() : parent.memory;
   }
 
   public final StreamCall call() {
@@ -68,17 +76,11 @@ public abstract class ReservedCall extends TimedCall {
     return account.equals(OWN);
   }
 
-  @Override
-  public final Object sender() {
-    // In a line of their own, they do not wait behind the flood of their connection.
-    return priority().isUrgent() ? account.urgentLine() : account;
-  }
-
-  /** Reserves for the request, which is about to wait; false when there is no room. */
+  /** Reserves for the request, which is about to wait; false when the memory is used up. */
   final boolean reserveRequest() {
-    // The keys of a part are the same objects as those of the whole.
+    // The keys of a part are the same objects as those of its parent.
     return memory.tryAdd(
-        whole == null
+        parent == null
             ? Footprint.of(call)
             : Footprint.CALL_BYTES + 3L * call.getPart().getStep().size());
   }
@@ -86,7 +88,7 @@ public abstract class ReservedCall extends TimedCall {
   /**
    * Reserves for what is read for the call.
    *
-   * @throws CallRefusedException when there is no room
+   * @throws CallRefusedException when the memory is used up
    */
   public final void reserveValues(long bytes) {
     long before = valueBytes;
@@ -152,10 +154,10 @@ public abstract class ReservedCall extends TimedCall {
   public final void letGo() {
     InFlight counter = waitingIn;
     if (HOLDERS.decrementAndGet(this) == 0) {
-      if (whole == null) {
+      if (parent == null) {
         memory.close();
       } else {
-        whole.letGo();
+        parent.letGo();
       }
       if (counter != null) {
         counter.forget(this);

@@ -1,39 +1,55 @@
 package io.silkkv.node.rpc.call;
 
+import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.Admission;
 import io.silkkv.node.admission.Admission.Decision;
 import io.silkkv.node.admission.Admission.Load;
 import io.silkkv.node.admission.Priority;
 import io.silkkv.node.latency.Timeline;
-import io.silkkv.raftsm.Backlog.Forecast;
+import io.silkkv.raftsm.Caller;
+import io.silkkv.raftsm.queue.Cancellable;
 import org.jspecify.annotations.Nullable;
 
-/** The times of a call: its arrival, its deadline, and where it has waited. Thread-safe. */
-public abstract class TimedCall extends WithdrawableCall {
+/** A call's priority at this node, and where it has waited. Thread-safe. */
+public abstract class TimedCall extends Caller {
   private final Priority priority;
-
-  private final long deadlineNanos;
-
-  /** An upper bound of its wait before its arrival. */
-  private final long socketNanos;
 
   /** The collector's pauses up to the arrival; set before the call is shared with other threads. */
   private long pausedBefore = Long.MAX_VALUE;
 
   // Below: written by the one thread that works on the call.
-  private volatile long arrivalNanos;
-  private volatile boolean freesRoom;
+
   private volatile int retries;
   private long routedNanos;
 
   /** Null until the call waits for something. */
   private volatile @Nullable Timeline timeline;
 
-  TimedCall(Priority priority, long arrivalNanos, long deadlineNanos, long socketNanos) {
+  TimedCall(
+      @Nullable Cancellable parent,
+      Account account,
+      Priority priority,
+      long arrivalNanos,
+      long deadlineNanos,
+      long socketNanos) {
+    super(
+        parent,
+        // As a sender of their own, urgent calls do not wait behind the flood of their connection.
+        priority.isUrgent() ? account.urgentSender() : account,
+        throttledAs(priority),
+        !priority.isUrgent(),
+        arrivalNanos,
+        deadlineNanos,
+        socketNanos);
     this.priority = priority;
-    this.arrivalNanos = arrivalNanos;
-    this.deadlineNanos = deadlineNanos;
-    this.socketNanos = socketNanos;
+  }
+
+  private static WritePriority throttledAs(Priority priority) {
+    return switch (priority) {
+      case RENEWAL -> WritePriority.URGENT;
+      case BACKGROUND -> WritePriority.BACKGROUND;
+      case CONTROL, STEP, FOREGROUND -> WritePriority.ORDINARY;
+    };
   }
 
   final void countRetry(long nowNanos) {
@@ -49,27 +65,13 @@ public abstract class TimedCall extends WithdrawableCall {
 
   /** When it was last routed: at its arrival, or when it last started over. */
   public final long routedNanos() {
-    return retries == 0 ? arrivalNanos : routedNanos;
-  }
-
-  public final long arrivalNanos() {
-    return arrivalNanos;
-  }
-
-  /** Its turn has come. The wait for that was asked for, so it is no part of its latency. */
-  public final void arrivesAgain(long nowNanos) {
-    arrivalNanos = nowNanos;
-  }
-
-  /** It is a write that a full disk takes, such as a delete. No write rate may refuse it. */
-  public final void freesRoom() {
-    freesRoom = true;
+    return retries == 0 ? arrivalNanos() : routedNanos;
   }
 
   public final Timeline timeline() {
     Timeline known = timeline;
     if (known == null) {
-      known = new Timeline(arrivalNanos);
+      known = new Timeline(arrivalNanos());
       timeline = known;
     }
     return known;
@@ -96,32 +98,10 @@ public abstract class TimedCall extends WithdrawableCall {
     return priority;
   }
 
-  @Override
-  public final Rank rank() {
-    if (priority == Priority.RENEWAL || freesRoom) {
-      return Rank.URGENT;
-    }
-    return priority == Priority.BACKGROUND ? Rank.BACKGROUND : Rank.ORDINARY;
-  }
-
-  @Override
-  public final long deadlineNanos() {
-    return deadlineNanos;
-  }
-
-  public final long socketNanos() {
-    return socketNanos;
-  }
-
-  @Override
-  public final boolean hasTime(long nowNanos, @Nullable Forecast queue) {
-    return admission(Load.NONE, nowNanos, queue) == Decision.SERVE;
-  }
-
   /** Asks {@link Admission#decide} about this call. */
-  public final Decision admission(Load load, long nowNanos, @Nullable Forecast queue) {
-    long arrival = arrivalNanos;
+  public final Decision admission(Load load, long nowNanos) {
+    long arrival = arrivalNanos();
     return Admission.decide(
-        priority, load, deadlineNanos - arrival, socketNanos, nowNanos - arrival, queue);
+        priority, load, deadlineNanos() - arrival, socketNanos(), nowNanos - arrival);
   }
 }

@@ -95,12 +95,12 @@ public final class Commands {
         : Limits.DEFAULT.checkKey("close_session.key", close.getKey());
   }
 
-  /** Whether a write adds data. Deletes and touches take room too, but only until a compaction. */
-  static boolean needsRoom(WriteRequest request) {
-    return request.getMutationsList().stream().anyMatch(Commands::needsRoom);
+  /** Whether a write adds data. Deletes and touches take space too, but only until a compaction. */
+  static boolean needsSpace(WriteRequest request) {
+    return request.getMutationsList().stream().anyMatch(Commands::needsSpace);
   }
 
-  private static boolean needsRoom(Mutation mutation) {
+  private static boolean needsSpace(Mutation mutation) {
     return switch (mutation.getKindCase()) {
       case PUT, EXPIRING_PUT, PUT_KEEPING_TTL, INCREMENT -> true;
       case DELETE, DELETE_RANGE, TOUCH, KIND_NOT_SET -> false;
@@ -116,7 +116,7 @@ public final class Commands {
     return false;
   }
 
-  /** Of a whole batch. One that changes nothing needs no session: it may simply run again. */
+  /** Of an entire batch. One that changes nothing needs no session: it may simply run again. */
   static Command ofBatch(WriteRequest request) {
     return of(
         request.getMutationsCount() == 0 ? request.toBuilder().clearSession().build() : request);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Tells {@link HotKeys} which keys the outcome of a write shows writers to compete for. */
 final class ContendedKeys {
   /** Of one write. The outcome does not say which key was locked; a hot one recurs among these. */
-  private static final int MOST_KEYS = 8;
+  private static final int MAX_KEYS = 8;
 
   private ContendedKeys() {}
 
@@ -23,12 +23,12 @@ final class ContendedKeys {
         keys.conflicted(write.getConditions(failed.index()).getKey());
       }
     } else if (result instanceof CommandResult.Locked) {
-      Routing.keys(write).distinct().limit(MOST_KEYS).forEach(keys::conflicted);
+      Routing.keys(write).distinct().limit(MAX_KEYS).forEach(keys::conflicted);
     } else if (result instanceof CommandResult.Applied
         || result instanceof CommandResult.Counted
         || result instanceof CommandResult.Written
         || result instanceof CommandResult.Prepared) {
-      for (int i = 0; i < Math.min(conditions, MOST_KEYS); i++) {
+      for (int i = 0; i < Math.min(conditions, MAX_KEYS); i++) {
         keys.changed(write.getConditions(i).getKey());
       }
     }

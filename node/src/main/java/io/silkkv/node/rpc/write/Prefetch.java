@@ -20,24 +20,24 @@ import java.util.concurrent.atomic.AtomicLong;
  * Brings what applying a write looks up into the cache. All shards of the group wait while an entry
  * is applied, so that is no time to read a file, or to find it damaged.
  *
- * @param noRoom why the shard's disks are full; empty when they are not
+ * @param noSpace why the shard's disks are full; empty when they are not
  */
-record Prefetch(PendingCall call, StorageEngine engine, String noRoom) {
+record Prefetch(PendingCall call, StorageEngine engine, String noSpace) {
   /** A probe may copy a large value: more of them would hold up the event loop. */
-  private static final int MOST_PROBES = 8;
+  private static final int MAX_PROBES = 8;
 
   /** Values up to this size may be touched on a full disk, so that locks can be renewed there. */
   private static final int SMALL_TOUCH_BYTES = 4 << 10;
 
   /** The log rejects a write that touches more. */
-  private static final long MOST_TOUCHED_BYTES = 4 << 20;
+  private static final long MAX_TOUCHED_BYTES = 4 << 20;
 
   /**
    * Whether {@link #run} has anything to do for the keys that the write looks up. Reads no file.
    */
   boolean isNeeded(List<ByteString> keys) {
-    return !noRoom.isEmpty()
-        || keys.size() > MOST_PROBES
+    return !noSpace.isEmpty()
+        || keys.size() > MAX_PROBES
         || keys.stream().anyMatch(key -> engine.probe(Bytes.slice(key)) instanceof Probe.Unknown);
   }
 
@@ -72,10 +72,10 @@ record Prefetch(PendingCall call, StorageEngine engine, String noRoom) {
   private void read(Mutation mutation, AtomicLong touchedBytes) {
     int length = lengthOf(Routing.key(mutation));
     if (mutation.hasTouch() && length > 0) {
-      if (length > SMALL_TOUCH_BYTES && !noRoom.isEmpty()) {
-        throw new CallRefusedException(Failures.diskFull(noRoom));
+      if (length > SMALL_TOUCH_BYTES && !noSpace.isEmpty()) {
+        throw new CallRefusedException(Failures.diskFull(noSpace));
       }
-      if (touchedBytes.addAndGet(length) <= MOST_TOUCHED_BYTES) {
+      if (touchedBytes.addAndGet(length) <= MAX_TOUCHED_BYTES) {
         fetch(Routing.key(mutation));
       }
     }

@@ -46,13 +46,14 @@ public record WritePath(
     }
     WriteRequest request = call.write();
 
-    String noRoom = work.noRoom(shard);
-    if (!noRoom.isEmpty()) {
-      if (Commands.needsRoom(request)) {
-        call.fail(Failures.diskFull(noRoom));
+    String noSpace = work.noRoom(shard);
+    if (!noSpace.isEmpty()) {
+      if (Commands.needsSpace(request)) {
+        call.fail(Failures.diskFull(noSpace));
         return;
       }
-      call.freesRoom();
+      // It frees space, so no write rate may refuse it.
+      call.makeUrgent();
     }
     if (Commands.deletesRange(request) && !replica.engine().acceptsRangeDeletes()) {
       call.fail(KvErrors.tooManyRangeDeletes(shard.shardId()));
@@ -65,13 +66,13 @@ public record WritePath(
     if (keys.isEmpty()) {
       submit(call, shard, replica);
     } else {
-      work.run(call, shard.shardId(), () -> prefetch(call, shard, replica, keys, noRoom));
+      work.run(call, shard.shardId(), () -> prefetch(call, shard, replica, keys, noSpace));
     }
   }
 
   private void prefetch(
-      PendingCall call, Shard shard, Replica replica, List<ByteString> keys, String noRoom) {
-    Prefetch prefetch = new Prefetch(call, replica.engine(), noRoom);
+      PendingCall call, Shard shard, Replica replica, List<ByteString> keys, String noSpace) {
+    Prefetch prefetch = new Prefetch(call, replica.engine(), noSpace);
     if (!prefetch.isNeeded(keys)) {
       submit(call, shard, replica);
       return;

@@ -62,7 +62,7 @@ public class WriteProposer {
     }
   }
 
-  /** Makes the command of a held call, and proposes it now or in its turn. */
+  /** Makes the command of a held call, and proposes it now or once its keys are unlocked. */
   protected void begin(PendingCall call, Shard shard, Replica replica) {
     Command asked = meantFor(replica, Commands.ofBatch(call.write()));
     Command command =

@@ -7,6 +7,7 @@ import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.node.admission.Shed;
 import io.silkkv.node.rpc.Requests;
 import io.silkkv.raftsm.Backlog;
+import io.silkkv.raftsm.queue.Cancellable;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.ErrorDetail;
@@ -24,17 +25,19 @@ class WithdrawalTest {
   private final InFlight inFlight = new InFlight(1, 1 << 20);
   private final Account account = new Account(new MemoryPool("memory", 1 << 20), () -> {});
 
+  private final Cancellable stream = new Cancellable(null);
+
   private final class Write extends PendingCall {
     ErrorDetail error = ErrorDetail.getDefaultInstance();
-    boolean closed;
 
     Write(WriteRequest write, long socketNanos) {
-      super(StreamCall.newBuilder().setWrite(write).build(), account, 0, DEADLINE, socketNanos);
-    }
-
-    @Override
-    protected boolean isAbandoned() {
-      return closed;
+      super(
+          StreamCall.newBuilder().setWrite(write).build(),
+          account,
+          stream,
+          0,
+          DEADLINE,
+          socketNanos);
     }
 
     @Override
@@ -89,11 +92,43 @@ class WithdrawalTest {
   void aWriteWhoseStreamHasClosedIsNotLogged() {
     Write write = queued();
 
-    write.closed = true;
+    stream.cancel();
 
     assertThat(write.claim()).isFalse();
     assertThat(write.shedIfOver(0)).isTrue();
     assertThat(write.shedFor()).isEqualTo(Shed.CLOSED);
+  }
+
+  @Test
+  void aPartIsCancelledWithItsParentButNotAnsweredWithIt() {
+    Write parent = queued();
+    PendingCall kept = queuedPartOf(parent);
+    PendingCall dropped = queuedPartOf(parent);
+
+    parent.fail(Failures.abandoned());
+    assertThat(kept.claim()).isTrue();
+    parent.cancel();
+    assertThat(dropped.claim()).isFalse();
+  }
+
+  private static PendingCall queuedPartOf(PendingCall parent) {
+    assertThat(parent.hold()).isTrue();
+    PendingCall part =
+        new PendingCall(parent.call(), parent) {
+          @Override
+          protected void deliver(StreamReply.Builder reply) {}
+        };
+    part.awaitsEntry();
+    return part;
+  }
+
+  @Test
+  void aWriteThatIsAnsweredInTheQueueIsNotLogged() {
+    Write write = queued();
+
+    write.fail(Failures.abandoned());
+
+    assertThat(write.claim()).isFalse();
   }
 
   @Test
@@ -105,7 +140,7 @@ class WithdrawalTest {
   }
 
   @Test
-  void aRenewalPassesAFullNodeAndALongSocketInALineOfItsOwn() {
+  void aRenewalPassesAFullNodeAndALongSocketAsASenderOfItsOwn() {
     Write flood = queued();
     Write renewal =
         new Write(

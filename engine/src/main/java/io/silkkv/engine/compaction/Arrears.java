@@ -14,9 +14,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an engine's compactions have yet to work off. A job that takes runs down counts as far as it
- * has come, so the bytes fall evenly and not at its end, and its runs count as one. Thread-safe
- * without a lock; the start and the end of jobs have one caller at a time.
+ * What an engine's compactions have yet to work off: the input of its write rate. A job that
+ * compacts level 0 into the next level counts as far as it has come, so the bytes fall evenly and
+ * not at its end, and its runs count as one. Thread-safe without a lock; the start and the end of
+ * jobs have one caller at a time.
  */
 final class Arrears {
   /** The size of level 0 from which writes are slowed, in sizes of what it is merged with. */
@@ -34,7 +35,7 @@ final class Arrears {
    * @param isShrinking whether a job is under way that frees spare bytes
    * @param isBlocked whether damage or a full disk is in the way of jobs, so waiting does not help
    */
-  record Figures(
+  record Sample(
       int runs,
       double runBytes,
       double freeRunBytes,
@@ -53,7 +54,7 @@ final class Arrears {
   private record Sums(Levels of, long below, long upper, long last, long blobs, long garbage) {}
 
   /**
-   * The part of a run that has gone down.
+   * The part of a run that has been compacted into the next level.
    *
    * @param before in jobs that have ended
    */
@@ -69,7 +70,7 @@ final class Arrears {
   /** By the numbers of runs. */
   private final Map<Long, Moved> moved = new ConcurrentHashMap<>();
 
-  // Confined to whoever looks.
+  // Confined to the thread that samples.
   private @Nullable Sums sums;
 
   /** After a split, each side takes the values of the other for garbage. */
@@ -118,7 +119,10 @@ final class Arrears {
     return known == null ? 0 : known.part();
   }
 
-  /** The tables of level 0 that count against its limit: those on their way down count as one. */
+  /**
+   * The tables of level 0 that count against its limit: those that are being compacted out of it
+   * count as one.
+   */
   int runs(Levels levels) {
     int leaving = 0;
     for (TableMetadata run : levels.tables(0)) {
@@ -136,7 +140,7 @@ final class Arrears {
 
   /**
    * See {@link io.silkkv.engine.scheduler.EngineLoad#l0Fill}. A floor takes bandwidth that clients
-   * are using, so there is none before the write rate begins to make room for it.
+   * are using, so there is none before the write rate begins to free some for it.
    */
   double l0Fill(Levels levels, CompactionOptions options) {
     int stop = options.get(EngineOption.L0_STOP_WRITES);
@@ -161,7 +165,7 @@ final class Arrears {
    *
    * @param damaged whether the engine has a damaged table
    */
-  Figures look(Levels levels, CompactionOptions options, boolean damaged) {
+  Sample look(Levels levels, CompactionOptions options, boolean damaged) {
     Sums all = sumsOf(levels, options);
     double runBytes = 0;
     double arrived = 0;
@@ -174,7 +178,7 @@ final class Arrears {
     inheritedGarbage = Math.min(inheritedGarbage, Math.min(all.garbage, all.blobs / 2));
     int patience = share.patience();
     double below = (double) Math.max(all.below, options.get(EngineOption.LEVEL_BASE_BYTES));
-    return new Figures(
+    return new Sample(
         runs(levels),
         runBytes,
         FREE_BACKLOG * patience * below,

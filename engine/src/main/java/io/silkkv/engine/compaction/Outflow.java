@@ -1,11 +1,12 @@
 package io.silkkv.engine.compaction;
 
 /**
- * How fast a backlog is worked off, and the write rate that follows from that. Not thread-safe.
+ * The <em>drain rate</em> of a backlog, which is how fast it is worked off, and the write rate that
+ * follows from that. Not thread-safe.
  *
  * <p>A backlog's <em>fill</em> is 0 up to where writes are slowed, and 1 at its limit. The rate
- * falls from infinity to the outflow at a fill of a quarter, and from there in a straight line to 0
- * at the limit. So <b>a backlog settles at a quarter, and never reaches its limit</b>. A
+ * falls from infinity to the drain rate at a fill of a quarter, and from there in a straight line
+ * to 0 at the limit. So <b>a backlog settles at a quarter, and never reaches its limit</b>. A
  * measurement that is wrong by a factor only moves that point.
  */
 final class Outflow {
@@ -13,7 +14,7 @@ final class Outflow {
   static final double SETTLED = 0.25;
 
   /** Shorter times are not measured. */
-  private static final double LEAST_SECONDS = 0.1;
+  private static final double MIN_SECONDS = 0.1;
 
   private double window = 1;
 
@@ -35,8 +36,8 @@ final class Outflow {
 
   /** Per second, in the unit of what drains; infinite at a fill of 0. */
   double rate(double fill) {
-    double outflow = window / Math.max(LEAST_SECONDS, seconds);
-    return outflow * (fill < SETTLED ? SETTLED / fill : (1 - fill) / (1 - SETTLED));
+    double drainRate = window / Math.max(MIN_SECONDS, seconds);
+    return drainRate * (fill < SETTLED ? SETTLED / fill : (1 - fill) / (1 - SETTLED));
   }
 
   /** Where a backlog is between the size from which writes are slowed, and its limit. */

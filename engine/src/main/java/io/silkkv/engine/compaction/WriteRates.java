@@ -13,30 +13,33 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The bytes a second that each engine of a node may take. Each {@link Backlog} allows a rate by the
- * one rule of {@link Outflow}, and the lowest counts. What those of the node allow is shared out:
- * engines that want little get it, and the others equal parts of the rest.
+ * Computes the write rate of each engine of a node: the bytes a second that it may take. Each
+ * {@link Backlog} allows a rate by the one rule of {@link Outflow}, and the lowest counts. What the
+ * backlogs of the node allow is shared out: engines that want little get it, and the others equal
+ * parts of the rest.
  *
- * <p>Thread-safe. It has no thread: whoever asks for a rate that is due renews all, unless somebody
- * else does. Engines are looked at under its lock, and take none for that.
+ * <p>Thread-safe. It has no thread: whoever asks for a rate that is out of date updates all, unless
+ * somebody else does. Engines are sampled under its lock, and take none for that.
  */
 public final class WriteRates {
-  private static final long LOOK_NANOS = 100_000_000;
+  private static final long PERIOD_NANOS = 100_000_000;
 
-  /** Small writes go on until the hard stop itself. */
-  private static final long LEAST_RATE = 2 << 10;
+  /** Small writes go on until the write stall itself. */
+  private static final long MIN_RATE = 2 << 10;
 
   /** The part of the memtables' memory from which writes are slowed. Flushes begin below it. */
   private static final double MEMORY_FROM = 0.85;
 
-  /** The crowding of the disk from which writes are slowed. The space budget keeps it lower. */
-  private static final double CROWDING_FROM = 0.5;
+  /** The disk pressure from which writes are slowed. The space budget keeps it lower. */
+  private static final double DISK_PRESSURE_FROM = 0.5;
 
   /** The budget of unmerged bytes, in multiples of the size from which writes are slowed. */
   private static final int BUDGET = 3;
 
-  /** Bytes on disk have no hard stop, and a tree may open beyond its budget. Writes go on there. */
-  private static final double MOST_FILL_OF_BYTES = 0.9;
+  /**
+   * Bytes on disk cause no write stall, and a tree may open beyond its budget. Writes go on there.
+   */
+  private static final double MAX_FILL_OF_BYTES = 0.9;
 
   /** The time over which what an engine takes is measured. */
   private static final double TAKEN_SECONDS = 1;
@@ -69,9 +72,9 @@ public final class WriteRates {
   }
 
   /** An engine at one moment. */
-  record Load(Memtables memtables, Arrears.Figures tree, CompactionOptions options) {}
+  record Load(Memtables memtables, Arrears.Sample tree, CompactionOptions options) {}
 
-  /** What the engines of the node add up to at one look. */
+  /** What the engines of the node add up to in one update. */
   private static final class Totals {
     double put;
     double flushed;
@@ -80,10 +83,10 @@ public final class WriteRates {
     double retired;
     double spareBytes;
     double dataBytes;
-    double leastFree;
+    double minFree;
     boolean isShrinking;
 
-    /** Since the last look, if any engine is written to. */
+    /** Since the last update, if any engine is written to. */
     double seconds;
   }
 
@@ -104,7 +107,7 @@ public final class WriteRates {
   private final Outflow ofDisk = new Outflow();
 
   /** Written under the lock. */
-  private volatile long lookedAt;
+  private volatile long updatedNanos;
 
   /**
    * @param memoryBytes the budget of all memtables
@@ -116,7 +119,7 @@ public final class WriteRates {
     this.memoryUsed = memoryUsed;
     this.disk = disk;
     this.nanoTime = nanoTime;
-    this.lookedAt = nanoTime.getAsLong();
+    this.updatedNanos = nanoTime.getAsLong();
   }
 
   /**
@@ -128,14 +131,14 @@ public final class WriteRates {
     return new Account(load, share);
   }
 
-  /** Renews all rates, unless another thread does. */
+  /** Updates all rates, unless another thread does. */
   public void look() {
     if (lock.tryLock()) {
       try {
         long now = nanoTime.getAsLong();
-        double seconds = Math.max(0, now - lookedAt) / 1e9;
-        lookedAt = now;
-        renew(List.copyOf(accounts), seconds);
+        double seconds = Math.max(0, now - updatedNanos) / 1e9;
+        updatedNanos = now;
+        recompute(List.copyOf(accounts), seconds);
       } finally {
         lock.unlock();
       }
@@ -143,9 +146,9 @@ public final class WriteRates {
   }
 
   @GuardedBy("lock")
-  private void renew(List<Account> engines, double elapsed) {
+  private void recompute(List<Account> engines, double elapsed) {
     Totals all = new Totals();
-    engines.forEach(engine -> engine.look(elapsed, all));
+    engines.forEach(engine -> engine.sample(elapsed, all));
     double seconds = all.seconds;
 
     double band = (1 - MEMORY_FROM) * memoryBytes;
@@ -156,43 +159,43 @@ public final class WriteRates {
         Math.min(1, 2 * band / Math.max(1, all.waitingBytes))
             * ofMemory.rate(Outflow.fill(band - left, 0, band));
     WriteRate node = lower(WriteRate.UNLIMITED, Backlog.MEMORY, byMemory);
-    double free = Math.max(all.dataBytes / 2, all.leastFree);
+    double free = Math.max(all.dataBytes / 2, all.minFree);
     double space = fillOfBytes(all.spareBytes, free, BUDGET * free);
-    double crowding = fillOfBytes(disk.crowding(), CROWDING_FROM, 1);
+    double pressure = fillOfBytes(disk.crowding(), DISK_PRESSURE_FROM, 1);
     ofSpace.note(all.retired, all.isShrinking && space > 0 ? seconds : 0, free / 2);
     ofDisk.note(
-        all.retired, all.isShrinking && crowding > 0 ? seconds : 0, disk.crowdedBytes() / 4);
+        all.retired, all.isShrinking && pressure > 0 ? seconds : 0, disk.crowdedBytes() / 4);
     if (all.isShrinking) {
       node = lower(node, Backlog.SPACE, ofSpace.rate(space));
     }
     // Also between two jobs: on a disk that garbage has filled, none would fit any more.
-    node = lower(node, Backlog.DISK, ofDisk.rate(crowding));
+    node = lower(node, Backlog.DISK, ofDisk.rate(pressure));
 
     double[] taken = engines.stream().mapToDouble(engine -> engine.taken).toArray();
     double sum = Math.max(1, Arrays.stream(taken).sum());
     if (node.isLimited()) {
       double total = (double) node.bytesPerSecond();
-      // What is unused goes to all in proportion, or each would get the whole of it.
+      // What is unused goes to all in proportion, or each would get all of it.
       double growth = Math.max(MaxMinShare.GROWTH, total / sum);
       node = lower(node, node.limitedBy(), MaxMinShare.level(total, taken, growth));
     }
-    // Each may take the level at once. Together they fill at most half of the rest in one look.
-    // Where memory is small for the load, one look's writes could cross the whole band.
+    // Each may take the level at once. Together they fill at most half of the rest in one period.
+    // Where memory is small for the load, one period's writes could cross the whole band.
     boolean isShort = left < Math.max(band, 2 * all.put);
-    double rest = isShort ? left / (2 * LOOK_NANOS / 1e9) : Double.POSITIVE_INFINITY;
+    double rest = isShort ? left / (2 * PERIOD_NANOS / 1e9) : Double.POSITIVE_INFINITY;
     for (Account engine : engines) {
       double part = (engine.taken / sum + 1.0 / taken.length) / 2;
-      engine.settle(lower(node, Backlog.MEMORY, part * rest), Math.max(space, crowding));
+      engine.settle(lower(node, Backlog.MEMORY, part * rest), Math.max(space, pressure));
     }
   }
 
   private static double fillOfBytes(double held, double from, double limit) {
-    return Math.min(MOST_FILL_OF_BYTES, Outflow.fill(held, from, limit));
+    return Math.min(MAX_FILL_OF_BYTES, Outflow.fill(held, from, limit));
   }
 
   private static WriteRate lower(WriteRate known, Backlog cause, double rate) {
     return rate < (double) known.bytesPerSecond()
-        ? new WriteRate(Math.max(LEAST_RATE, (long) rate), cause)
+        ? new WriteRate(Math.max(MIN_RATE, (long) rate), cause)
         : known;
   }
 
@@ -223,26 +226,26 @@ public final class WriteRates {
       this.last = load.get();
     }
 
-    /** From now on other threads look at the engine. */
+    /** From now on other threads sample the engine. */
     public void open() {
       accounts.add(this);
     }
 
     /** What the engine may take now. */
     public WriteRate rate() {
-      if (nanoTime.getAsLong() - lookedAt >= LOOK_NANOS) {
+      if (nanoTime.getAsLong() - updatedNanos >= PERIOD_NANOS) {
         WriteRates.this.look();
       }
       return rate;
     }
 
-    private void look(double elapsed, Totals all) {
+    private void sample(double elapsed, Totals all) {
       Load now = load.get();
       Memtables memtables = now.memtables;
       double put = (double) (memtables.putBytes - last.memtables.putBytes);
       taken = (taken * TAKEN_SECONDS + put) / (TAKEN_SECONDS + elapsed);
       // A day on a full disk says nothing about how fast the volume is.
-      double seconds = 2 * taken > LEAST_RATE ? elapsed : 0;
+      double seconds = 2 * taken > MIN_RATE ? elapsed : 0;
       all.seconds = Math.max(all.seconds, seconds);
       double flushed = put - (memtables.heldBytes() - last.memtables.heldBytes());
       long flushes = memtables.flushes - last.memtables.flushes;
@@ -263,9 +266,8 @@ public final class WriteRates {
         all.retired += flushed - (now.tree.spareBytes() - last.tree.spareBytes());
         all.spareBytes += now.tree.spareBytes() + memtables.heldBytes();
         all.dataBytes += now.tree.dataBytes();
-        all.leastFree =
-            Math.max(
-                all.leastFree, Math.max(now.tree.freeRunBytes(), stop * all.memtableBytes / 2));
+        all.minFree =
+            Math.max(all.minFree, Math.max(now.tree.freeRunBytes(), stop * all.memtableBytes / 2));
         all.isShrinking |= now.tree.isShrinking();
       }
       last = now;
@@ -273,12 +275,12 @@ public final class WriteRates {
 
     private double byMemtables(Load now, double flushed, double seconds) {
       Memtables memtables = now.memtables;
-      int most = now.options.get(EngineOption.MAX_WAITING_MEMTABLES);
+      int max = now.options.get(EngineOption.MAX_WAITING_MEMTABLES);
       double full = (double) now.options.get(EngineOption.MEMTABLE_BYTES);
-      ofMemtables.note(flushed, last.memtables.waiting > 0 ? seconds : 0, most * full);
+      ofMemtables.note(flushed, last.memtables.waiting > 0 ? seconds : 0, max * full);
       double held = memtables.waiting + Math.min(1, memtables.activeBytes / full);
       // One memtable that is being flushed is no sign of trouble, however short the queue.
-      return ofMemtables.rate(Outflow.fill(held, Math.max(2, most - 2), most));
+      return ofMemtables.rate(Outflow.fill(held, Math.max(2, max - 2), max));
     }
 
     private double byRuns(Load now, double seconds) {
@@ -292,9 +294,9 @@ public final class WriteRates {
       return Math.max(1, perRun) * ofRuns.rate(fill);
     }
 
-    private double byRunBytes(Load now, double flushed, double seconds, double leastFree) {
+    private double byRunBytes(Load now, double flushed, double seconds, double minFree) {
       boolean busy = now.tree.isUrgent() && !now.tree.isBlocked();
-      double free = Math.max(now.tree.freeRunBytes(), leastFree);
+      double free = Math.max(now.tree.freeRunBytes(), minFree);
       double grown = now.tree.runBytes() - last.tree.runBytes();
       double held = now.tree.runBytes() + now.memtables.heldBytes();
       ownFill = busy ? fillOfBytes(held, free, BUDGET * free) : 0;

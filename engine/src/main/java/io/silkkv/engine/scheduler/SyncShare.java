@@ -2,7 +2,7 @@ package io.silkkv.engine.scheduler;
 
 /**
  * What the fsyncs of the logs may take of one bound of a volume: of its requests, or of its bytes.
- * Unlike the entries, they can give way, because one fsync can carry many writes.
+ * Unlike the entries, they can yield, because one fsync can carry many writes.
  *
  * <p>They get what the other client I/O leaves, and what background work claims. That claims what
  * it usually moves, and gets the rest of the volume on top. So while it never catches up, its claim
@@ -15,7 +15,7 @@ final class SyncShare {
    */
   private static final double FILLED = 0.85;
 
-  /** The time over which the share follows the load. One look sees only a few fsyncs. */
+  /** The time over which the share follows the load. One sample has only a few fsyncs. */
   private static final double RECENT_NANOS = 0.5e9;
 
   /** Longer than a pause between two compactions that keep up with a load. */
@@ -30,7 +30,7 @@ final class SyncShare {
    */
   record Claim(double reserved, double floor, double most) {}
 
-  private final double leastPart;
+  private final double minPart;
 
   private final MovingRate syncs = new MovingRate(RECENT_NANOS);
   private final MovingRate ofSyncs = new MovingRate(RECENT_NANOS);
@@ -39,10 +39,10 @@ final class SyncShare {
   private final MovingRate usualBackground = new MovingRate(USUAL_NANOS);
 
   /**
-   * @param leastPart of the bound, which the fsyncs keep whatever the others take
+   * @param minPart of the bound, which the fsyncs keep whatever the others take
    */
-  SyncShare(double leastPart) {
-    this.leastPart = leastPart;
+  SyncShare(double minPart) {
+    this.minPart = minPart;
   }
 
   /**
@@ -74,7 +74,7 @@ final class SyncShare {
   long syncs(double bound, Claim claim) {
     double wanted = Math.max(claim.floor(), Math.min(claim.most(), usualBackground.perSecond()));
     double claimed = Math.max(claim.reserved(), Math.min(wanted, background.perSecond()));
-    double left = Math.max(leastPart * bound, FILLED * bound - others.perSecond() - claimed);
+    double left = Math.max(minPart * bound, FILLED * bound - others.perSecond() - claimed);
     double each = Math.max(1, (ofSyncs.perSecond() + 1) / (syncs.perSecond() + 1));
     return (long) Math.max(1, left / each);
   }

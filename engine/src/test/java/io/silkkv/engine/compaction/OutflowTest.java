@@ -9,18 +9,18 @@ import org.junit.jupiter.api.Test;
 class OutflowTest {
   @Test
   void backlogSettlesAtWhatIsWorkedOffHoweverFastThatIs() {
-    for (double outflow : new double[] {1e5, 3e6, 3e8}) {
+    for (double drainRate : new double[] {1e5, 3e6, 3e8}) {
       var backlog = new Outflow();
       double held = 0;
       double rate = 0;
-      for (int look = 0; look < 4e10 / outflow + 1_000; look++) {
+      for (int update = 0; update < 4e10 / drainRate + 1_000; update++) {
         double fill = Outflow.fill(held, 4e8, 12e8);
         assertThat(fill).isLessThan(0.6);
-        rate = Math.min(4 * outflow, backlog.rate(fill));
-        held += (rate - outflow) / 10;
-        backlog.note(outflow / 10, fill > 0 ? 0.1 : 0, 2e8);
+        rate = Math.min(4 * drainRate, backlog.rate(fill));
+        held += (rate - drainRate) / 10;
+        backlog.note(drainRate / 10, fill > 0 ? 0.1 : 0, 2e8);
       }
-      assertThat(rate).isCloseTo(outflow, withinPercentage(1));
+      assertThat(rate).isCloseTo(drainRate, withinPercentage(1));
       assertThat(held).isCloseTo(6e8, withinPercentage(10));
     }
   }

@@ -55,7 +55,7 @@ class OverloadModelTest {
 
   private static void assertWritesGoOn(Result result, String load) {
     assertThat(result.longestGap).as("seconds without a write: " + load).isLessThan(1);
-    assertThat(result.secondsStopped).as("seconds at the hard stop: " + load).isZero();
+    assertThat(result.secondsStopped).as("seconds of a write stall: " + load).isZero();
     assertThat(result.refusedForRoom).as("refusals of a full disk: " + load).isZero();
   }
 
@@ -68,7 +68,7 @@ class OverloadModelTest {
       long data = random.nextLong(12 * MIB, 24 * MIB);
       long base = data / shards * List.of(1, 4, 8, 16).get(random.nextInt(4)) / 8;
       long memory = data / random.nextInt(6, 24);
-      // At least what is written between two looks at the rate, twice.
+      // At least what is written between two updates of the rate, twice.
       long memtable = Math.max(data / 120, memory / List.of(2, 4, 16).get(random.nextInt(3)));
       int stop = random.nextBoolean() ? 36 : random.nextInt(16, 36);
       EngineOptions options =
@@ -200,8 +200,8 @@ class OverloadModelTest {
   }
 
   /**
-   * Each shard alone may hold several times its data. The writes between two looks take a fifth of
-   * the memtables' memory, which only some orders of keys make matter.
+   * Each shard alone may hold several times its data. The writes between two updates take a fifth
+   * of the memtables' memory, which only some orders of keys make matter.
    */
   @Test
   void manySmallShardsTogetherKeepTheNodesBudget() {

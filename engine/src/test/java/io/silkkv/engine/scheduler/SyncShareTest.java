@@ -77,7 +77,7 @@ class SyncShareTest {
 
   @ParameterizedTest
   @CsvSource({"0, 14", "3000, 14", "1000, 12"})
-  void fsyncsGiveWayUntilCompactionKeepsUp(long iops, int entryMegabytes) {
+  void fsyncsYieldUntilCompactionKeepsUp(long iops, int entryMegabytes) {
     controller = volume(iops);
     var unused = run(600, entryMegabytes * MB, 3_000);
     double backlog = due;
@@ -94,7 +94,7 @@ class SyncShareTest {
   }
 
   @Test
-  void noFsyncWaitsWhileTheVolumeHasRoomForBoth() {
+  void noFsyncWaitsWhileTheVolumeHasCapacityForBoth() {
     assertThat(run(600, 8 * MB, 500)).isGreaterThan(499);
   }
 

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * stages of a call, starts calls and keeps their time. A call passes the stages in one direction:
  *
  * <pre>
- * start -&gt; {@link WriteOrder} (writes only) -&gt; {@link CallSender} -&gt; {@link NodeStream} -&gt; {@link ReplyHandler} -&gt; {@link ActiveCalls#finish}
+ * start -&gt; {@link WriteOrder} (writes only) -&gt; {@link CallSender} -&gt; {@link NodeStream}
+ *       -&gt; {@link ReplyHandler} -&gt; {@link ActiveCalls#finish}
  * </pre>
  *
  * <p>A tick every ten milliseconds finds deadlines that have passed, and attempts that take too

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * first of these stages. Each knows only the next one:
  *
  * <pre>
- * the shard's {@link Throttle} -&gt; {@link GroupThrottle} -&gt; {@link ProposalLane} -&gt; {@link ProposalSink}
+ * the shard's {@link Throttle} -&gt; {@link GroupThrottle} -&gt; {@link ProposalLane}
+ *     -&gt; {@link ProposalSink}
  * </pre>
  *
  * <p>A command skips a throttle whose {@link WriteRate} is unlimited. The throttles come first, so

@@ -75,14 +75,14 @@ public final class CheckedDigest {
     }
 
     @Override
-    public int read(byte[] target, int offset, int most) throws IOException {
+    public int read(byte[] target, int offset, int max) throws IOException {
       if (stopped.getAsBoolean()) {
         throw new InterruptedIOException("nobody waits for the digest");
       }
       if (position == file.size()) {
         return -1;
       }
-      int length = (int) Math.min(most, file.size() - position);
+      int length = (int) Math.min(max, file.size() - position);
       try {
         file.read(position, ByteBuffer.wrap(target, offset, length), IoClass.TRANSFER);
       } catch (ClosedChannelException | InterruptedIOException stopping) {

@@ -23,10 +23,10 @@ import java.util.HexFormat;
 import java.util.function.LongSupplier;
 
 /**
- * What a stopped engine's files say, as one number: replicas of a shard that reflect the log up to
- * the same sequence must have the same. The digest is SHA-256 over all live keys in order: the key,
- * the value, each after its length (4 bytes, big endian), the version (8 bytes), and when a key
- * with a lifetime expires (8 bytes). A key counts until it is deleted.
+ * A digest of all data of a stopped engine. Replicas of a shard that have flushed the same sequence
+ * must have equal digests. The digest is SHA-256 over all live keys in order: the key, the value,
+ * each after its length (4 bytes, big endian), the version (8 bytes), and when a key with a TTL
+ * expires (8 bytes). A key counts until it is deleted.
  *
  * @param flushed how far the files reflect the log
  * @param entries live keys

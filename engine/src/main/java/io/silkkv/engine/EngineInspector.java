@@ -7,6 +7,7 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.engine.cache.BlockCache;
+import io.silkkv.engine.compaction.LevelStatistics;
 import io.silkkv.engine.compaction.LevelTargets;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
@@ -18,7 +19,7 @@ import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.SSTableProperties;
 import io.silkkv.engine.sstable.SSTableReader;
 import io.silkkv.engine.version.BlobCensus;
-import io.silkkv.engine.version.BlobShare;
+import io.silkkv.engine.version.BlobFileUsage;
 import io.silkkv.engine.version.FileNames;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.StoredState;
@@ -34,9 +35,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks into the files of an engine that nobody has open: a stopped node's, or a checkpoint's.
- * Never changes anything. In the directory of an engine at work, files come and go while it looks,
- * and what it finds means nothing.
+ * Summarizes, verifies and dumps the files of a stopped engine or a checkpoint, like RocksDB's
+ * {@code ldb} and {@code sst_dump}. It changes nothing. Its results for the directory of an open
+ * engine are meaningless, because files come and go there.
  */
 public final class EngineInspector {
   private final FileSystem files;
@@ -67,7 +68,7 @@ public final class EngineInspector {
    * @param flushed how far the tables reflect the log
    * @param attachmentBytes size of the owner's state that is stored beside it
    * @param baseLevel the level that L0 is merged into
-   * @param levels figures per level, from L0 down
+   * @param levels statistics per level, from L0 down
    */
   public record Summary(
       String manifest,
@@ -104,12 +105,12 @@ public final class EngineInspector {
         state.flushed().position(),
         state.flushed().attachment().length(),
         targets.baseLevel(),
-        LevelFigures.of(state.levels(), targets, blobs, level -> EngineStats.Written.NONE));
+        LevelStatistics.of(state.levels(), targets, blobs, level -> EngineStats.Written.NONE));
   }
 
   /** The blob files of a directory, as its manifest says. Fails as {@link #summary} does. */
   public EngineStats.Blobs blobs(Path directory) throws IOException {
-    return LevelFigures.of(BlobCensus.of(StoredState.read(files, directory).levels()));
+    return LevelStatistics.of(BlobCensus.of(StoredState.read(files, directory).levels()));
   }
 
   /**
@@ -156,7 +157,7 @@ public final class EngineInspector {
         checks.add(new Check(file, table.fileBytes(), table));
       }
     }
-    for (BlobShare blobs : BlobCensus.of(levels).files().values()) {
+    for (BlobFileUsage blobs : BlobCensus.of(levels).files().values()) {
       Path file = directory.resolve(FileNames.table(blobs.number()));
       checks.add(new Check(file, blobs.fileBytes(), null));
     }
@@ -311,7 +312,7 @@ public final class EngineInspector {
               + text(table.smallest())
               + " to "
               + text(table.largest()));
-      for (BlobShare share : table.blobs()) {
+      for (BlobFileUsage share : table.blobs()) {
         lines.accept(
             "    blob file "
                 + FileNames.table(share.number())

@@ -18,7 +18,7 @@ import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.SSTableProperties;
 import io.silkkv.engine.sstable.SSTableReader;
 import io.silkkv.engine.sstable.SSTableWriter;
-import io.silkkv.engine.version.BlobShare;
+import io.silkkv.engine.version.BlobFileUsage;
 import io.silkkv.engine.version.BlobSlots;
 import io.silkkv.engine.version.DirectoryImage;
 import io.silkkv.engine.version.FileNames;
@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes one engine directory from checkpoints of disjoint key ranges. Tables inside their part's
  * range are linked, those outside are dropped, and those that cross a bound are rewritten, as are
- * those whose lifetimes move to another clock. No range tombstone reaches into another part, so the
- * unrelated sequences of two parts never meet at a key. Blob files are only linked.
+ * those whose TTLs move to another clock. No range tombstone reaches into another part, so the
+ * unrelated sequences of two parts are never compared. Blob files are only linked.
  *
  * <p>Every table keeps its level. Level 0 is ordered by largest sequence, which stays right: an
  * entry there is newer than all entries of any older table that has its key.
@@ -150,7 +150,7 @@ public final class EngineMerge {
         resources.files(),
         options.layout(Tier.LAST),
         options.get(EngineOption.TARGET_FILE_BYTES),
-        resources.room(),
+        resources.diskSpace(),
         resources.wallClock());
   }
 
@@ -220,7 +220,7 @@ public final class EngineMerge {
 
   /** Lists a table under its new number, and brings its blob files along. */
   private void add(Part part, int level, TableMetadata table, long number) throws IOException {
-    for (BlobShare share : table.blobs()) {
+    for (BlobFileUsage share : table.blobs()) {
       if (!blobNumbers.containsKey(share.number())) {
         files.link(part.checkpoint().resolve(FileNames.table(share.number())), path(++lastNumber));
         blobNumbers.put(share.number(), lastNumber);

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How one engine lays out its data and when it works on it: a checked value for each {@link
- * EngineOption}, which documents them. Start from {@link #DEFAULTS}. Immutable.
+ * The options of one engine: a validated value for each {@link EngineOption}, which documents them.
+ * Start from {@link #DEFAULTS}. Immutable.
  */
 public final class EngineOptions implements CompactionOptions {
   /** For a server: 64 MiB memtables, 32 MiB files, 256 MiB on the base level. */
@@ -64,7 +64,7 @@ public final class EngineOptions implements CompactionOptions {
   }
 
   /**
-   * The same from texts by name.
+   * These options with some replaced, given as texts by name.
    *
    * @throws IllegalArgumentException also naming every option that is unknown or out of range
    */
@@ -75,7 +75,7 @@ public final class EngineOptions implements CompactionOptions {
   }
 
   /** Layout of the tables that are written to a place in the tree. */
-  SSTableOptions tableOptions(Tier tier) {
+  public SSTableOptions tableOptions(Tier tier) {
     boolean last = tier == Tier.LAST;
     return new SSTableOptions(
         get(EngineOption.BLOCK_BYTES),
@@ -86,15 +86,15 @@ public final class EngineOptions implements CompactionOptions {
         get(EngineOption.PREFIXES));
   }
 
-  /** The same with blob files. */
-  TableLayout layout(Tier tier) {
+  /** Layout of the tables and blob files that are written to a place in the tree. */
+  public TableLayout layout(Tier tier) {
     SSTableOptions tables = tableOptions(tier);
-    // A blob file stays as it is while its keys move down to the last level.
-    Compression packing = compression(Tier.LAST);
+    // A blob file stays as it is while its keys are compacted into the last level.
+    Compression blobCompression = compression(Tier.LAST);
     return new TableLayout(
         tables,
         new SSTableOptions(
-            tables.blockBytes(), tables.restartInterval(), 0, packing, 0, PrefixRule.NONE),
+            tables.blockBytes(), tables.restartInterval(), 0, blobCompression, 0, PrefixRule.NONE),
         get(EngineOption.BLOB_MIN_BYTES),
         get(EngineOption.TARGET_FILE_BYTES) / SMALL_FLUSH_ONE_IN);
   }
@@ -146,7 +146,7 @@ public final class EngineOptions implements CompactionOptions {
       return this;
     }
 
-    /** The same for a size that is written as an {@code int}. */
+    /** Sets a size that is written as an {@code int}. */
     @CanIgnoreReturnValue
     public Builder set(EngineOption<Long> option, long value) {
       return set(option, Long.valueOf(value));

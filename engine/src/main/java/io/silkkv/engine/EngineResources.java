@@ -11,6 +11,7 @@ import io.silkkv.engine.compaction.SpaceBudget;
 import io.silkkv.engine.compaction.WriteRates;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.maintenance.Ticker;
 import io.silkkv.engine.memtable.SlabPool;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.CpuClock;
@@ -21,6 +22,8 @@ import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.volume.Space;
 import io.silkkv.engine.volume.TableRoom;
 import io.silkkv.engine.volume.Volumes;
+import io.silkkv.engine.write.MemTableBudget;
+import io.silkkv.engine.write.RangeTombstoneBudget;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,21 +55,18 @@ public final class EngineResources implements AutoCloseable {
   private final SlabPool slabs;
   private final BlockCache cache;
   private final BackgroundJobs jobs;
-  private final MemoryBudget budget;
-  private final RangeBudget ranges =
-      new RangeBudget(Runtime.getRuntime().maxMemory() / RANGES_ONE_IN);
-  private final TableRoom room;
+  private final MemTableBudget budget;
+  private final RangeTombstoneBudget ranges =
+      new RangeTombstoneBudget(Runtime.getRuntime().maxMemory() / RANGES_ONE_IN);
+  private final TableRoom diskSpace;
   private final SpaceBudget spaceBudget = new SpaceBudget();
   private final WriteRates writeRates;
   private final EngineClocks clocks;
   private final LongSupplier nanoTime;
-  private final Heartbeat heartbeat = new Heartbeat();
+  private final Ticker heartbeat = new Ticker();
 
   /** Heap bytes that open tables hold; they add and take away their own. */
   private final AtomicLong tableMemory = new AtomicLong();
-
-  /** Written by the owner. */
-  private volatile double firstMemtableShare = 1;
 
   /** Null with one volume. Set before the first engine opens. */
   private volatile @Nullable Volumes volumes;
@@ -85,7 +85,7 @@ public final class EngineResources implements AutoCloseable {
    * @param cacheHits blocks found in the cache
    * @param cacheMisses blocks that had to be read
    * @param cacheMetaBytes part of {@code cacheBytes} that holds indexes and filters
-   * @param cacheOutside blocks that were read past the cache, because it had no room for them
+   * @param cacheOutside blocks that were read past the cache, because it had no free slot for them
    * @param tableMemoryBytes heap that open tables take outside of the cache
    */
   public record Usage(
@@ -145,14 +145,15 @@ public final class EngineResources implements AutoCloseable {
     this.jobs = jobs;
     this.clocks = new EngineClocks(wallClock, nanoTime, nanoTime.getAsLong());
     this.nanoTime = nanoTime;
-    this.budget = new MemoryBudget(slabs, nanoTime);
-    this.room = new TableRoom(slabs::usedBytes);
+    this.budget = new MemTableBudget(slabs, nanoTime);
+    this.diskSpace = new TableRoom(slabs::usedBytes);
     this.writeRates = new WriteRates(slabs.budgetBytes(), slabs::usedBytes, spaceBudget, nanoTime);
     slabs.onShortage(budget::check);
     heartbeat.add(ranges::choose);
-    heartbeat.add(() -> spaceBudget.allot(room.offer(), heartbeat.writes().isInValley()));
+    heartbeat.add(
+        () -> spaceBudget.allocate(diskSpace.available(), heartbeat.writes().isInIdlePeriod()));
     heartbeat.add(writeRates::look);
-    heartbeat.add(() -> budget.follow(heartbeat.writes().isInValley(), io.bursts()));
+    heartbeat.add(() -> budget.follow(heartbeat.writes().isInIdlePeriod(), io.bursts()));
     io.watchMemory(() -> slabs.budgetBytes() - slabs.usedBytes());
     this.seeds = new SplittableRandom(seed);
   }
@@ -191,7 +192,7 @@ public final class EngineResources implements AutoCloseable {
   /** See {@link SeveralVolumes#start}. */
   void spreadOver(Volumes several) {
     volumes = several;
-    heartbeat.add(several::look);
+    heartbeat.add(several::sample);
   }
 
   static IoScheduler scheduler(
@@ -219,7 +220,7 @@ public final class EngineResources implements AutoCloseable {
   }
 
   /**
-   * The same without an I/O policy.
+   * Resources without an I/O policy.
    *
    * @throws IllegalArgumentException when the memtable budget is too small
    */
@@ -331,20 +332,17 @@ public final class EngineResources implements AutoCloseable {
     if (!(share > 0 && share <= 1)) {
       throw new IllegalArgumentException("share " + share + " must be above 0 and at most 1");
     }
-    firstMemtableShare = share;
-  }
-
-  double firstMemtableShare() {
-    return firstMemtableShare;
+    budget.staggerFlushes(share);
   }
 
   /**
-   * From now on flushes and compactions write only what fits, and wait for room instead of failing.
+   * From now on flushes and compactions write only what fits, and wait for free space instead of
+   * failing.
    *
    * @param space of all volumes that take tables, as of the call; asked by background threads
    */
   public void keepWithin(Supplier<Space> space) {
-    room.watch(space);
+    diskSpace.watch(space);
   }
 
   /** Derives the budget of range tombstones from this heap, not from that of the whole JVM. */
@@ -362,7 +360,7 @@ public final class EngineResources implements AutoCloseable {
     return ranges.budgetBytes();
   }
 
-  /** Memory of all memtables: the disk needs about as much room for their flushes. */
+  /** Memory of all memtables: the disk needs about as much free space for their flushes. */
   public long unflushedBytes() {
     return slabs.usedBytes();
   }
@@ -387,7 +385,7 @@ public final class EngineResources implements AutoCloseable {
     return CpuClock.currentLimit();
   }
 
-  /** Figures of this moment. */
+  /** Statistics of this moment. */
   public Usage usage() {
     return new Usage(
         slabs.usedBytes(),
@@ -404,7 +402,7 @@ public final class EngineResources implements AutoCloseable {
 
   /**
    * Cached blocks that readers hold now; one that stays for ever is held by a cursor that nobody
-   * closed. Looks at all blocks.
+   * closed. Scans all blocks.
    */
   public int cacheBlocksInUse() {
     return cache.blocksInUse();
@@ -422,8 +420,8 @@ public final class EngineResources implements AutoCloseable {
     return writeRates;
   }
 
-  TableRoom room() {
-    return room;
+  TableRoom diskSpace() {
+    return diskSpace;
   }
 
   SlabPool slabs() {
@@ -442,7 +440,7 @@ public final class EngineResources implements AutoCloseable {
     return tableMemory;
   }
 
-  Heartbeat heartbeat() {
+  Ticker heartbeat() {
     return heartbeat;
   }
 
@@ -458,11 +456,11 @@ public final class EngineResources implements AutoCloseable {
     return clocks;
   }
 
-  MemoryBudget budget() {
+  MemTableBudget budget() {
     return budget;
   }
 
-  RangeBudget ranges() {
+  RangeTombstoneBudget ranges() {
     return ranges;
   }
 

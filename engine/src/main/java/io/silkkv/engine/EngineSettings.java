@@ -4,10 +4,9 @@ import io.silkkv.engine.setting.EngineOption;
 import java.util.Map;
 
 /**
- * The options of the engines of a node as of now. A change is checked as a whole and then seen at
- * once by all: what begins later (a memtable, a flush, a compaction, a look at the clock) goes by
- * the new values, and what is under way by those that it began with. It lasts until the process
- * ends. Thread-safe.
+ * The current options of all engines of a node. A change is validated and applied atomically. Work
+ * that starts later, such as a memtable, flush or compaction, uses the new values; running work
+ * keeps the old ones. Changes are not persisted. Thread-safe.
  */
 public final class EngineSettings {
   /**

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 
 /**
  * Scans an engine directory that is stored elsewhere, such as in a backup. A table is fetched when
- * the scan reaches its first key, and dropped behind its last. So the local disk holds level 0 and
+ * the scan reaches its first key, and dropped after its last. So the local disk holds level 0 and
  * one table of each other level at most, and the blob files that these refer to, whatever the size
  * of the image. Not thread-safe.
  */
@@ -56,7 +56,7 @@ public final class ImageReader {
   public interface Sink {
     void accept(Slice key, Slice value) throws IOException, InterruptedException;
 
-    /** A key with a lifetime, which may be over. By default it is taken like any other. */
+    /** A key with a TTL, which may be over. By default it is taken like any other. */
     default void acceptExpiring(Slice key, Slice value, long expiresAt)
         throws IOException, InterruptedException {
       accept(key, value);
@@ -121,7 +121,8 @@ public final class ImageReader {
     this(new LocalFileSystem(new IoCounters()), scratch);
   }
 
-  ImageReader(FileSystem files, Path scratch) {
+  /** Fetches through a given file system. */
+  public ImageReader(FileSystem files, Path scratch) {
     this.files = files;
     this.scratch = scratch;
   }
@@ -162,7 +163,7 @@ public final class ImageReader {
     }
   }
 
-  /** Those that meet the range, by first key. */
+  /** The tables that overlap the range, by first key. */
   private Queue<TableMetadata> tables(Image image, Slice start, Slice end) throws IOException {
     for (String name : image.names()) {
       if (FileNames.tableNumber(name).isEmpty()) {

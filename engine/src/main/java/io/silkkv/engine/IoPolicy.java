@@ -22,7 +22,7 @@ import io.silkkv.engine.setting.Values;
  * a budget the volume has to be measured ({@link VolumeProbe}).
  */
 public sealed interface IoPolicy {
-  /** No limit: internal work takes what the volume gives. The lanes still keep flushes apart. */
+  /** No limit: internal work takes what the volume gives. Flushes still have their own threads. */
   record None() implements IoPolicy {
     @Override
     public String toString() {
@@ -48,9 +48,9 @@ public sealed interface IoPolicy {
   }
 
   /**
-   * The same limiter with RocksDB's auto-tuning, as a baseline: it starts at half of the largest
-   * rate; every 100 refills it goes down by 5 % when less than half of them were used up, up by 5 %
-   * when more than 90 % were, and to a twentieth of the largest when none was.
+   * RocksDB's auto-tuned limiter, as a baseline: it starts at half of the largest rate; every 100
+   * refills it goes down by 5 % when less than half of them were used up, up by 5 % when more than
+   * 90 % were, and to a twentieth of the largest when none was.
    *
    * @param maxBytesPerSecond the largest rate; {@link DeviceBudget#MIN_RATE} or more. The smallest
    *     is a twentieth of it

@@ -19,12 +19,18 @@ import io.silkkv.engine.api.VersionsLostException;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.checkpoint.CheckpointWriter;
 import io.silkkv.engine.checkpoint.PinnedVersion;
+import io.silkkv.engine.compaction.CompactionDebt;
 import io.silkkv.engine.compaction.CompactionScheduler;
-import io.silkkv.engine.compaction.Debt;
+import io.silkkv.engine.compaction.LevelStatistics;
 import io.silkkv.engine.compaction.LevelTargets;
 import io.silkkv.engine.compaction.WriteRates;
+import io.silkkv.engine.flush.FlushJob;
 import io.silkkv.engine.flush.FlushQueue;
 import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.maintenance.CachePreloader;
+import io.silkkv.engine.maintenance.JobContext;
+import io.silkkv.engine.maintenance.ListenerNotifier;
+import io.silkkv.engine.maintenance.PeriodicJobs;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.memtable.MemTableRange;
 import io.silkkv.engine.read.PublishedState;
@@ -39,12 +45,16 @@ import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.DamagedTables;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.ObsoleteFiles;
-import io.silkkv.engine.version.ReadSources;
+import io.silkkv.engine.version.ReadStatistics;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionRecovery;
 import io.silkkv.engine.version.VersionSet;
+import io.silkkv.engine.write.EngineWriter;
+import io.silkkv.engine.write.Flusher;
+import io.silkkv.engine.write.RangeTombstoneBudget;
+import io.silkkv.engine.write.WriteStallCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,8 +70,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wires the parts of an engine to each other; the work is done in the packages below. The README of
- * this module shows the data flow, the threads and the order of locks.
+ * The LSM tree of one replica. This class only wires the parts together; the packages below do the
+ * work. {@link EngineWriter}, {@link Flusher} and {@link VersionSet} state the invariants, and the
+ * module's README shows the data flow, the threads and the lock order.
  */
 public final class LsmEngine implements StorageEngine {
   private static final Logger LOG = LoggerFactory.getLogger(LsmEngine.class);
@@ -75,21 +86,21 @@ public final class LsmEngine implements StorageEngine {
   private final TableStore store;
   private final VersionSet versions;
   private final PublishedState state;
-  private final ReadSources sources = new ReadSources();
+  private final ReadStatistics sources = new ReadStatistics();
   private final FlushQueue flushQueue = new FlushQueue();
   private final EngineIo io;
-  private final FlushLane flushes;
+  private final Flusher flushes;
   private final BackgroundJobs.Slot deletions;
   private final CompactionScheduler compactions;
-  private final OwnerNotices notices;
+  private final ListenerNotifier notifier;
   private final DamagedTables damaged;
   private final Scrubber scrubber;
-  private final Upkeep upkeep;
-  private final Preloader preloader;
-  private final Runnable heartbeat;
+  private final PeriodicJobs periodicJobs;
+  private final CachePreloader preloader;
+  private final Runnable onTick;
   private final EngineWriter writer;
-  private final RangeBudget.Account rangeMemory;
-  private final WriteGate gate;
+  private final RangeTombstoneBudget.Account rangeMemory;
+  private final WriteStallCheck stallCheck;
   private final WriteRates.Account rate;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -108,7 +119,7 @@ public final class LsmEngine implements StorageEngine {
     this.resources = resources;
     this.random = resources.newRandom();
     BackgroundJobs jobs = resources.jobs();
-    this.notices = new OwnerNotices(listener, jobs);
+    this.notifier = new ListenerNotifier(listener, jobs);
     this.deletions = jobs.slot(Lane.CLEANUP, this::deleteObsolete);
     this.damaged = new DamagedTables(this::foundDamage);
     this.obsoleteFiles =
@@ -144,21 +155,16 @@ public final class LsmEngine implements StorageEngine {
     this.compactions =
         new CompactionScheduler(
             store, versions, damaged, options::get, jobs, resources.clocks(), newCallbacks());
-    this.gate = new WriteGate(options, resources, flushQueue, compactions);
-    this.flushes =
-        new FlushLane(
-            flushQueue,
-            store,
-            versions,
-            state,
-            resources,
-            io,
-            new FlushLane.Engine(this::isStopped, this::fail, listener::flushing, this::flushed));
+    this.stallCheck =
+        new WriteStallCheck(
+            options, resources.budget(), flushQueue, compactions, resources.nanoTime());
+    this.flushes = newFlusher(listener);
     this.rate = compactions.account(resources.writeRates(), this::memtables);
     this.scrubber = newScrubber();
-    this.upkeep = newUpkeep();
-    this.preloader = new Preloader(resources, versions, state, damaged, io, this::isStopped);
-    this.heartbeat = upkeep::look;
+    var context = new JobContext(jobs, resources.clocks(), io, this::isStopped);
+    this.periodicJobs = newPeriodicJobs(context);
+    this.preloader = new CachePreloader(context, resources.cache(), versions, state, damaged);
+    this.onTick = periodicJobs::tick;
   }
 
   /**
@@ -201,7 +207,7 @@ public final class LsmEngine implements StorageEngine {
     compactions.requestIfDue();
     purgeIfAsked();
     preloader.requestIfDue();
-    resources.heartbeat().add(heartbeat);
+    resources.heartbeat().add(onTick);
   }
 
   /** Sequences start at 1: only a value that has lost its own has 0. */
@@ -218,7 +224,25 @@ public final class LsmEngine implements StorageEngine {
 
   private EngineWriter newWriter(MemTable first) {
     return new EngineWriter(
-        first, this::newMemTable, state, flushQueue, resources, rangeMemory, notices::flushWanted);
+        first,
+        this::newMemTable,
+        state,
+        flushQueue,
+        resources.budget(),
+        rangeMemory,
+        notifier::flushWanted);
+  }
+
+  private Flusher newFlusher(EngineListener listener) {
+    return new Flusher(
+        flushQueue,
+        new FlushJob(
+            store, versions, resources.diskSpace(), resources.wallClock(), this::isStopped),
+        state,
+        resources.jobs(),
+        resources.budget(),
+        io,
+        new Flusher.Engine(this::isStopped, this::fail, listener::flushing, this::flushed));
   }
 
   private CompactionScheduler.Callbacks newCallbacks() {
@@ -229,7 +253,7 @@ public final class LsmEngine implements StorageEngine {
         this::fail,
         rangeMemory::isAsked,
         io,
-        resources.room());
+        resources.diskSpace());
   }
 
   private Scrubber newScrubber() {
@@ -242,19 +266,19 @@ public final class LsmEngine implements StorageEngine {
         this::isStopped);
   }
 
-  private Upkeep newUpkeep() {
+  private PeriodicJobs newPeriodicJobs(JobContext context) {
     var deletes =
         new Reclaimer.Engine(
             writer::active, compactions::idleSeconds, writer.memory()::ask, compactions::reclaim);
-    return new Upkeep(
+    return new PeriodicJobs(
         name,
-        resources,
+        context,
+        resources.diskSpace(),
         scrubber,
         new Reclaimer(versions, resources.nanoTime(), deletes),
         obsoleteFiles,
-        io,
-        new Upkeep.Engine(
-            this::isStopped, this::fail, this::note, compactions::requestIfDue, this::flushOld));
+        new PeriodicJobs.Engine(
+            this::fail, this::report, compactions::requestIfDue, this::flushOld));
   }
 
   private void flushOld() {
@@ -264,8 +288,8 @@ public final class LsmEngine implements StorageEngine {
     }
   }
 
-  private void note() {
-    gate.recheck();
+  private void report() {
+    stallCheck.recheck();
     compactions.report(
         writer.writtenBytes(), resources.heartbeat().writes(), resources.spaceBudget());
     store.findLoss(versions.durable().version(), damaged);
@@ -290,8 +314,8 @@ public final class LsmEngine implements StorageEngine {
   }
 
   private void resumeAfterShortage() {
-    flushes.requestIfShort();
-    compactions.requestIfShort();
+    flushes.requestIfWaitingForSpace();
+    compactions.requestIfWaitingForSpace();
   }
 
   private MemTable newMemTable() {
@@ -373,9 +397,9 @@ public final class LsmEngine implements StorageEngine {
 
   @Override
   public boolean wantsRotation() {
-    int most = options.get().get(EngineOption.MAX_WAITING_MEMTABLES);
+    int max = options.get().get(EngineOption.MAX_WAITING_MEMTABLES);
     // The last place stops writes, and the rate foresees only a full memtable there.
-    int places = writer.isFull() ? most : Math.max(1, most - 1);
+    int places = writer.isFull() ? max : Math.max(1, max - 1);
     return !isStopped() && flushQueue.waitingMemtables() < places && writer.wantsRotation();
   }
 
@@ -389,7 +413,7 @@ public final class LsmEngine implements StorageEngine {
     if (!done.isDone()) {
       io.changed();
       if (awaited) {
-        flushes.hurry(done);
+        flushes.expedite(done);
       }
       flushes.request();
     }
@@ -403,7 +427,7 @@ public final class LsmEngine implements StorageEngine {
 
   @Override
   public boolean acceptsWrites() {
-    return !gate.isStalled() && !isStopped();
+    return !stallCheck.isStalled() && !isStopped();
   }
 
   @Override
@@ -528,7 +552,7 @@ public final class LsmEngine implements StorageEngine {
     List<EngineStats.Written> written = compactions.written();
     BlobCensus blobs = BlobCensus.of(levels);
     return new EngineStats(
-        LevelFigures.of(levels, targets, blobs, written::get),
+        LevelStatistics.of(levels, targets, blobs, written::get),
         writer.active().heldBytes() + flushQueue.waitingBytes(),
         flushQueue.waitingMemtables(),
         flushes.count(),
@@ -537,25 +561,25 @@ public final class LsmEngine implements StorageEngine {
         obsoleteFiles.bytes(),
         targets.baseLevel(),
         compactions.debtBytes(levels),
-        Debt.idleBytes(levels),
+        CompactionDebt.idleBytes(levels),
         damaged.count(),
         scrubber.scrubbedBytes(),
-        gate.stalls(),
+        stallCheck.stalls(),
         sources.figures(),
-        LevelFigures.of(blobs),
+        LevelStatistics.of(blobs),
         rate.rate());
   }
 
   private void flushed(LogPosition position) {
     rangeMemory.treeChanged();
     io.changed();
-    notices.flushed(position);
+    notifier.flushed(position);
     preloader.requestIfDue();
     if (wantsRotation()) {
       // It filled up while the flush queue was full, and no further write may come.
-      notices.flushWanted();
+      notifier.flushWanted();
     }
-    gate.recheck();
+    stallCheck.recheck();
     compactions.flushed(writer.writtenBytes());
   }
 
@@ -563,7 +587,7 @@ public final class LsmEngine implements StorageEngine {
     state.install(next, null, null);
     rangeMemory.treeChanged();
     io.changed();
-    gate.recheck();
+    stallCheck.recheck();
   }
 
   /** For the I/O scheduler; takes no lock. */
@@ -593,14 +617,14 @@ public final class LsmEngine implements StorageEngine {
 
   private void foundDamage(CorruptionException cause) {
     LOG.error("{} has a damaged SST file, which it leaves alone", name, cause);
-    notices.damaged(cause);
+    notifier.damaged(cause);
   }
 
   private void deleteObsolete() {
     if (failure.get() == null) {
       // Else what is on disk is doubtful: the next start finds out which files are needed.
-      upkeep.deleteObsolete();
-      compactions.requestIfShort();
+      periodicJobs.deleteObsolete();
+      compactions.requestIfWaitingForSpace();
     }
   }
 
@@ -639,7 +663,7 @@ public final class LsmEngine implements StorageEngine {
     io.wakeStopped();
     LOG.error("{} takes no more writes", name, first);
     flushQueue.fail(first);
-    notices.failed(first);
+    notifier.failed(first);
   }
 
   @Override
@@ -647,16 +671,16 @@ public final class LsmEngine implements StorageEngine {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    resources.heartbeat().remove(heartbeat);
+    resources.heartbeat().remove(onTick);
     writer.memory().close();
     rangeMemory.close();
     rate.close();
-    notices.close();
+    notifier.close();
     flushQueue.fail(new EngineClosedException(name));
     io.wakeStopped();
     flushes.close();
     compactions.close();
-    upkeep.close();
+    periodicJobs.close();
     preloader.close();
     io.close();
     deletions.close();

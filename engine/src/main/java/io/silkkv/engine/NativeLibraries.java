@@ -44,7 +44,7 @@ public final class NativeLibraries {
     return loadedFrom;
   }
 
-  /** The same for a process that has no directory of its own. */
+  /** {@link #load(Path)} for a process that has no directory of its own. */
   public static void load() {
     load(temporary());
   }

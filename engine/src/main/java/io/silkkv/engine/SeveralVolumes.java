@@ -53,7 +53,7 @@ public final class SeveralVolumes {
     return volumes;
   }
 
-  /** The same without a thread: the caller runs {@link Volumes#move}. */
+  /** {@link #start} without a thread: the caller runs {@link Volumes#move}. */
   static Volumes open(
       EngineResources resources,
       Path root,
@@ -71,7 +71,7 @@ public final class SeveralVolumes {
       IoScheduler own =
           EngineResources.scheduler(
               disk.files(), disk.counters(), policy, clock, random.nextLong());
-      first.lead(own);
+      first.addSecondary(own);
       all.add(new TableVolume(disk.path(), disk.role(), own, disk.space(), clock));
     }
     Volumes volumes = new Volumes(all, options, clock, random);

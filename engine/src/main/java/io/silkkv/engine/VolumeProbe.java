@@ -21,16 +21,16 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Measures what a volume carries, in requests like those of the engine (128 KiB, past the page
- * cache, some at a time): writes alone, reads alone, then both. Last come many small random reads
- * at once, for its IOPS. Each of the four ends after the time given or after {@value #MOST_BYTES}
- * bytes, so it is done in a few seconds and takes half a gigabyte of space for as long, at most.
- * Nothing else should use the volume meanwhile; what does, is missing in the result. For one
- * thread.
+ * Measures the bandwidth and IOPS of a volume, in requests like those of the engine (128 KiB, past
+ * the page cache, some at a time): writes alone, reads alone, then both. Last come many small
+ * random reads at once, for its IOPS. Each of the four ends after the time given or after {@value
+ * #MAX_BYTES} bytes, so it is done in a few seconds and takes half a gigabyte of space for as long,
+ * at most. Nothing else should use the volume meanwhile; what does, is missing in the result. For
+ * one thread.
  */
 public final class VolumeProbe {
   /** Most bytes that each part moves. */
-  public static final long MOST_BYTES = 256L << 20;
+  public static final long MAX_BYTES = 256L << 20;
 
   private static final int REQUEST_BYTES = 128 << 10;
 
@@ -60,7 +60,7 @@ public final class VolumeProbe {
    * @param iops small reads per second; 0 when they were not measured
    */
   public record Result(double writes, double reads, double both, double iops) {
-    /** The same as a budget. */
+    /** These measurements as a budget. */
     public DeviceBudget budget() {
       return DeviceBudget.measured(reads, writes, both)
           .withIops(
@@ -107,17 +107,17 @@ public final class VolumeProbe {
       }
       warmUp(first.get(0));
       double writes =
-          measure(millis, first.stream().map(file -> (Part) room -> write(file, room)).toList());
+          measure(millis, first.stream().map(file -> (Part) quota -> write(file, quota)).toList());
       double reads =
-          measure(millis, first.stream().map(file -> (Part) room -> read(file, room)).toList());
+          measure(millis, first.stream().map(file -> (Part) quota -> read(file, quota)).toList());
       double both =
           measure(
               millis,
               List.of(
-                  room -> read(first.get(0), room),
-                  room -> read(first.get(1), room),
-                  room -> write(second.get(0), room),
-                  room -> write(second.get(1), room)));
+                  quota -> read(first.get(0), quota),
+                  quota -> read(first.get(1), quota),
+                  quota -> write(second.get(0), quota),
+                  quota -> write(second.get(1), quota)));
       return new Result(writes, reads, both, iops(first, millis));
     } finally {
       for (Path file : made) {
@@ -135,19 +135,19 @@ public final class VolumeProbe {
     for (int i = 0; i < SMALL_DEPTH; i++) {
       Path file = written.get(i % written.size());
       SplittableRandom places = new SplittableRandom(random.nextLong());
-      parts.add(room -> readSmall(file, places, room));
+      parts.add(quota -> readSmall(file, places, quota));
     }
-    runTogether(parts, new Room(millis / 2));
+    runTogether(parts, new Quota(millis / 2));
     return measure(millis / 2, parts) / SMALL_BYTES;
   }
 
-  private void readSmall(Path path, RandomGenerator places, Room room) throws IOException {
+  private void readSmall(Path path, RandomGenerator places, Quota quota) throws IOException {
     ByteBuffer target = ByteBuffer.allocate(SMALL_BYTES);
     try (ReadableFile file = files.openUncached(path)) {
       long blocks = file.size() / SMALL_BYTES;
-      while (blocks > 0 && room.isLeft()) {
+      while (blocks > 0 && quota.isLeft()) {
         file.read(places.nextLong(blocks) * SMALL_BYTES, target.clear(), IoClass.METADATA);
-        room.moved.add(SMALL_BYTES);
+        quota.moved.add(SMALL_BYTES);
       }
     }
   }
@@ -173,11 +173,11 @@ public final class VolumeProbe {
   /** One of the threads that keep a volume busy. */
   @FunctionalInterface
   private interface Part {
-    void move(Room room) throws IOException;
+    void move(Quota quota) throws IOException;
   }
 
   /** What may still be moved; shared by all threads. */
-  private final class Room {
+  private final class Quota {
     private final LongAdder moved = new LongAdder();
     private final long began = nanoTime.getAsLong();
     private final long allowedNanos;
@@ -188,7 +188,7 @@ public final class VolumeProbe {
     @GuardedBy("this")
     private long longestGapNanos;
 
-    Room(int millis) {
+    Quota(int millis) {
       this.allowedNanos = millis * 1_000_000L;
     }
 
@@ -202,33 +202,33 @@ public final class VolumeProbe {
 
     /** Not if all bytes were moved: without direct I/O, the long gap is then their sync. */
     synchronized boolean hasStalled(long nanos) {
-      return moved.sum() < MOST_BYTES && longestGapNanos > Math.max(STALL_NANOS, nanos / 2);
+      return moved.sum() < MAX_BYTES && longestGapNanos > Math.max(STALL_NANOS, nanos / 2);
     }
 
     boolean isLeft() {
-      return moved.sum() < MOST_BYTES && noteProgress() < allowedNanos;
+      return moved.sum() < MAX_BYTES && noteProgress() < allowedNanos;
     }
   }
 
   /**
-   * Bytes per second of all parts at the same time. The result limits flushes for good, so a
-   * measurement that met a stall of the volume is repeated.
+   * Bytes per second of all parts at the same time. The result limits flushes permanently, so a
+   * measurement during which the volume stalled is repeated.
    */
   private double measure(int millis, List<Part> parts) throws IOException {
     double best = 0;
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      Room room = new Room(millis);
-      runTogether(parts, room);
-      long nanos = Math.max(1, room.noteProgress());
-      best = Math.max(best, room.moved.sum() * 1e9 / nanos);
-      if (!room.hasStalled(nanos)) {
+      Quota quota = new Quota(millis);
+      runTogether(parts, quota);
+      long nanos = Math.max(1, quota.noteProgress());
+      best = Math.max(best, quota.moved.sum() * 1e9 / nanos);
+      if (!quota.hasStalled(nanos)) {
         break;
       }
     }
     return best;
   }
 
-  private static void runTogether(List<Part> parts, Room room) throws IOException {
+  private static void runTogether(List<Part> parts, Quota quota) throws IOException {
     AtomicInteger number = new AtomicInteger();
     List<CompletableFuture<Void>> running = new ArrayList<>();
     for (Part part : parts) {
@@ -236,7 +236,7 @@ public final class VolumeProbe {
           CompletableFuture.runAsync(
               () -> {
                 try {
-                  part.move(room);
+                  part.move(quota);
                 } catch (IOException e) {
                   throw new UncheckedIOException(e);
                 }
@@ -257,16 +257,16 @@ public final class VolumeProbe {
     }
   }
 
-  private void write(Path path, Room room) throws IOException {
+  private void write(Path path, Quota quota) throws IOException {
     byte[] bytes = new byte[REQUEST_BYTES];
     synchronized (random) {
       random.nextBytes(bytes);
     }
     deleteIfThere(path);
     try (WritableFile file = files.createUncached(path, IoClass.METADATA)) {
-      while (room.isLeft()) {
+      while (quota.isLeft()) {
         file.write(ByteBuffer.wrap(bytes));
-        room.moved.add(bytes.length);
+        quota.moved.add(bytes.length);
       }
       // Without direct I/O this is when the bytes reach the volume.
       file.sync();
@@ -274,13 +274,13 @@ public final class VolumeProbe {
   }
 
   /** From the start again when the file is at its end. */
-  private void read(Path path, Room room) throws IOException {
+  private void read(Path path, Quota quota) throws IOException {
     ByteBuffer target = ByteBuffer.allocate(REQUEST_BYTES);
     try (ReadableFile file = files.openUncached(path)) {
       long requests = file.size() / REQUEST_BYTES;
-      for (long next = 0; requests > 0 && room.isLeft(); next++) {
+      for (long next = 0; requests > 0 && quota.isLeft(); next++) {
         file.read(next % requests * REQUEST_BYTES, target.clear(), IoClass.METADATA);
-        room.moved.add(REQUEST_BYTES);
+        quota.moved.add(REQUEST_BYTES);
       }
     }
   }

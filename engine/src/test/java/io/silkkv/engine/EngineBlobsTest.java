@@ -16,7 +16,7 @@ import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.version.BlobCensus;
-import io.silkkv.engine.version.BlobShare;
+import io.silkkv.engine.version.BlobFileUsage;
 import io.silkkv.engine.version.FileNames;
 import io.silkkv.engine.version.StoredState;
 import java.io.IOException;
@@ -51,7 +51,7 @@ class EngineBlobsTest {
   private final EngineFixture fixture =
       new EngineFixture(files, OPTIONS, BackgroundJobs.manual(), 1, 0);
   private final Map<String, String> model = new TreeMap<>();
-  private List<Lane> lanes = List.of(Lane.values());
+  private List<Lane> pools = List.of(Lane.values());
   private int puts;
   private long mostDiskBytes;
 
@@ -77,7 +77,7 @@ class EngineBlobsTest {
     fill();
     overwrite(6 * KEYS);
 
-    // Tolerated garbage makes 1.47, and a flush and the batch being drained come on top.
+    // Tolerated garbage makes 1.47, and a flush and the batch being collected come on top.
     assertThat(mostDiskBytes).isLessThan(LIVE_BYTES * 17 / 10);
     assertThat(stats().writeAmplification()).isLessThan(2.3);
     assertHoldsModel();
@@ -85,7 +85,7 @@ class EngineBlobsTest {
 
   @Test
   void spaceStaysBoundedWhileDeeperJobsArePaused() {
-    lanes = List.of(Lane.FLUSH, Lane.L0, Lane.BACKLOG, Lane.CLEANUP);
+    pools = List.of(Lane.FLUSH, Lane.L0, Lane.BACKLOG, Lane.CLEANUP);
     fill();
     overwrite(8 * KEYS);
 
@@ -138,7 +138,7 @@ class EngineBlobsTest {
   }
 
   @Test
-  void movedValuesKeepVersionAndLifetime() {
+  void movedValuesKeepVersionAndTtl() {
     Slice key = Slice.utf8(key(KEYS / 2) + "+");
     Slice value = Slice.utf8("v".repeat(VALUE_BYTES));
     fixture.write(new WriteBatch().add(new WriteBatch.Put(key, value, 500)));
@@ -238,7 +238,7 @@ class EngineBlobsTest {
 
   private void flush() {
     var unused = fixture.rotate("");
-    while (lanes.stream().anyMatch(fixture.jobs::runOne)) {
+    while (pools.stream().anyMatch(fixture.jobs::runOne)) {
       mostDiskBytes = Math.max(mostDiskBytes, diskBytes());
     }
   }
@@ -262,7 +262,7 @@ class EngineBlobsTest {
     return stats().levels().stream().mapToLong(EngineStats.Level::bytes).sum();
   }
 
-  private Map<Long, BlobShare> blobs() {
+  private Map<Long, BlobFileUsage> blobs() {
     try {
       return BlobCensus.of(StoredState.read(files, EngineFixture.DIRECTORY).levels()).files();
     } catch (IOException e) {

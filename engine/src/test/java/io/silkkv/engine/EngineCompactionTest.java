@@ -99,7 +99,7 @@ class EngineCompactionTest {
   }
 
   @Test
-  void tablesThatMeetNothingAreMovedNotRewritten() {
+  void tablesThatOverlapNothingAreMovedNotRewritten() {
     try (EngineFixture fixture = open(BackgroundJobs.inline())) {
       for (int i = 0; i < 20; i++) {
         fixture.put("key" + (char) ('a' + i), LARGE);

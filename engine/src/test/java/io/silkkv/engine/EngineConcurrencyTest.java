@@ -95,7 +95,7 @@ class EngineConcurrencyTest {
   }
 
   @Test
-  void readersSeeWholeEntriesInOrderWhileJobsRun() throws Exception {
+  void readersSeeCompleteEntriesInOrderWhileJobsRun() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
     EngineFixture fixture =
         new EngineFixture(files, EngineFixture.TINY, BackgroundJobs.threads(1), 1);

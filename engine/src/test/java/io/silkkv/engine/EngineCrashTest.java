@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * confirmed.
  *
  * <p>With the default compaction, the run lasts until many runs of level 0 have been merged and
- * have gone down.
+ * compacted into a lower level.
  */
 class EngineCrashTest {
   private static final int KEYS = 60;
@@ -59,7 +59,7 @@ class EngineCrashTest {
 
   private EngineOptions options = TieredLoad.OPTIONS;
 
-  /** Volumes run full in turn, so crashes also meet tables that move. */
+  /** Volumes run full in turn, so crashes also hit tables that move. */
   @Test
   void alsoWithSeveralVolumes() throws IOException {
     volumes = new TestVolumes.Layout(3, TablePlacement.OVERLAP, 0);
@@ -89,7 +89,7 @@ class EngineCrashTest {
     assertThat(complete.failure).isNull();
     assertThat(complete.compactions).isPositive();
     if (options.isTiered()) {
-      assertThat(complete.watch.sawWholeCycle()).as("many runs merge and go down").isTrue();
+      assertThat(complete.watch.sawWholeCycle()).as("many runs merge and are compacted").isTrue();
     }
     long operations = counting.mutations();
     assertThat(operations).isGreaterThan(100);
@@ -113,7 +113,7 @@ class EngineCrashTest {
     run.go();
     assertThat(faulty.crashed()).isTrue();
     if (run.failure != null) {
-      // Null when the crash met the removal of an obsolete file, which harms nothing.
+      // Null when the crash hit the removal of an obsolete file, which harms nothing.
       assertThat(run.failure).isInstanceOf(EngineIoException.class);
     }
 
@@ -159,7 +159,7 @@ class EngineCrashTest {
     }
   }
 
-  /** A checkpoint that was confirmed is whole; one that was not is not taken for an engine. */
+  /** A checkpoint that was confirmed is intact; one that was not is not taken for an engine. */
   private void verifyCheckpoints(MemFileSystem left, Run run) throws IOException {
     if (run.checkpoint == null) {
       return;
@@ -189,8 +189,8 @@ class EngineCrashTest {
   /** One run; the same seed leads to the same operations until the crash. */
   private final class Run {
     private static final int LEVELED_STEPS = 320;
-    private static final int MOST_FLUSHES = 1000;
-    private static final List<Lane> LANES = List.of(Lane.values());
+    private static final int MAX_FLUSHES = 1000;
+    private static final List<Lane> POOLS = List.of(Lane.values());
     static final Path CHECKPOINT = Path.of("/data/checkpoint");
 
     final EngineModel model = new EngineModel();
@@ -242,7 +242,10 @@ class EngineCrashTest {
       }
     }
 
-    /** Small flushes until runs are merged, then one so large that all of them go down. */
+    /**
+     * Small flushes until runs are merged, then one so large that all of them are compacted into a
+     * lower level.
+     */
     private void cycle(EngineFixture fixture) {
       fixture.apply(model.append(LOAD.fill(random)));
       flushUntil(fixture, watch::sawMerge);
@@ -254,7 +257,7 @@ class EngineCrashTest {
     }
 
     private void flushUntil(EngineFixture fixture, BooleanSupplier done) {
-      for (int i = 0; i < MOST_FLUSHES && !done.getAsBoolean() && !files.crashed(); i++) {
+      for (int i = 0; i < MAX_FLUSHES && !done.getAsBoolean() && !files.crashed(); i++) {
         if (random.nextInt(8) == 0) {
           ingest(fixture, model.appendIngest(new WriteBatch(), LOAD.table(random), 0));
         } else {
@@ -264,7 +267,7 @@ class EngineCrashTest {
         if (random.nextInt(20) == 0) {
           restart(fixture);
         }
-        for (Lane lane : LANES) {
+        for (Lane lane : POOLS) {
           // Some jobs are late, so that memtables, runs and obsolete files wait.
           if (random.nextInt(4) > 0) {
             runJob(fixture, lane);
@@ -284,7 +287,7 @@ class EngineCrashTest {
       } else if (choice < 60) {
         rotate(fixture);
       } else if (choice < 96) {
-        runJob(fixture, LANES.get(random.nextInt(LANES.size())));
+        runJob(fixture, POOLS.get(random.nextInt(POOLS.size())));
       } else if (choice < 98) {
         takeCheckpoint(fixture);
       } else {

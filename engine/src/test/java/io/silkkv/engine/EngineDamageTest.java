@@ -105,7 +105,7 @@ class EngineDamageTest {
       assertThat(last.files()).isGreaterThan(3);
       Path damaged = tables().get(0);
       disk.corrupt(damaged, 3, 0x40);
-      // Keys behind all others meet no damaged table.
+      // Keys after all others overlap no damaged table.
       for (int i = 0; i < 20; i++) {
         fixture.put("other" + i % 3, "x".repeat(100));
         fixture.rotate("");
@@ -149,7 +149,7 @@ class EngineDamageTest {
 
   /** What comes later goes past it: it is merged a bounded number of times, and stays readable. */
   @Test
-  void damagedTableOfTheBaseLevelDoesNotKeepLevelZeroFromGoingDown() throws IOException {
+  void damagedTableOfTheBaseLevelDoesNotKeepLevelZeroFromBeingCompacted() throws IOException {
     try (EngineFixture fixture = open(BackgroundJobs.manual())) {
       overwriteWide(fixture, 0);
       overwriteWide(fixture, 1);

@@ -102,7 +102,7 @@ class EngineExpiryTest {
   }
 
   @Test
-  void aMergeMovesLifetimesToTheNewClock() {
+  void aMergeMovesTtlsToTheNewClock() {
     flush(new WriteBatch().add(new WriteBatch.Put(A, VALUE, 100)).put(B, VALUE));
     Path copy = Path.of("/copy");
     LogPosition position = engine.checkpoint(copy);

@@ -47,7 +47,7 @@ final class EngineFixture implements AutoCloseable {
           .set(EngineOption.MANIFEST_ROLL_BYTES, 4 << 10)
           .build();
 
-  /** The same with most values of the {@link EngineModel} in blob files. */
+  /** Tiny options with most values of the {@link EngineModel} in blob files. */
   static final EngineOptions BLOBS = TINY.toBuilder().set(EngineOption.BLOB_MIN_BYTES, 30).build();
 
   /** Remembers what it was told. */

@@ -136,7 +136,7 @@ class EngineFullDiskTest {
   }
 
   @Test
-  void deletesAreTakenThoughLevelZeroCannotGoDown() {
+  void deletesAreTakenThoughLevelZeroCannotBeCompacted() {
     fill();
     otherData = free() - RESERVE / 4 - (80 << 10);
 
@@ -150,7 +150,7 @@ class EngineFullDiskTest {
   }
 
   @Test
-  void aFlushWaitsForRoom() {
+  void aFlushWaitsForDiskSpace() {
     fixture.put("key", "value");
     otherData = free();
 

@@ -84,7 +84,7 @@ class EngineIngestTest {
   }
 
   @Test
-  void tablesThatOverlapNothingGoDownWithoutARewrite() throws IOException {
+  void tablesThatOverlapNothingChangeLevelWithoutARewrite() throws IOException {
     for (char prefix = 'a'; prefix <= 'z'; prefix++) {
       ingest(build(String.valueOf(prefix)));
       fixture.jobs.runAll();
@@ -101,7 +101,8 @@ class EngineIngestTest {
   }
 
   @Test
-  void tablesBetweenLiveWritesGoDownWithoutARewriteUnlessAKeyFallsIntoThem() throws IOException {
+  void tablesBetweenLiveWritesChangeLevelWithoutARewriteUnlessAKeyFallsIntoThem()
+      throws IOException {
     for (char prefix = 'b'; prefix < 'z'; prefix++) {
       fixture.put("a", "before " + prefix);
       fixture.put("z", "behind " + prefix);

@@ -74,7 +74,7 @@ class EngineInspectorTest {
   }
 
   @Test
-  void tableOfAnotherContentIsFoundThoughItIsWhole() throws IOException {
+  void tableOfAnotherContentIsFoundThoughItIsIntact() throws IOException {
     Path first = only("", ".sst");
     MemFileSystem others = new MemFileSystem();
     try (EngineFixture fixture = new EngineFixture(others, EngineFixture.TINY)) {

@@ -119,7 +119,7 @@ class EngineJobsTest {
           call -> {
             if (call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst")) {
               created.incrementAndGet();
-              // As if other threads of the lane came while this one is at work.
+              // As if other threads of the pool came while this one is at work.
               if (nested.getAndIncrement() == 0) {
                 while (fixture.jobs.runOne(Lane.L0)) {
                   mostGone.set(Math.max(mostGone.get(), before - files(fixture, 0)));
@@ -231,7 +231,7 @@ class EngineJobsTest {
   private void giveUpInManyPlaces(EngineFixture fixture) throws IOException {
     long kept = 0;
     try (fixture) {
-      // Few jobs are long enough, so some seeds need more rounds to meet one.
+      // Few jobs are long enough, so some seeds need more rounds to find one.
       for (int round = 0; round < 60 || (kept == 0 && round < 600); round++) {
         fillUntilDeepWorkIsDue(fixture);
         ReadView view = fixture.engine.view();

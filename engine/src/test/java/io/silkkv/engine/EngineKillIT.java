@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("soak")
 class EngineKillIT {
-  private static final int MOST_FLUSHES = 5000;
+  private static final int MAX_FLUSHES = 5000;
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
@@ -70,7 +70,7 @@ class EngineKillIT {
   /** Returns the index of the flush that left them. */
   private static long awaitManyRuns(BufferedReader lines) throws IOException {
     String line = lines.readLine();
-    for (int i = 0; i < MOST_FLUSHES && line != null && line.startsWith("flushed "); i++) {
+    for (int i = 0; i < MAX_FLUSHES && line != null && line.startsWith("flushed "); i++) {
       line = lines.readLine();
     }
     return number(line, "gathered");

@@ -41,7 +41,7 @@ class EngineLockTest {
           Operation.WRITE);
 
   /** Of each round. */
-  private static final int MOST_CALLS = 60;
+  private static final int MAX_CALLS = 60;
 
   private final FaultInjectingFileSystem files = new FaultInjectingFileSystem(new MemFileSystem());
 
@@ -71,7 +71,7 @@ class EngineLockTest {
               HeldLocks.ofThisThread()
                   .forEach(lock -> locked.add(call + " is made while " + lock + " is held"));
               // What the client writes is more work for the jobs: it has to end.
-              if (SLOW.contains(call.operation()) && calls.incrementAndGet() < MOST_CALLS) {
+              if (SLOW.contains(call.operation()) && calls.incrementAndGet() < MAX_CALLS) {
                 held.add(call);
                 workAsClient(client, fixture, call);
               }

@@ -50,7 +50,7 @@ class EngineMemoryTest {
   }
 
   @Test
-  void valleyAfterAPeakFreesMemoryForTheNextOne() {
+  void idlePeriodAfterAPeakFreesMemoryForTheNextOne() {
     try (var node = new VirtualShards(EngineOptions.DEFAULTS, new SplittableRandom(1))) {
       VirtualShards.Shard shard = node.add();
       for (int second = 0; second < 20; second++) {

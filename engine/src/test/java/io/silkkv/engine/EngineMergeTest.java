@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Merged engines against sorted maps. Each part also holds keys and tombstones of the other. */
 class EngineMergeTest {
   private static final int KEYS = 200;
-  private static final int MOST_FLUSHES = 1000;
+  private static final int MAX_FLUSHES = 1000;
   private static final TieredLoad LOAD = new TieredLoad(KEYS, EngineModel::key);
   private static final Slice MIDDLE = Slice.utf8("m");
   private static final Slice END = Slice.wrap(new byte[] {-1, -1, -1, -1, -1});
@@ -386,7 +386,7 @@ class EngineMergeTest {
 
     void flushUntil(Predicate<RunWatch> reached) {
       RunWatch watch = new RunWatch();
-      for (int i = 0; i < MOST_FLUSHES && !reached.test(watch); i++) {
+      for (int i = 0; i < MAX_FLUSHES && !reached.test(watch); i++) {
         write(LOAD.change(seeded.random()));
         flush();
         node.jobs.runAll();

@@ -36,7 +36,7 @@ class EngineMetadataTest {
   @ValueSource(booleans = {true, false})
   void readsWithoutValuesAgreeWithFullReads(boolean keyVersions) {
     RandomGenerator random = seeded.random();
-    List<Lane> lanes = List.of(Lane.values());
+    List<Lane> pools = List.of(Lane.values());
     EngineOptions options =
         EngineFixture.BLOBS.toBuilder().set(EngineOption.KEY_VERSIONS, keyVersions).build();
     try (var fixture =
@@ -46,7 +46,7 @@ class EngineMetadataTest {
         if (random.nextInt(8) == 0) {
           fixture.rotate("");
         }
-        Lane lane = random.nextBoolean() ? Lane.FLUSH : lanes.get(round % lanes.size());
+        Lane lane = random.nextBoolean() ? Lane.FLUSH : pools.get(round % pools.size());
         boolean unused = fixture.jobs.runOne(lane);
         check(fixture.engine, fixture.engine.applied().sequence() - random.nextInt(10));
       }

@@ -71,7 +71,7 @@ final class EngineModel {
     return log.isEmpty() ? LogPosition.NONE : log.get(log.size() - 1).position;
   }
 
-  /** Entries behind an index, oldest first: what a replica replays after a restart. */
+  /** Entries after an index, oldest first: what a replica replays after a restart. */
   List<Entry> after(long index) {
     return List.copyOf(log.subList((int) index + 1, log.size()));
   }

@@ -34,9 +34,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * compaction.
  */
 class EngineModelTest {
-  private static final List<Lane> LANES = List.of(Lane.values());
+  private static final List<Lane> POOLS = List.of(Lane.values());
   private static final int STEPS = Rounds.of(1500);
-  private static final int MOST_STEPS = 50_000;
+  private static final int MAX_STEPS = 50_000;
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
@@ -119,7 +119,7 @@ class EngineModelTest {
             .build());
   }
 
-  /** Many runs gather, are merged and are read. Then any writes meet that tree. */
+  /** Many runs gather, are merged and are read. Then any writes go to that tree. */
   @ParameterizedTest
   @MethodSource("tieredShapes")
   void treeOfManyRunsShowsWhatTheModelShows(EngineOptions options) {
@@ -132,7 +132,7 @@ class EngineModelTest {
     verifyAll();
     load = null;
     stepUntil(watch::sawWholeCycle);
-    assertThat(watch.sawWholeCycle()).as("the runs go down").isTrue();
+    assertThat(watch.sawWholeCycle()).as("the runs are compacted").isTrue();
     finish();
   }
 
@@ -149,7 +149,7 @@ class EngineModelTest {
 
   /** Half of the steps, and as many more as it takes. */
   private void stepUntil(BooleanSupplier reached) {
-    for (int i = 0; i < STEPS / 2 || (i < MOST_STEPS && !reached.getAsBoolean()); i++) {
+    for (int i = 0; i < STEPS / 2 || (i < MAX_STEPS && !reached.getAsBoolean()); i++) {
       step();
     }
   }
@@ -200,7 +200,7 @@ class EngineModelTest {
     } else if (choice < 40) {
       fixture.apply(model.append(EngineModel.randomBatch(random, keys)));
     } else if (choice < 62) {
-      fixture.jobs.runOne(LANES.get(random.nextInt(LANES.size())));
+      fixture.jobs.runOne(POOLS.get(random.nextInt(POOLS.size())));
     } else if (choice < 67) {
       fixture.rotate(attachment());
       fixture.resources.heartbeat().beat();

@@ -81,7 +81,7 @@ class EngineParallelJobsTest {
     }
   }
 
-  /** Runs a lane as if it had a free thread whenever a job begins a table. */
+  /** Runs a pool as if it had a free thread whenever a job begins a table. */
   private int mostAtATime(EngineFixture fixture, Lane lane) {
     AtomicInteger writing = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();

@@ -45,7 +45,7 @@ class EnginePeakTest {
       PLAIN.toBuilder().set(EngineOption.MAX_APPENDED_RUNS, 3).build();
 
   /**
-   * @param written bytes, in the peak and the valley after it
+   * @param written bytes, in the peak and the idle period after it
    * @param deepRuns most levels in use below level 0
    */
   private record Figures(double written, int levelZeroTables, int deepRuns) {}
@@ -107,7 +107,7 @@ class EnginePeakTest {
         passSecond(fixture);
       }
       fixture.jobs.runAll();
-      assertThat(fixture.engine.stats().debtBytes()).as("debt in the valley").isZero();
+      assertThat(fixture.engine.stats().debtBytes()).as("debt in the idle period").isZero();
       assertThat(fixture.engine.stats().baseLevel()).isEqualTo(5);
       return new Figures((double) (written(fixture) - before), tables, runs);
     }

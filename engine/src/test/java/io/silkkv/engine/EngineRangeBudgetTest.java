@@ -39,7 +39,7 @@ class EngineRangeBudgetTest {
   private static final long BUDGET = 256 << 10;
   private static final int LONG_PREFIX = 16 << 10;
 
-  /** The data of a shard takes two levels, and the upper one has room for many tombstones. */
+  /** The data of a shard takes two levels, and the upper one can hold many tombstones. */
   private static final EngineOptions OPTIONS =
       EngineOptions.DEFAULTS.toBuilder()
           .set(EngineOption.COMPRESSION, TierCompression.all(Compression.NONE))
@@ -54,7 +54,7 @@ class EngineRangeBudgetTest {
   private final List<Shard> shards = new ArrayList<>();
 
   /** Without deeper jobs, which the I/O scheduler pauses in a peak. */
-  private List<Lane> lanes = List.of(Lane.FLUSH, Lane.L0, Lane.BACKLOG, Lane.CLEANUP);
+  private List<Lane> pools = List.of(Lane.FLUSH, Lane.L0, Lane.BACKLOG, Lane.CLEANUP);
 
   EngineRangeBudgetTest() {
     budget(BUDGET);
@@ -90,7 +90,7 @@ class EngineRangeBudgetTest {
   private void work() {
     do {
       shards.stream().filter(shard -> shard.engine.wantsRotation()).forEach(Shard::rotate);
-    } while (lanes.stream().anyMatch(node.jobs::runOne));
+    } while (pools.stream().anyMatch(node.jobs::runOne));
   }
 
   @ParameterizedTest
@@ -209,7 +209,7 @@ class EngineRangeBudgetTest {
       new Shard().keys.addAll(parent.keys);
     }
     assertThat(parent.engine.acceptsRangeDeletes()).isFalse();
-    // An engine learns at a heartbeat that it has become one of the largest.
+    // An engine learns at a tick that it has become one of the largest.
     passSeconds(30);
     assertThat(used()).isLessThanOrEqualTo(BUDGET / 4);
   }
@@ -262,7 +262,7 @@ class EngineRangeBudgetTest {
     shard.deleteUntil(2 * BUDGET, 40);
     shard.rotate();
     assertThat(node.jobs.runOne(Lane.FLUSH)).isTrue();
-    // A turn that was queued before the flush may find nothing to do.
+    // A run that was queued before the flush may find nothing to do.
     while (shard.engine.stats().levels().get(0).files() > 0) {
       assertThat(node.jobs.runOne(Lane.L0)).isTrue();
     }
@@ -308,15 +308,15 @@ class EngineRangeBudgetTest {
     }
 
     Shard filled() {
-      List<Lane> before = lanes;
-      lanes = List.of(Lane.values());
+      List<Lane> before = pools;
+      pools = List.of(Lane.values());
       for (int flush = 0; flush < 8; flush++) {
         for (int i = 0; i < 100; i++) {
           put();
         }
         flush();
       }
-      lanes = before;
+      pools = before;
       return this;
     }
 

@@ -217,6 +217,6 @@ class EngineRangeDeleteTest {
   void emptyRangeIsRefused() {
     assertThatThrownBy(() -> new WriteBatch().deleteRange(key(5), key(5)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("must end behind its start");
+        .hasMessageContaining("must end after its start");
   }
 }

@@ -107,13 +107,13 @@ class EngineReconfigureTest {
     assertThat(dumpOfNewest()).contains("compression       NONE");
 
     change("compression", "none,lz4,zstd");
-    long packed = compactedBytes();
+    long compressed = compactedBytes();
     assertThat(dumpOfNewest()).contains("compression       ZSTD");
     change("dictionary-bytes", "1KiB");
     long withDictionary = compactedBytes();
 
-    assertThat(packed).isLessThan(before);
-    assertThat(withDictionary).isNotEqualTo(packed);
+    assertThat(compressed).isLessThan(before);
+    assertThat(withDictionary).isNotEqualTo(compressed);
   }
 
   @Test

@@ -25,7 +25,7 @@ class EngineScenariosTest {
     return new EngineFixture(new MemFileSystem(), TINY, jobs, 1);
   }
 
-  /** A queue: its head lies behind all that was ever deleted. */
+  /** A queue: its head lies after all that was ever deleted. */
   @Test
   void contiguousTombstonesInFrontOfAQueueStayFew() {
     try (EngineFixture fixture = open(BackgroundJobs.inline())) {
@@ -80,7 +80,10 @@ class EngineScenariosTest {
     }
   }
 
-  /** Level 0 is merged among itself only beside the way down, never instead of it. */
+  /**
+   * Level 0 is merged among itself only beside its compaction into a lower level, never instead of
+   * it.
+   */
   @Test
   void levelZeroReachesTheBaseLevelWithinAFewJobsHoweverFastItGrows() {
     try (EngineFixture fixture = open(BackgroundJobs.manual())) {
@@ -106,7 +109,7 @@ class EngineScenariosTest {
         fixture.jobs.runOne(Lane.DEEP);
         fixture.jobs.runOne(Lane.CLEANUP);
       }
-      assertThat(most).as("jobs of the lane without one to the base level").isLessThan(3);
+      assertThat(most).as("jobs of the pool without one to the base level").isLessThan(3);
     }
   }
 }

@@ -137,7 +137,7 @@ class EngineShapeTest {
         assertThat(fixture.jobs.runOne(Lane.DEEP)).as("a job of level %s", base).isTrue();
       }
       files.heal();
-      // The base level may have its turn first.
+      // The base level may be compacted first.
       fixture.jobs.runOne(Lane.L0);
       fixture.jobs.runOne(Lane.L0);
       levelZeroAfter.add((long) levels(fixture).get(0).files());
@@ -155,14 +155,14 @@ class EngineShapeTest {
 
   /** Writes without a pause: level 0 comes first, and yet the base level stays bounded. */
   @Test
-  void baseLevelGetsItsTurnWhileLevelZeroIsAlwaysDue() {
+  void baseLevelIsCompactedWhileLevelZeroIsAlwaysDue() {
     try (EngineFixture fixture = open(TINY, BackgroundJobs.manual())) {
       long most = 0;
       for (int i = 0; i < 200; i++) {
         overwrite(fixture, 3000, 40);
         fixture.jobs.runOne(Lane.FLUSH);
         while (fixture.jobs.runOne(Lane.L0)) {
-          // The lane of level 0 alone, as if deeper jobs were paused.
+          // The pool of level 0 alone, as if deeper jobs were paused.
         }
         fixture.jobs.runOne(Lane.CLEANUP);
         int base = fixture.engine.stats().baseLevel();
@@ -229,7 +229,7 @@ class EngineShapeTest {
       long held = levels(fixture).stream().mapToLong(EngineStats.Level::deletions).sum();
       assertThat(held).isEqualTo(2);
       view.close();
-      // Any change makes the engine look again.
+      // Any change makes the engine pick again.
       fixture.put("c", "1");
       fixture.rotate("").join();
       assertThat(levels(fixture).stream().mapToLong(EngineStats.Level::deletions).sum()).isZero();
@@ -459,7 +459,7 @@ class EngineShapeTest {
     try (EngineFixture fixture = open(TINY, BackgroundJobs.manual())) {
       long most = 0;
       for (int i = 0; i < 200; i++) {
-        // Few keys over the whole range: each table of level 0 meets all of the base level.
+        // Few keys over the whole range: each table of level 0 overlaps all of the base level.
         overwrite(fixture, 4000, 30);
         while (fixture.jobs.runOne(Lane.FLUSH) || fixture.jobs.runOne(Lane.L0)) {
           // All that is due.
@@ -472,7 +472,7 @@ class EngineShapeTest {
         }
         fixture.jobs.runOne(Lane.CLEANUP);
       }
-      // One table, ten of the level below that it may meet, and one at each end of them.
+      // One table, ten of the level below that it may overlap, and one at each end of them.
       assertThat(most)
           .isPositive()
           .isLessThanOrEqualTo(16 * TINY.get(EngineOption.TARGET_FILE_BYTES));

@@ -134,7 +134,7 @@ class EngineSpaceTest {
   }
 
   @Test
-  void bothSidesOfASplitDrainTheSameFilesSoThatTheseAreFreed() {
+  void bothSidesOfASplitCollectTheSameFilesSoThatTheseAreFreed() {
     for (int file = 0; file < 8; file++) {
       for (int i = 0; i < 40; i++) {
         boolean left = i < (file % 2 == 0 ? 19 : 21);
@@ -161,7 +161,7 @@ class EngineSpaceTest {
   void aBusyNodeCollectsLittleGarbageOnlyInShardsThatAreLeftAlone() {
     List<Shard> others = Stream.generate(node::add).limit(7).toList();
     fill(BLOB);
-    // Within the space budget, also of a valley.
+    // Within the space budget, also of an idle period.
     for (int i = 0; i < KEYS; i += 6) {
       shard.delete(2 * i);
     }

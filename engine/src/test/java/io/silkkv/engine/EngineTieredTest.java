@@ -56,7 +56,8 @@ class EngineTieredTest {
 
       // Few enough that no seed makes the long merge due.
       overwrite(node, shard, 31);
-      // Nothing is rewritten. The last flush of the fill may move down, if no run overlaps it.
+      // Nothing is rewritten. The last flush of the fill may move to a lower level, if no run
+      // overlaps it.
       assertThat(shard.levels().tables(Levels.LAST)).containsAll(last);
       assertThat(shard.levels().tables(0)).hasSizeLessThan(8);
       assertThat(shard.stats().debtBytes()).isZero();

@@ -14,7 +14,7 @@ class EngineTrimTest {
   private final BackgroundJobs jobs = BackgroundJobs.manual();
 
   @Test
-  void aTrimReachesTheLastLevelWhileTheDeepLaneStandsStill() {
+  void aTrimReachesTheLastLevelWhileTheDeepPoolStandsStill() {
     try (var fixture = new EngineFixture(new MemFileSystem(), EngineFixture.TINY, jobs, 1)) {
       for (int i = 1; i <= 1000; i++) {
         fixture.put("k" + (1000 + i * 37 % 1000), "v".repeat(50));

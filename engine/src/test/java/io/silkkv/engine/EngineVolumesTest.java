@@ -55,7 +55,7 @@ class EngineVolumesTest {
     }
   }
 
-  private void assertWhole(EngineFixture fixture) {
+  private void assertIntact(EngineFixture fixture) {
     assertThat(fixture.told.failures).isEmpty();
     assertThat(fixture.engine.flushed()).isEqualTo(model.last());
     try (ReadView view = fixture.engine.view()) {
@@ -81,7 +81,7 @@ class EngineVolumesTest {
       assertThat(fixture.engine.stats().compactions()).isPositive();
       assertThat(fixture.volumes.get(2).figures().tables()).isZero();
       assertThat(fixture.told.damages).isEmpty();
-      assertWhole(fixture);
+      assertIntact(fixture);
     }
   }
 
@@ -104,7 +104,7 @@ class EngineVolumesTest {
       assertThat(fixture.told.failures).isEmpty();
     }
     try (EngineFixture mended = open(TablePlacement.ROUND_ROBIN)) {
-      assertWhole(mended);
+      assertIntact(mended);
     }
   }
 

@@ -35,7 +35,7 @@ class ImageReaderTest {
   private final StorageEngine engine = node.engine;
   private final EngineModel model = new EngineModel();
   private final List<String> fetched = new ArrayList<>();
-  private int mostFiles;
+  private int maxFiles;
 
   @AfterEach
   void close() {
@@ -75,7 +75,7 @@ class ImageReaderTest {
     long sequence = engine.checkpoint(image).sequence();
     assertThat(scan(image, sequence, Slice.utf8("c"), Slice.utf8("g"))).hasSize(4);
     assertThat(fetched).filteredOn(name -> name.endsWith(".sst")).hasSize(4);
-    assertThat(mostFiles).as("CURRENT, the manifest and one table").isEqualTo(3);
+    assertThat(maxFiles).as("CURRENT, the manifest and one table").isEqualTo(3);
   }
 
   @Test
@@ -90,7 +90,7 @@ class ImageReaderTest {
 
     assertThat(scan(image, sequence, Slice.utf8("c"), Slice.utf8("g"))).hasSize(8);
     assertThat(fetched).filteredOn(name -> name.endsWith(".sst")).hasSize(8);
-    assertThat(mostFiles).as("CURRENT, the manifest, a table and its blob file").isEqualTo(4);
+    assertThat(maxFiles).as("CURRENT, the manifest, a table and its blob file").isEqualTo(4);
   }
 
   private List<Map.Entry<Slice, Slice>> scan(Path directory, long sequence, Slice start, Slice end)
@@ -108,7 +108,7 @@ class ImageReaderTest {
           public void fetch(String name, Path target) throws IOException {
             files.link(directory.resolve(name), target);
             fetched.add(name);
-            mostFiles = Math.max(mostFiles, files.list(SCRATCH).size());
+            maxFiles = Math.max(maxFiles, files.list(SCRATCH).size());
           }
         };
     List<Map.Entry<Slice, Slice>> found = new ArrayList<>();

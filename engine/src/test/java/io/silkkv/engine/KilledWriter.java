@@ -32,7 +32,7 @@ final class KilledWriter {
   private static final int KEYS = 2000;
   private static final TieredLoad LOAD = new TieredLoad(KEYS, EngineModel::key);
 
-  /** Entries after which the model's writes have a short turn, and all keys are written again. */
+  /** Entries after which the model's writes have a short phase, and all keys are written again. */
   private static final int ROUND = 1000;
 
   private static final int MODEL_WRITES = 50;

@@ -9,6 +9,7 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.write.MemTableBudget;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,13 +59,14 @@ class ManyEnginesTest {
       // Twice what the flush of an idle engine frees.
       writeAdmitted(engines.get(0), 32 << 10);
       node.jobs.runOne(Lane.FLUSH);
-      assertThat(node.jobs.waiting(Lane.FLUSH)).isLessThanOrEqualTo(MemoryBudget.FLUSHES_AT_A_TIME);
+      assertThat(node.jobs.waiting(Lane.FLUSH))
+          .isLessThanOrEqualTo(MemTableBudget.FLUSHES_AT_A_TIME);
     }
     assertThat(engines).filteredOn(engine -> engine.stats().flushes() > 0).hasSizeGreaterThan(100);
   }
 
   @Test
-  void aBurstLeavesRoomForWhatComesInDuringAFlush() {
+  void aBurstLeavesMemoryForWhatComesInDuringAFlush() {
     open(4, node.resources);
     for (int i = 0; node.slabs.usedBytes() < 0.7 * (double) node.slabs.budgetBytes(); i++) {
       write(engines.get(i % engines.size()), 8 << 10);
@@ -77,13 +79,13 @@ class ManyEnginesTest {
   }
 
   @Test
-  void memtablesThatGrowOldTogetherAreFlushedInTurns() {
-    open(3 * MemoryBudget.FLUSHES_AT_A_TIME, node.resources).forEach(engine -> write(engine, 10));
+  void memtablesThatGrowOldTogetherAreFlushedAFewAtATime() {
+    open(3 * MemTableBudget.FLUSHES_AT_A_TIME, node.resources).forEach(engine -> write(engine, 10));
     node.nanoTime.addAndGet(TimeUnit.HOURS.toNanos(1));
     for (int beat = 0; beat < 3; beat++) {
       node.resources.heartbeat().beat();
       rotateAsWanted();
-      assertThat(node.jobs.waiting(Lane.FLUSH)).isEqualTo(MemoryBudget.FLUSHES_AT_A_TIME);
+      assertThat(node.jobs.waiting(Lane.FLUSH)).isEqualTo(MemTableBudget.FLUSHES_AT_A_TIME);
       node.jobs.runAll();
     }
     assertThat(node.slabs.usedBytes()).isZero();

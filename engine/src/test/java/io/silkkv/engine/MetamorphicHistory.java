@@ -17,7 +17,7 @@ final class MetamorphicHistory {
   private static final int KEYS = 60;
   private static final int VIEWS = 4;
   private static final TieredLoad LOAD = new TieredLoad(2 * KEYS, MetamorphicHistory::key);
-  private static final List<Lane> LANES = List.of(Lane.values());
+  private static final List<Lane> POOLS = List.of(Lane.values());
   private static final List<Operation> FAULTS =
       List.of(
           Operation.CREATE,
@@ -160,7 +160,7 @@ final class MetamorphicHistory {
     } else if (choice < 45) {
       return new InterruptedJob(1 + random.nextInt(5));
     } else if (choice < 60) {
-      return new RunJob(LANES.get(random.nextInt(LANES.size())));
+      return new RunJob(POOLS.get(random.nextInt(POOLS.size())));
     } else if (choice < 64) {
       return new RunAllJobs();
     } else if (choice < 66) {

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class MetamorphicRun implements AutoCloseable {
   private record PinnedState(ReadView view, NavigableMap<Slice, VersionedValue> state) {}
 
-  private static final int MOST_RUNS_ADDED = 1000;
+  private static final int MAX_RUNS_ADDED = 1000;
 
   private final EngineOptions options;
   private final long cacheBytes;
@@ -58,7 +58,7 @@ final class MetamorphicRun implements AutoCloseable {
   }
 
   private EngineFixture open() {
-    volumes = volumes.drainingNext();
+    volumes = volumes.collectingNext();
     return new EngineFixture(files, options, BackgroundJobs.manual(), seed, cacheBytes, volumes);
   }
 
@@ -115,7 +115,7 @@ final class MetamorphicRun implements AutoCloseable {
   private void gatherRuns(SplittableRandom random) {
     RunWatch watch = new RunWatch();
     step(MetamorphicHistory.fill(random));
-    for (int i = 0; i < MOST_RUNS_ADDED && !watch.sawMerge(); i++) {
+    for (int i = 0; i < MAX_RUNS_ADDED && !watch.sawMerge(); i++) {
       for (Step next : MetamorphicHistory.oneMoreRun(random)) {
         step(next);
         watch.look(fixture.engine);

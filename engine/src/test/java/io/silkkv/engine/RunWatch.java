@@ -5,8 +5,8 @@ import io.silkkv.engine.api.StorageEngine;
 
 /**
  * Follows the runs of level 0 through the cycle of tiered compaction: many gather above older data,
- * are merged with each other, and go down. With it a test shows that it has met such a tree. It
- * must look after each job, and may go on looking after a restart.
+ * are merged with each other, and are compacted into a lower level. With it a test shows that it
+ * has seen such a tree. It must sample after each job, and may go on after a restart.
  */
 final class RunWatch {
   /** More than the four at which leveled compaction empties level 0, and one short of a merge. */
@@ -16,21 +16,22 @@ final class RunWatch {
   private long merges;
   private long deeperJobs;
   private boolean merged;
-  private boolean wentDown;
+  private boolean compactedLevelZero;
 
   void look(StorageEngine engine) {
     EngineStats stats = engine.stats();
     EngineStats.Level top = stats.levels().get(0);
     long mergesNow = top.compacted().jobs();
     long deeperJobsNow = stats.compactions() - mergesNow;
-    wentDown |= merged && deeperJobsNow > deeperJobs && top.files() < runs && mergesNow == merges;
+    compactedLevelZero |=
+        merged && deeperJobsNow > deeperJobs && top.files() < runs && mergesNow == merges;
     merged |= hasManyRuns() && mergesNow > merges;
     runs = stats.readAmplification() > top.files() ? top.files() : 0;
     merges = mergesNow;
     deeperJobs = deeperJobsNow;
   }
 
-  /** Whether many runs lay above older data at the last look. */
+  /** Whether many runs lay above older data at the last sample. */
   boolean hasManyRuns() {
     return runs >= MANY;
   }
@@ -42,6 +43,6 @@ final class RunWatch {
 
   /** Whether runs have also left level 0 since then. */
   boolean sawWholeCycle() {
-    return wentDown;
+    return compactedLevelZero;
   }
 }

@@ -70,8 +70,8 @@ final class TieredLoad {
   }
 
   /**
-   * The index of a key with two more behind it. One in three is that of a hot key, so that runs
-   * hold versions of the same keys, and their order matters.
+   * The index of a key with two more after it. One in three is that of a hot key, so that runs hold
+   * versions of the same keys, and their order matters.
    */
   private int place(RandomGenerator random) {
     int places = keys.size() - 2;

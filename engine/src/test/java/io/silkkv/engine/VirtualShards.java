@@ -28,7 +28,7 @@ final class VirtualShards implements AutoCloseable {
   private final List<Shard> shards = new ArrayList<>();
   private final EngineFixture node;
   private final RandomGenerator random;
-  private List<Lane> lanes = List.of(Lane.values());
+  private List<Lane> pools = List.of(Lane.values());
 
   VirtualShards(EngineOptions options, RandomGenerator random) {
     this.node = new EngineFixture(files, options, BackgroundJobs.manual(), 1);
@@ -56,11 +56,11 @@ final class VirtualShards implements AutoCloseable {
 
   /** As the I/O scheduler does in a peak. */
   void pauseDeeperJobs() {
-    lanes = lanes.stream().filter(lane -> lane != Lane.DEEP).toList();
+    pools = pools.stream().filter(lane -> lane != Lane.DEEP).toList();
   }
 
   void resumeDeeperJobs() {
-    lanes = List.of(Lane.values());
+    pools = List.of(Lane.values());
   }
 
   void pass(int seconds) {
@@ -74,7 +74,7 @@ final class VirtualShards implements AutoCloseable {
   private void work() {
     do {
       shards.stream().filter(shard -> shard.engine.wantsRotation()).forEach(Shard::rotate);
-    } while (lanes.stream().anyMatch(node.jobs::runOne));
+    } while (pools.stream().anyMatch(node.jobs::runOne));
   }
 
   @Override

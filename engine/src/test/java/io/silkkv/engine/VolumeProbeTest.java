@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** On files in memory; every look at the clock lets a millisecond pass. */
+/** On files in memory; every reading of the clock lets a millisecond pass. */
 class VolumeProbeTest {
   private static final Path DIRECTORY = Path.of("/data");
   private static final int MILLIS = 100;
@@ -41,11 +41,11 @@ class VolumeProbeTest {
   @Test
   void itsPartsEndInTimeAndLeaveNothingBehind() throws IOException {
     VolumeProbe.Result found = probe.run(DIRECTORY, MILLIS);
-    // Each request looks once: 128 KiB a millisecond, whatever the direction.
+    // Each request reads the clock once: 128 KiB a millisecond, whatever the direction.
     assertThat(found.writes()).isBetween(80e6, 140e6);
     assertThat(found.reads()).isBetween(80e6, 140e6);
     assertThat(found.both()).isBetween(80e6, 140e6);
-    // The last look of each of the many readers is followed by no request.
+    // The last clock reading of each of the many readers is followed by no request.
     assertThat(found.iops()).isBetween(500.0, 1000.0);
     assertThat(time.get()).isBetween(4 * MILLIS * 1_000_000L, 5 * MILLIS * 1_000_000L);
     assertThat(files.list(DIRECTORY)).isEmpty();

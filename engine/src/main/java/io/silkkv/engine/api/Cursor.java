@@ -1,8 +1,8 @@
 package io.silkkv.engine.api;
 
 /**
- * A position in the live keys of a {@link ReadView}, within the bounds given when it was opened.
- * Moves that leave the bounds make it invalid; a seek revives it. Not thread-safe.
+ * An iterator over the live keys of a {@link ReadView}, within the bounds given when it was opened.
+ * A move that leaves the bounds makes it invalid, until the next seek. Not thread-safe.
  */
 public interface Cursor extends AutoCloseable {
   /** Whether the cursor stands on a key. */
@@ -44,7 +44,7 @@ public interface Cursor extends AutoCloseable {
   /** Sequence of the mutation that wrote the value. Requires {@link #valid()}. */
   long version();
 
-  /** See {@link WriteBatch.Put}; 0 without a lifetime. Requires {@link #valid()}. */
+  /** See {@link WriteBatch.Put}; 0 without a TTL. Requires {@link #valid()}. */
   default long expiresAt() {
     return 0;
   }

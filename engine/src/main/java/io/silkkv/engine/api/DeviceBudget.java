@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a volume carries on and on, in bytes per second. Some volumes share one bandwidth between
- * reads and writes, as most disks and cloud volumes do; others have one for each, as a control
- * group's limits do, or more for one kind than for the other. So there are three bounds, and the
- * tightest one counts.
+ * The sustained bandwidth of a volume, in bytes per second. Some volumes share one bandwidth
+ * between reads and writes, as most disks and cloud volumes do; others have one for each, as a
+ * control group's limits do, or more for one kind than for the other. So there are three bounds,
+ * and the tightest one counts.
  *
  * @param readBytesPerSecond reads alone
  * @param writeBytesPerSecond writes alone
@@ -27,7 +27,7 @@ public record DeviceBudget(
   /** Least IOPS, which any disk has. */
   public static final long MIN_IOPS = 50;
 
-  /** Nothing is known, so nothing is held up. */
+  /** Nothing is known, so nothing is throttled. */
   public static final DeviceBudget UNKNOWN = shared(MAX_RATE);
 
   /**
@@ -55,7 +55,7 @@ public record DeviceBudget(
     this(readBytesPerSecond, writeBytesPerSecond, totalBytesPerSecond, 0);
   }
 
-  /** The same bandwidth with other IOPS. */
+  /** This bandwidth with other IOPS. */
   public DeviceBudget withIops(long other) {
     return new DeviceBudget(readBytesPerSecond, writeBytesPerSecond, totalBytesPerSecond, other);
   }

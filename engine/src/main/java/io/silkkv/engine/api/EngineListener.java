@@ -20,10 +20,10 @@ public interface EngineListener {
   /**
    * A table cannot be read any more. The engine goes on: reads of the damaged part fail, all else
    * works. Called once for each table. The remedy is another copy of the data: a checkpoint of a
-   * healthy replica. An owner without one need not listen: the log and the figures say it too.
+   * healthy replica. An owner without one need not listen: the log and the statistics say it too.
    */
   default void damaged(CorruptionException cause) {}
 
-  /** A background job failed for good; the engine refuses writes from now on. Called once. */
+  /** A background job failed permanently; the engine refuses writes from now on. Called once. */
   void failed(EngineException cause);
 }

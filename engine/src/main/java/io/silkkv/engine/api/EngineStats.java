@@ -3,7 +3,7 @@ package io.silkkv.engine.api;
 import java.util.List;
 
 /**
- * Figures of one engine at one moment.
+ * Statistics of one engine at one moment.
  *
  * @param levels files and bytes per level, from L0 down
  * @param memtableBytes memory held by the active and the waiting memtables
@@ -13,11 +13,11 @@ import java.util.List;
  * @param openViews read views that are pinned now
  * @param obsoleteBytes bytes in files that only views or checkpoints still need
  * @param baseLevel the level that L0 is merged into; the levels between are empty
- * @param debtBytes bytes that compaction has to write until no level is due for its size; an
- *     estimate without jumps
- * @param idleDebtBytes bytes that move towards the last level once nothing has been flushed for ten
- *     seconds, so that all levels above it take at most a tenth of its space; after an hour, if the
- *     engine's writes have not earned that work
+ * @param debtBytes the compaction debt: bytes that compaction has to write until no level is due
+ *     for its size; an estimate without jumps
+ * @param idleDebtBytes bytes that are compacted towards the last level once nothing has been
+ *     flushed for ten seconds, so that all levels above it take at most a tenth of its space; after
+ *     an hour, if the engine's writes have not earned that work
  * @param damagedTables files with a part that cannot be read; they are not compacted
  * @param scrubbedBytes bytes verified in the background since the engine was opened
  * @param stalls how often and for how long new writes were refused since then, for each cause
@@ -54,7 +54,7 @@ public record EngineStats(
     LEVEL_ZERO,
     /** What the whole node has not merged into its last levels yet. */
     SPACE,
-    /** The same, on a disk that has little room for it. */
+    /** Unmerged data on a disk that is short of free space. */
     DISK
   }
 

@@ -4,14 +4,13 @@ import io.silkkv.engine.io.IoClass;
 import java.util.List;
 
 /**
- * What the I/O scheduler of a volume does at one moment. Rates are bytes per second; those that a
+ * Statistics of a volume's I/O scheduler at one moment. Rates are bytes per second; those that a
  * policy does not know are 0.
  *
  * @param policy the policy in force, as text
  * @param deviceRate T: bandwidth of the volume; 0 while it is unknown
- * @param trustedRate what of T is used: less when the volume could not carry it lately
- * @param collisions how often requests were found to wait in the volume, since the start or the
- *     last calibration
+ * @param trustedRate the estimated capacity: below T if the volume was congested lately
+ * @param collisions congestion events, since the start or the last calibration
  * @param clientRate C: what client reads, the log and replication use now
  * @param replicationRate the part of C that replication uses
  * @param internalRate I: what internal work may use now

@@ -32,11 +32,11 @@ public record PrefixRule(Kind kind, int parameter) {
    * @throws IllegalArgumentException when the parameter does not fit the kind
    */
   public PrefixRule {
-    int least = kind == Kind.LENGTH ? 1 : 0;
-    int most = kind == Kind.NONE ? 0 : 255;
-    if (parameter < least || parameter > most) {
+    int min = kind == Kind.LENGTH ? 1 : 0;
+    int max = kind == Kind.NONE ? 0 : 255;
+    if (parameter < min || parameter > max) {
       throw new IllegalArgumentException(
-          "prefix rule " + kind + " takes " + least + " to " + most + ", not " + parameter);
+          "prefix rule " + kind + " takes " + min + " to " + max + ", not " + parameter);
     }
   }
 

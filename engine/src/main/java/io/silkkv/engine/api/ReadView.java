@@ -3,9 +3,9 @@ package io.silkkv.engine.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of an engine at one sequence, pinned until it is closed. Methods may be called from any
- * thread; each cursor belongs to one thread at a time. Files that only a view still needs stay on
- * disk until it is closed, so close it soon.
+ * A consistent snapshot of an engine at one sequence, pinned until it is closed. Methods may be
+ * called from any thread; each cursor belongs to one thread at a time. The versions that only a
+ * view still needs stay on disk, so close it soon.
  */
 public interface ReadView extends AutoCloseable {
   /** Sequence of the last mutation that this view shows. */
@@ -28,7 +28,7 @@ public interface ReadView extends AutoCloseable {
     return get(key);
   }
 
-  /** Like {@link #cursor}, but also meets expired keys that no delete has removed yet. */
+  /** Like {@link #cursor}, but also returns expired keys that no delete has removed yet. */
   default Cursor stored(Slice lower, Slice upper) {
     return cursor(lower, upper);
   }
@@ -53,7 +53,7 @@ public interface ReadView extends AutoCloseable {
   }
 
   /**
-   * A {@link #haltingCursor} that meets every key from {@code lower} on that has a TTL, ended or
+   * A {@link #haltingCursor} that returns every key from {@code lower} on that has a TTL, ended or
    * not, in its newest version. It skips the SST files without such keys, so entries without a TTL
    * may be missing or outdated. In a background view it keeps its data out of the block cache.
    */

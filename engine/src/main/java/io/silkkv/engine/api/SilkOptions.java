@@ -7,7 +7,7 @@ package io.silkkv.engine.api;
  * <p>Every {@code periodMillis}, internal work gets {@code I = max(floor, T - C - epsilon)}, where
  * {@code C} is what client reads, the log and replication moved just now. The same holds for reads
  * alone and for writes alone, with their part of floor and epsilon. Whatever the values, no rate
- * that follows from them is below 1, or above what the volume is trusted with.
+ * that follows from them is below 1, or above the volume's estimated capacity.
  *
  * @param budget what the volume can do; its total is T
  * @param floorBytesPerSecond what internal work gets at least, however busy clients are; 1 to T.
@@ -15,7 +15,7 @@ package io.silkkv.engine.api;
  * @param thresholdBytesPerSecond a new rate is only set when it differs by more than this from the
  *     one in force; 0 to T. A change from or to the floor is always set
  * @param epsilonBytesPerSecond what is left free, so that the volume does not queue; 0 to T
- * @param periodMillis time between two looks at the load; 1 to 1000
+ * @param periodMillis time between two samples of the load; 1 to 1000
  * @param replicationWeight share of the bytes sent to followers that counts as client load: 0 (not
  *     at all) to 10
  * @param learns whether T follows what the volume turns out to carry; false: it is a hard bound, as

@@ -9,8 +9,9 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The LSM tree of one replica. It has no log of its own: what is not flushed when the process ends
- * is gone, and the owner replays its Raft log from {@link #flushed()} on.
+ * The LSM tree of one replica. Its <em>owner</em> is the state machine that applies Raft entries to
+ * it. It has no write-ahead log: what is not flushed when the process ends is gone, and the owner
+ * replays its Raft log from {@link #flushed()} on.
  *
  * <p>{@link #write}, {@link #ingest} and {@link #rotate} have one caller at a time (the owner
  * serializes them); all other methods may be called from any thread.
@@ -57,10 +58,10 @@ public interface StorageEngine extends AutoCloseable {
   boolean wantsRotation();
 
   /**
-   * Closes the current memtable at {@link #applied()} and queues its flush. The attachment (opaque
-   * bytes that describe the owner's state at exactly that position) becomes durable in the same
-   * manifest edit as the data. When nothing was written since the last rotation but the position
-   * moved, only the edit is written.
+   * Makes the active memtable immutable at {@link #applied()} and queues its flush. The attachment
+   * (opaque bytes that describe the owner's state at exactly that position) becomes durable in the
+   * same manifest edit as the data. When nothing was written since the last rotation but the
+   * position moved, only the edit is written.
    *
    * @return completes with the position when it is durable; exceptionally when the flush failed
    */
@@ -76,9 +77,9 @@ public interface StorageEngine extends AutoCloseable {
   }
 
   /**
-   * The hard stop, which writes that keep to their {@linkplain #writeRate rate} do not reach: false
-   * while memtable memory is used up or too many L0 files wait for compaction. Advisory; {@link
-   * #write} works regardless.
+   * The write stall, which writes that keep to their {@linkplain #writeRate rate} do not reach:
+   * false while memtable memory is used up or too many L0 files wait for compaction. Advisory;
+   * {@link #write} works regardless.
    */
   boolean acceptsWrites();
 
@@ -188,8 +189,9 @@ public interface StorageEngine extends AutoCloseable {
   Probe probe(Slice key);
 
   /**
-   * Brings the blocks of keys into the cache, as far as the volume and the cache have room to
-   * spare. Returns at once. Keys are dropped that still wait after a second, or at the next call.
+   * Brings the blocks of keys into the cache, as far as the volume and the cache have spare
+   * capacity. Returns at once. Keys are dropped that still wait after a second, or at the next
+   * call.
    */
   default void warm(List<Slice> keys) {}
 
@@ -279,7 +281,7 @@ public interface StorageEngine extends AutoCloseable {
     return List.of();
   }
 
-  /** Figures of this moment. */
+  /** Statistics of this moment. */
   EngineStats stats();
 
   /** Stops background jobs at their next safe point and releases all resources. Does not flush. */

@@ -5,10 +5,10 @@ package io.silkkv.engine.api;
  *
  * @param value the bytes; stay valid for as long as the holder likes
  * @param version sequence of the mutation that wrote it; 0 from an engine that keeps none
- * @param expiresAt see {@link WriteBatch.Put}; 0 without a lifetime
+ * @param expiresAt see {@link WriteBatch.Put}; 0 without a TTL
  */
 public record VersionedValue(Slice value, long version, long expiresAt) {
-  /** Without a lifetime. */
+  /** Without a TTL. */
   public VersionedValue(Slice value, long version) {
     this(value, version, 0);
   }

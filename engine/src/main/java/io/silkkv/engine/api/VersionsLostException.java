@@ -2,7 +2,7 @@ package io.silkkv.engine.api;
 
 /**
  * An engine should keep the versions of keys, but its data was written by one that did not: some of
- * them are gone for good.
+ * them are lost.
  */
 public final class VersionsLostException extends EngineException {
   private static final long serialVersionUID = 1L;

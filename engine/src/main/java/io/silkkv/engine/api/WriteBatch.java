@@ -31,7 +31,7 @@ public final class WriteBatch {
    *     this; 0 for ever
    */
   public record Put(Slice key, Slice value, long expiresAt) implements Mutation {
-    /** Without a lifetime. */
+    /** Without a TTL. */
     public Put(Slice key, Slice value) {
       this(key, value, 0);
     }
@@ -51,7 +51,7 @@ public final class WriteBatch {
   /**
    * Removes a key; no error when it is absent.
    *
-   * @param expired whether the reason is the end of its lifetime; the engine does not store that
+   * @param expired whether the reason is the end of its TTL; the engine does not store that
    */
   public record Delete(Slice key, boolean expired) implements Mutation {
     /** One that a user asked for. */
@@ -79,7 +79,7 @@ public final class WriteBatch {
   public record DeleteRange(Slice start, Slice end) implements Mutation {
     public DeleteRange {
       if (start.compareTo(end) >= 0) {
-        throw new IllegalArgumentException("a range must end behind its start");
+        throw new IllegalArgumentException("a range must end after its start");
       }
     }
 

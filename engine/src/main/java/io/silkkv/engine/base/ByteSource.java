@@ -11,9 +11,9 @@ public interface ByteSource {
    * A buffer at the next unread byte, valid until the next call. What is read from it counts as
    * read.
    *
-   * @param least bytes that it must hold, unless fewer remain
+   * @param min bytes that it must hold, unless fewer remain
    */
-  ByteBuffer next(int least);
+  ByteBuffer next(int min);
 
   /** The remaining bytes of a buffer. */
   static ByteSource of(ByteBuffer bytes) {
@@ -24,7 +24,7 @@ public interface ByteSource {
       }
 
       @Override
-      public ByteBuffer next(int least) {
+      public ByteBuffer next(int min) {
         return bytes;
       }
     };

@@ -4,9 +4,9 @@ import io.silkkv.engine.api.Slice;
 import java.util.List;
 
 /**
- * Keys in ascending order, to be searched. The eight bytes of each behind what all have in common
- * lie in one array of numbers, so that a search looks at few places in memory and compares a whole
- * key only where these are equal. Immutable.
+ * A sorted array of keys for fast binary search. The eight bytes that follow the common prefix of
+ * each key are kept in one array of numbers, so a search touches few cache lines and compares full
+ * keys only on a tie. Immutable.
  */
 public final class SortedKeys {
   private final Slice[] keys;
@@ -32,7 +32,7 @@ public final class SortedKeys {
     }
   }
 
-  /** Index of the first key that is at or behind a key; the number of keys if there is none. */
+  /** Index of the first key that is at or after a key; the number of keys if there is none. */
   public int firstAtOrAfter(Slice key) {
     if (keys.length == 0) {
       return 0;

@@ -7,7 +7,7 @@ public enum ValueKind {
 
   /** A put with an {@link ExpiringValue}. Like any put, it stays until it is deleted. */
   EXPIRING(2),
-  /** A put, with or without a lifetime, whose value is in a blob file. Only tables hold these. */
+  /** A put, with or without a TTL, whose value is in a blob file. Only tables hold these. */
   REFERENCE(3);
 
   private final int code;

@@ -36,7 +36,7 @@ public final class Varint {
     return index;
   }
 
-  /** Writes a value at the position of a buffer, which moves behind it. */
+  /** Writes a value at the position of a buffer, which advances. */
   public static void write(ByteBuffer target, long value) {
     long rest = value;
     while ((rest & ~0x7fL) != 0) {
@@ -47,7 +47,7 @@ public final class Varint {
   }
 
   /**
-   * Reads a value at the position of a buffer, which moves behind it.
+   * Reads a value at the position of a buffer, which advances.
    *
    * @throws IllegalArgumentException when the buffer ends first or the value exceeds 64 bits
    */

@@ -1,6 +1,6 @@
 /**
- * The small words of the engine: kinds and order of internal entries, variable-length integers,
- * checksums, file names. Used by every other package, uses only {@code engine.api}.
+ * Basic types and codecs of the engine: entry kinds, varints, checksums and reference counts. Uses
+ * only {@code engine.api}.
  */
 @NullMarked
 package io.silkkv.engine.base;

@@ -6,16 +6,16 @@ import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of a block, in a slot of the cache's memory or, where that had no room, in an array
- * of its own. Counted: the cache holds one pin while it knows the block, and each reader one from
- * {@link BlockCache#get} or {@link BlockCache#reserve} until {@link #release}. When the last pin is
- * gone the slot gets other contents, and <b>so does this object</b>, which stays with its slot for
- * ever: nobody may look at it without a pin. Thread-safe; only who reserved it writes to it, and
- * only before it is published.
+ * The contents of a block, in a slot of the cache's memory or, where that had no free slot, in an
+ * array of its own. Counted: the cache holds one pin while it knows the block, and each reader one
+ * from {@link BlockCache#get} or {@link BlockCache#reserve} until {@link #release}. When the last
+ * pin is gone the slot gets other contents, and <b>so does this object</b>, which stays with its
+ * slot for ever: nobody may read it without a pin. Thread-safe; only the thread that reserved it
+ * writes to it, and only before it is published.
  */
 public final class Block {
   /** Uses beyond this many do not make it stay longer. */
-  static final int MOST_USES = 3;
+  static final int MAX_USES = 3;
 
   /** The pins of a block that nobody but who reserved it knows. */
   private static final int PRIVATE = -1;
@@ -50,14 +50,14 @@ public final class Block {
   /** Whether one of the pins is the cache's. */
   private volatile boolean cached;
 
-  /** Up to {@link #MOST_USES}. Several threads count without care: some may get lost. */
+  /** Up to {@link #MAX_USES}. Several threads count without care: some may get lost. */
   private int uses;
 
   /** Whether a reader has used it. Written without care, like the uses. */
   private boolean read;
 
   /** Which queue of its {@link EvictionOrder} it waits in; under the lock of the cache. */
-  private boolean proven;
+  private boolean inMainQueue;
 
   /**
    * @param cache whose memory it lies in; null for an array of its own
@@ -126,7 +126,7 @@ public final class Block {
     kind = newKind;
     length = newLength;
     uses = 0;
-    read = !newKind.isAhead();
+    read = !newKind.isPreloaded();
     pins = PRIVATE;
   }
 
@@ -164,7 +164,7 @@ public final class Block {
     int seen = pins;
     while (seen > 0) {
       if (PINS.compareAndSet(this, seen, seen + 1)) {
-        // Between the first look and the pin it may have become another one.
+        // Between the first check and the pin it may have become another one.
         if (is(wantedCacheId, wantedFileOffset)) {
           return true;
         }
@@ -222,21 +222,21 @@ public final class Block {
     expected();
   }
 
-  /** Whether it came ahead of its readers, and one of them has come since. */
+  /** Whether it was preloaded, and a reader has used it since. */
   boolean isAdopted() {
-    return read && kind.isAhead();
+    return read && kind.isPreloaded();
   }
 
   /** It is a block like those that readers have loaded. Under the lock, while in no queue. */
   void adopt() {
-    kind = kind == Kind.META_AHEAD ? Kind.META : Kind.DATA;
+    kind = kind == Kind.PRELOADED_META ? Kind.META : Kind.DATA;
   }
 
   /** Counts a use that is no reader's. */
   void expected() {
     int known = uses;
     // Most blocks in use are there: then no processor has to fetch the line for writing.
-    if (known < MOST_USES) {
+    if (known < MAX_USES) {
       uses = known + 1;
     }
   }
@@ -249,11 +249,11 @@ public final class Block {
     uses = count;
   }
 
-  boolean isProven() {
-    return proven;
+  boolean isInMainQueue() {
+    return inMainQueue;
   }
 
-  void setProven(boolean value) {
-    proven = value;
+  void setInMainQueue(boolean value) {
+    inMainQueue = value;
   }
 }

@@ -13,52 +13,48 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks of table files, bounded in bytes; what is rarely used leaves first ({@link
- * EvictionOrder}). Blocks that lead to others (indexes and filters) have priority: data blocks get
- * only the room that these leave, so that a scan over cold data cannot make every lookup read two
- * blocks more. They may take up to three quarters of the whole.
+ * The block cache that all engines of a node share, bounded in bytes and evicted by S3-FIFO ({@link
+ * EvictionOrder}). Indexes and filters have priority over data blocks, up to three quarters of the
+ * capacity, so that a scan over cold data cannot make every lookup read two more blocks.
  *
- * <p>Blocks that come {@linkplain Kind#isAhead ahead} of their readers get free room, or that of
- * data which readers have not come back to. In a full cache they keep what costs its readers a few
- * more misses in a hundred: much beside scattered reads, next to nothing beside a hot set that
- * needs the room.
+ * <p>{@linkplain Kind#isPreloaded Preloaded} blocks take free space, or replace data that was read
+ * only once. In a full cache they may raise the readers' misses by a few percent: that is much
+ * space beside scattered reads, and almost none beside a hot set.
  *
- * <p>Blocks lie in {@link BlockMemory}, and whoever looks at one holds a pin. A block that leaves
- * the cache while somebody reads it keeps its slot until the last pin is gone. When a new block
- * finds no slot, because readers hold too many, it gets an array of its own and the cache does not
- * keep it.
+ * <p>Blocks are stored in {@link BlockMemory}, and a reader pins the one that it uses. An evicted
+ * block keeps its slot until the last pin is released. If readers pin so many that a new block
+ * finds no slot, it gets an array of its own and is not cached.
  *
- * <p>Who reads a block for the cache asks for room with {@link #reserve}, fills it, verifies it,
- * and then gives it to all with {@link #publish}. Nothing is made for a block that comes or goes,
- * so a cache that turns over fast leaves nothing to the garbage collector.
+ * <p>To add a block, call {@link #reserve}, fill and verify it, and call {@link #publish}. Neither
+ * insertion nor eviction allocates, so churn creates no garbage.
  *
- * <p>Thread-safe. Finding a block and giving its pin back takes no lock. The lock is a leaf, held
- * for some hundred steps at most; all work but {@link #grow} is done on the calling threads.
+ * <p>Thread-safe. A hit and its release take no lock. The lock is a leaf, held for some hundred
+ * steps at most; all work but {@link #grow} is done on the calling threads.
  */
 public final class BlockCache {
   /** What a cached block costs on the heap beyond its slot, rounded up. */
   public static final int ENTRY_OVERHEAD_BYTES = 160;
 
-  /** The part of the whole that is not for slots but for what blocks cost beyond theirs. */
+  /** The part of the capacity that is not for slots but for what blocks cost beyond theirs. */
   private static final int OVERHEAD_PART = 16;
 
   /** Size of most blocks, for tables that have a place for each. */
   private static final int USUAL_BLOCK_BYTES = 4 << 10;
 
   /** Most objects that are kept beside the blocks; a dictionary has some 50 KiB. */
-  private static final int MOST_MADE = 128;
+  private static final int MAX_DERIVED = 128;
 
   /** How often a block that finds no slot evicts others, before it goes without one. */
-  private static final int MOST_ATTEMPTS = 8;
+  private static final int MAX_ATTEMPTS = 8;
 
-  /** Less than this part of the whole is no room for blocks ahead: the next one may be larger. */
-  private static final int LEAST_ROOM_PART = 64;
+  /** Preloading needs more than this part of the capacity, because the next block may be larger. */
+  private static final int MIN_PRELOAD_PART = 64;
 
-  /** The part by which blocks ahead may raise the misses of readers. */
+  /** The part by which preloaded blocks may raise the misses of readers. */
   private static final double PRICE = 0.03;
 
-  /** The part of the room for data that they may take, however cheap it is. */
-  private static final double MOST_AHEAD = 0.75;
+  /** The part of the space for data that preloaded blocks may take, however cheap it is. */
+  private static final double MAX_PRELOADED = 0.75;
 
   /** What a block is for. */
   public enum Kind {
@@ -67,25 +63,25 @@ public final class BlockCache {
     /** An index or a filter. */
     META,
     /** Entries that no reader has asked for. */
-    DATA_AHEAD,
+    PRELOADED_DATA,
     /** An index or a filter that no reader has asked for. */
-    META_AHEAD;
+    PRELOADED_META;
 
     /** Whether it comes before any reader asks for it. */
-    public boolean isAhead() {
-      return this == DATA_AHEAD || this == META_AHEAD;
+    public boolean isPreloaded() {
+      return this == PRELOADED_DATA || this == PRELOADED_META;
     }
 
-    /** The kind of the same block if it comes ahead. */
-    public Kind ahead() {
-      return this == DATA || this == DATA_AHEAD ? DATA_AHEAD : META_AHEAD;
+    /** The kind of this block if it is preloaded. */
+    public Kind preloaded() {
+      return this == DATA || this == PRELOADED_DATA ? PRELOADED_DATA : PRELOADED_META;
     }
   }
 
   private final long capacityBytes;
 
   /** What blocks may weigh together. */
-  private final long mostWeight;
+  private final long maxWeight;
 
   private final BlockTable table;
   private final ReentrantLock lock = new ReentrantLock();
@@ -100,7 +96,7 @@ public final class BlockCache {
   private final EvictionOrder meta;
 
   @GuardedBy("lock")
-  private final EvictionOrder ahead;
+  private final EvictionOrder preloaded;
 
   /** Whether a call of {@link #grow} is requested or running. */
   @GuardedBy("lock")
@@ -110,7 +106,7 @@ public final class BlockCache {
   private volatile Runnable requestGrowth = this::grow;
 
   private final CacheIds ids = new CacheIds();
-  private final RecentlyMade made = new RecentlyMade(MOST_MADE);
+  private final DerivedObjects derived = new DerivedObjects(MAX_DERIVED);
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
   private final LongAdder outside = new LongAdder();
@@ -125,19 +121,19 @@ public final class BlockCache {
           "block cache capacity must be at least 0 bytes, not " + capacityBytes);
     }
     this.capacityBytes = capacityBytes;
-    // With blocks of usual sizes a few hundredths of the slots are free: room for the next ones.
-    this.mostWeight = capacityBytes - capacityBytes / OVERHEAD_PART;
-    this.memory = new BlockMemory(this, mostWeight);
+    // With blocks of usual sizes a few hundredths of the slots are free, ready for the next ones.
+    this.maxWeight = capacityBytes - capacityBytes / OVERHEAD_PART;
+    this.memory = new BlockMemory(this, maxWeight);
     this.table = new BlockTable(memory, capacityBytes / USUAL_BLOCK_BYTES);
     EvictionOrder.Neighbours neighbours = new EvictionOrder.Neighbours(memory.slots());
-    Ghosts ghosts = new Ghosts(capacityBytes / USUAL_BLOCK_BYTES);
+    GhostQueue ghosts = new GhostQueue(capacityBytes / USUAL_BLOCK_BYTES);
     Map<Kind, EvictionOrder> adopting = new EnumMap<>(Kind.class);
     Function<Kind, EvictionOrder> orders = kind -> Objects.requireNonNull(adopting.get(kind));
     this.data = new EvictionOrder(memory, neighbours, ghosts, orders);
     this.meta = new EvictionOrder(memory, neighbours, ghosts, orders);
-    this.ahead =
+    this.preloaded =
         new EvictionOrder(
-            memory, neighbours, new Ghosts(capacityBytes / USUAL_BLOCK_BYTES), orders);
+            memory, neighbours, new GhostQueue(capacityBytes / USUAL_BLOCK_BYTES), orders);
     adopting.put(Kind.DATA, data);
     adopting.put(Kind.META, meta);
   }
@@ -175,8 +171,8 @@ public final class BlockCache {
     }
   }
 
-  private long mostMetaWeight() {
-    return mostWeight - mostWeight / 4;
+  private long maxMetaWeight() {
+    return maxWeight - maxWeight / 4;
   }
 
   /** A number for a file just opened; unlike file names it is unique in the whole node. */
@@ -227,55 +223,57 @@ public final class BlockCache {
     return block;
   }
 
-  /** {@link #peek} for whoever loads ahead. It keeps a block longer only among those ahead. */
-  public @Nullable Block peekAhead(long cacheId, long offset) {
+  /** {@link #peek} for the preloader. It counts as a use only of a preloaded block. */
+  public @Nullable Block peekForPreload(long cacheId, long offset) {
     Block block = table.find(cacheId, offset);
-    if (block != null && block.kind().isAhead()) {
+    if (block != null && block.kind().isPreloaded()) {
       block.expected();
     }
     return block;
   }
 
-  /** Whether blocks that come ahead would stay for a while. */
-  public boolean takesBlocksAhead() {
+  /** Whether preloaded blocks would stay for a while. */
+  public boolean acceptsPreloads() {
     lock.lock();
     try {
-      return ahead.bytes() + roomAhead() > mostWeight / LEAST_ROOM_PART;
+      return preloaded.bytes() + preloadSpace() > maxWeight / MIN_PRELOAD_PART;
     } finally {
       lock.unlock();
     }
   }
 
-  /** Whether indexes and filters would come ahead without replacing any other such block. */
-  public boolean hasRoomForIndexes() {
+  /** Whether indexes and filters could be preloaded without replacing any other such block. */
+  public boolean hasSpaceForIndexes() {
     lock.lock();
     try {
-      long room = Math.min(roomAhead(), mostMetaWeight() - meta.bytes() - ahead.metaAheadBytes());
-      return room > mostWeight / LEAST_ROOM_PART;
+      long preloadable =
+          Math.min(preloadSpace(), maxMetaWeight() - meta.bytes() - preloaded.preloadedMetaBytes());
+      return preloadable > maxWeight / MIN_PRELOAD_PART;
     } finally {
       lock.unlock();
     }
   }
 
-  /** By how much the blocks ahead may grow now. */
+  /** By how much the preloaded blocks may grow now. */
   @GuardedBy("lock")
-  private long roomAhead() {
-    long free = mostWeight - weight();
-    return Math.max(free, Math.min(free + data.unprovenBytes(), mostAheadWeight() - ahead.bytes()));
+  private long preloadSpace() {
+    long free = maxWeight - weight();
+    return Math.max(
+        free, Math.min(free + data.smallQueueBytes(), maxPreloadedWeight() - preloaded.bytes()));
   }
 
   @GuardedBy("lock")
-  private long mostAheadWeight() {
-    return (long) ((mostWeight - meta.bytes()) * Math.min(MOST_AHEAD, PRICE / data.worth()));
+  private long maxPreloadedWeight() {
+    return (long) ((maxWeight - meta.bytes()) * Math.min(MAX_PRELOADED, PRICE / data.worth()));
   }
 
   @GuardedBy("lock")
   private long weight() {
-    return data.bytes() + meta.bytes() + ahead.bytes();
+    return data.bytes() + meta.bytes() + preloaded.bytes();
   }
 
   /**
-   * {@link #get} of a block that the caller has met before and remembers, at a fraction of the
+   * {@link #get} of a block that the caller has found before and remembers, at a fraction of the
    * cost.
    *
    * @return whether it is still here; only then does the caller have a pin
@@ -290,18 +288,18 @@ public final class BlockCache {
   }
 
   /**
-   * Room for a block, with a pin for the caller, who fills it and then publishes or releases it.
+   * Memory for a block, with a pin for the caller, who fills it and then publishes or releases it.
    * Always gives one: when the cache has no place for it, outside of the cache.
    *
    * @param length bytes
    */
   public Block reserve(long cacheId, long offset, Kind kind, int length) {
-    for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       boolean grow = false;
       lock.lock();
       try {
         if (!memory.fits(length)
-            || !makeRoom(kind, memory.slotBytes(length) + ENTRY_OVERHEAD_BYTES)) {
+            || !evictUntilFits(kind, memory.slotBytes(length) + ENTRY_OVERHEAD_BYTES)) {
           break;
         }
         Block block = allocate(kind, length);
@@ -318,7 +316,7 @@ public final class BlockCache {
         }
       }
     }
-    if (!kind.isAhead()) {
+    if (!kind.isPreloaded()) {
       outside.increment();
     }
     return Block.outside(length);
@@ -330,7 +328,7 @@ public final class BlockCache {
     Block block = memory.allocate(length);
     if (block == null && memory.isFullSize()) {
       List<Block> victims = memory.victims(length);
-      if (kind.isAhead() && victims.stream().anyMatch(EvictionOrder::isWanted)) {
+      if (kind.isPreloaded() && victims.stream().anyMatch(EvictionOrder::isWanted)) {
         // The next attempt may find the slot of another.
         var unused = evictFor(kind);
         return null;
@@ -348,13 +346,13 @@ public final class BlockCache {
 
   /** Evicts until blocks weigh so much less than they may; false when none can leave. */
   @GuardedBy("lock")
-  private boolean makeRoom(Kind kind, int weight) {
-    while (meta.bytes() + (kind == Kind.META ? weight : 0) > mostMetaWeight()) {
+  private boolean evictUntilFits(Kind kind, int weight) {
+    while (meta.bytes() + (kind == Kind.META ? weight : 0) > maxMetaWeight()) {
       if (!evicted(meta.evict())) {
         return false;
       }
     }
-    while (weight() + weight > mostWeight) {
+    while (weight() + weight > maxWeight) {
       if (!evictFor(kind)) {
         return false;
       }
@@ -365,12 +363,12 @@ public final class BlockCache {
   /** Evicts one of the blocks that a new one may replace. */
   @GuardedBy("lock")
   private boolean evictFor(Kind kind) {
-    if (ahead.bytes() > mostAheadWeight() && evicted(ahead.evict())) {
+    if (preloaded.bytes() > maxPreloadedWeight() && evicted(preloaded.evict())) {
       return true;
     }
-    return kind.isAhead()
-        ? evicted(data.evictUnproven()) || evicted(ahead.evict())
-        : evicted(data.evict()) || evicted(ahead.evict()) || evicted(meta.evict());
+    return kind.isPreloaded()
+        ? evicted(data.evictFromSmallQueue()) || evicted(preloaded.evict())
+        : evicted(data.evict()) || evicted(preloaded.evict()) || evicted(meta.evict());
   }
 
   @GuardedBy("lock")
@@ -429,18 +427,18 @@ public final class BlockCache {
 
   /**
    * Something that a table makes of a block and that is costly to make, such as a dictionary ready
-   * for use; the last {@value #MOST_MADE} in use are kept, beside the blocks. Who holds one that
+   * for use; the last {@value #MAX_DERIVED} in use are kept, beside the blocks. Who holds one that
    * has left may go on using it.
    *
    * @param type of all that this table keeps here
    */
-  public <T> T made(long cacheId, Class<T> type, Supplier<T> make) {
-    return type.cast(made.get(cacheId, make));
+  public <T> T derived(long cacheId, Class<T> type, Supplier<T> make) {
+    return type.cast(derived.get(cacheId, make));
   }
 
-  /** Forgets what {@link #made} keeps for a table. */
-  public void forgetMade(long cacheId) {
-    made.forget(cacheId);
+  /** Forgets what {@link #derived} keeps for a table. */
+  public void forgetDerived(long cacheId) {
+    derived.forget(cacheId);
   }
 
   /**
@@ -470,7 +468,7 @@ public final class BlockCache {
     return switch (kind) {
       case DATA -> data;
       case META -> meta;
-      case DATA_AHEAD, META_AHEAD -> ahead;
+      case PRELOADED_DATA, PRELOADED_META -> preloaded;
     };
   }
 
@@ -489,17 +487,17 @@ public final class BlockCache {
     }
   }
 
-  /** Those of indexes and filters. */
+  /** Bytes of cached indexes and filters. */
   public long metaBytes() {
     lock.lock();
     try {
-      return meta.bytes() + ahead.metaAheadBytes();
+      return meta.bytes() + preloaded.preloadedMetaBytes();
     } finally {
       lock.unlock();
     }
   }
 
-  /** Blocks with a slot that somebody reads now. Looks at all of them. */
+  /** Blocks with a slot that somebody reads now. Scans all of them. */
   public int blocksInUse() {
     int count = 0;
     boolean more = true;
@@ -526,7 +524,7 @@ public final class BlockCache {
     return misses.sum();
   }
 
-  /** Blocks that were read past the cache, because it had no room or they were too large. */
+  /** Blocks that were read past the cache, because it had no free slot or they were too large. */
   public long outside() {
     return outside.sum();
   }

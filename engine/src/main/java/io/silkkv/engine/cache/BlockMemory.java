@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A cache of up to 512 MiB is made at once. If it came with the first blocks, a reader would now
  * and then wait for an array of megabytes, each collection until the cache is full would copy new
- * descriptions, and a heap in use might have no room for such arrays any more. A larger one grows
+ * descriptions, and a heap in use might have no space for such arrays any more. A larger one grows
  * ahead of its blocks, by arrays that are allocated outside the lock ({@link #wantedBytes}):
  * zeroing gigabytes would delay the start, and take memory that a node with little data never
  * needs.
@@ -35,13 +35,13 @@ final class BlockMemory {
   private static final int CHUNK_BYTES = 64 << 10;
 
   /** A small cache has at least so many chunks, so that a few sizes get along in it. */
-  private static final int LEAST_CHUNKS = 128;
+  private static final int MIN_CHUNKS = 128;
 
   /** Size of most blocks: slots of this size have their {@link Block} from the beginning. */
   private static final int USUAL_SLOT_BYTES = 4 << 10;
 
   /** No slot is smaller: a {@link Block} should cost little beside what it describes. */
-  private static final int LEAST_SLOT_BYTES = 2 << 10;
+  private static final int MIN_SLOT_BYTES = 2 << 10;
 
   /**
    * Chunks of an array. One less than a power of two: with its header the array then fills a power
@@ -49,15 +49,15 @@ final class BlockMemory {
    */
   private static final int CHUNKS_PER_ARRAY = 127;
 
-  private static final long MOST_BYTES_AT_ONCE = 512L << 20;
+  private static final long MAX_BYTES_AT_ONCE = 512L << 20;
 
   /** Unused chunks that a growing cache keeps ready: 64 MiB. */
   private static final int CHUNKS_AHEAD = 8 * CHUNKS_PER_ARRAY;
 
-  /** A block may take this part of the whole at most. */
+  /** A block may take this part of the capacity at most. */
   private static final int LARGEST_PART = 8;
 
-  private static final int MOST_SLOTS = CHUNK_BYTES / LEAST_SLOT_BYTES;
+  private static final int MAX_SLOTS = CHUNK_BYTES / MIN_SLOT_BYTES;
 
   /** Candidates among which the cheapest is evicted. */
   private static final int CANDIDATES = 8;
@@ -82,11 +82,11 @@ final class BlockMemory {
   /** Free slots of each cut chunk, a bit each. */
   private final int[] free;
 
-  /** By slot, {@value #MOST_SLOTS} for each chunk; a run has the first one of its first chunk. */
+  /** By slot, {@value #MAX_SLOTS} for each chunk; a run has the first one of its first chunk. */
   private final AtomicReferenceArray<@Nullable Block> blocks;
 
   /** First chunk with free slots, by number of slots; the others follow. */
-  private final int[] partial = new int[MOST_SLOTS + 1];
+  private final int[] partial = new int[MAX_SLOTS + 1];
 
   private final int[] next;
   private final int[] previous;
@@ -106,18 +106,18 @@ final class BlockMemory {
    */
   BlockMemory(BlockCache cache, long bytes) {
     this.cache = cache;
-    long part = Long.highestOneBit(Math.max(1, bytes / LEAST_CHUNKS));
-    this.chunkBytes = (int) Math.max(LEAST_SLOT_BYTES, Math.min(CHUNK_BYTES, part));
-    this.chunks = (int) Math.min(Integer.MAX_VALUE / MOST_SLOTS - 1, bytes / chunkBytes);
+    long part = Long.highestOneBit(Math.max(1, bytes / MIN_CHUNKS));
+    this.chunkBytes = (int) Math.max(MIN_SLOT_BYTES, Math.min(CHUNK_BYTES, part));
+    this.chunks = (int) Math.min(Integer.MAX_VALUE / MAX_SLOTS - 1, bytes / chunkBytes);
     this.arrays = new byte[(chunks + CHUNKS_PER_ARRAY - 1) / CHUNKS_PER_ARRAY][];
     this.empty = new BitSet(chunks);
     this.shapes = new byte[chunks];
     this.free = new int[chunks];
-    this.blocks = new AtomicReferenceArray<>(chunks * MOST_SLOTS);
+    this.blocks = new AtomicReferenceArray<>(chunks * MAX_SLOTS);
     this.next = new int[chunks];
     this.previous = new int[chunks];
     Arrays.fill(partial, NONE);
-    int chunksAtOnce = bytes <= MOST_BYTES_AT_ONCE ? chunks : CHUNKS_AHEAD;
+    int chunksAtOnce = bytes <= MAX_BYTES_AT_ONCE ? chunks : CHUNKS_AHEAD;
     while (allocated < chunksAtOnce) {
       add(new byte[nextArrayBytes()]);
     }
@@ -186,8 +186,7 @@ final class BlockMemory {
   }
 
   /**
-   * A block whose slot has room for a length that {@link #fits}; null when nothing of its size is
-   * free.
+   * A block whose slot can hold a length that {@link #fits}; null when nothing of its size is free.
    */
   @Nullable Block allocate(int length) {
     int slots = slotsFor(length);
@@ -198,8 +197,8 @@ final class BlockMemory {
   void free(Block block) {
     assert poison(block);
     block.vacate();
-    int chunk = block.slotNumber() / MOST_SLOTS;
-    int slot = block.slotNumber() % MOST_SLOTS;
+    int chunk = block.slotNumber() / MAX_SLOTS;
+    int slot = block.slotNumber() % MAX_SLOTS;
     if (shapes[chunk] == RUN) {
       int end = chunk + block.slotBytes() / chunkBytes;
       Arrays.fill(shapes, chunk, end, EMPTY);
@@ -219,8 +218,8 @@ final class BlockMemory {
   }
 
   /**
-   * Blocks that, once they are out of the cache, leave room for one of that length. The cheapest of
-   * a few places, among those without blocks in use; no blocks when all of them have some.
+   * Blocks that, once they are out of the cache, free a slot for one of that length. The cheapest
+   * of a few places, among those without blocks in use; no blocks when all of them have some.
    */
   List<Block> victims(int length) {
     int width = chunksFor(length);
@@ -239,7 +238,7 @@ final class BlockMemory {
 
   /** Number of slots of the chunks that hold such blocks; 0 for a run of chunks. */
   private int slotsFor(int length) {
-    int slots = Math.min(chunkBytes / LEAST_SLOT_BYTES, chunkBytes / Math.max(1, length));
+    int slots = Math.min(chunkBytes / MIN_SLOT_BYTES, chunkBytes / Math.max(1, length));
     if (slots <= 1) {
       return 0;
     }
@@ -298,7 +297,7 @@ final class BlockMemory {
 
   /** The block of a slot, which is made if need be. */
   private Block blockAt(int chunk, int slot) {
-    int number = chunk * MOST_SLOTS + slot;
+    int number = chunk * MAX_SLOTS + slot;
     Block block = blocks.getPlain(number);
     if (block == null) {
       block = new Block(cache, arrays[chunk / CHUNKS_PER_ARRAY], number);
@@ -384,7 +383,7 @@ final class BlockMemory {
   }
 
   private static int allFree(int slots) {
-    return -1 >>> (MOST_SLOTS - slots);
+    return -1 >>> (MAX_SLOTS - slots);
   }
 
   private static boolean poison(Block block) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockTable {
   /** Longer walks have lost their way, or nearly. */
-  private static final int MOST_STEPS = 256;
+  private static final int MAX_STEPS = 256;
 
   private final BlockMemory memory;
 
@@ -49,7 +49,7 @@ final class BlockTable {
   /** The block, with a pin for the caller. */
   @Nullable Block find(long cacheId, long fileOffset) {
     int at = buckets.getAcquire(bucketOf(cacheId, fileOffset));
-    for (int steps = 0; at != 0 && steps < MOST_STEPS; steps++) {
+    for (int steps = 0; at != 0 && steps < MAX_STEPS; steps++) {
       Block block = memory.block(at - 1);
       if (block.tryPin(cacheId, fileOffset)) {
         return block;

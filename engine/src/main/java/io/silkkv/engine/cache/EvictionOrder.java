@@ -5,58 +5,58 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of the blocks of one kind leaves next: S3-FIFO (Yang, Zhang, Qiu, Yue, Rashmi: "FIFO queues
- * are all you need for cache eviction", SOSP 2023). New blocks come into a short queue, from which
- * those that were used twice go on to the main one, and the others leave; so what is read once
- * passes by. Who comes back soon after that ({@link Ghosts}) goes to the main queue at once. There
- * a block that was used gets another turn, up to three. A use is counted in the block and moves
- * nothing, so readers need no lock here.
+ * The eviction policy for the blocks of one kind: S3-FIFO (Yang, Zhang, Qiu, Yue, Rashmi: "FIFO
+ * queues are all you need for cache eviction", SOSP 2023). New blocks enter the small queue. Those
+ * that are used twice there move to the main queue, and the others are evicted. A block that
+ * returns soon after that ({@link GhostQueue}) enters the main queue directly, where a used block
+ * is reinserted up to three times. A use only increments a counter in the block, so readers need no
+ * lock.
  *
- * <p>Blocks that came {@linkplain Kind#isAhead ahead} have an order of their own, which those leave
- * that a reader has used. Indexes and filters enter its main queue at once.
+ * <p>{@linkplain Kind#isPreloaded Preloaded} blocks have an instance of their own, and leave it
+ * once a reader has used them. Indexes and filters enter its main queue directly.
  *
- * <p>Blocks that readers hold are passed over. Under the lock of the cache.
+ * <p>Pinned blocks are skipped. Guarded by the lock of the cache.
  */
 final class EvictionOrder {
   /** The short queue may have this part of the bytes; beyond it leaves first. */
-  private static final int SHORT_PART = 10;
+  private static final int SMALL_PART = 10;
 
   /** Uses that take a block to the main queue. */
-  private static final int PROOF = 2;
+  private static final int PROMOTION_USES = 2;
 
-  /** So many blocks get another turn, at most, before the next one leaves in spite of its uses. */
-  private static final int PATIENCE = 64;
+  /** So many blocks are reinserted, at most, before the next one leaves in spite of its uses. */
+  private static final int MAX_REINSERTIONS = 64;
 
-  /** So many blocks are looked at, at most, for one that nobody holds. */
-  private static final int MOST_STEPS = 2 * PATIENCE;
+  /** So many blocks are examined, at most, for one that nobody holds. */
+  private static final int MAX_STEPS = 2 * MAX_REINSERTIONS;
 
   /** The evictions over which {@link #worth} is averaged. */
   private static final int EVICTIONS = 1_024;
 
   private final BlockMemory memory;
-  private final Ghosts ghosts;
-  private final Queue fresh;
+  private final GhostQueue ghosts;
+  private final Queue small;
   private final Queue main;
   private final Function<Kind, EvictionOrder> orders;
 
   private double worth;
 
   /**
-   * @param orders where a block goes on that came ahead and was used
+   * @param orders where a block goes that was preloaded and then used
    */
   EvictionOrder(
       BlockMemory memory,
       Neighbours neighbours,
-      Ghosts ghosts,
+      GhostQueue ghosts,
       Function<Kind, EvictionOrder> orders) {
     this.orders = orders;
     this.memory = memory;
     this.ghosts = ghosts;
-    this.fresh = new Queue(neighbours);
+    this.small = new Queue(neighbours);
     this.main = new Queue(neighbours);
   }
 
-  /** Of each slot, the numbers of those before and behind it, whatever queue it is in. */
+  /** Of each slot, the numbers of those before and after it, whatever queue it is in. */
   static final class Neighbours {
     private final int[] before;
     private final int[] behind;
@@ -76,7 +76,7 @@ final class EvictionOrder {
     private int first = NONE;
     private int last = NONE;
     private long bytes;
-    private long metaAheadBytes;
+    private long preloadedMetaBytes;
     private int count;
 
     Queue(Neighbours neighbours) {
@@ -115,32 +115,33 @@ final class EvictionOrder {
     private void count(Block block, int sign) {
       int weight = sign * BlockCache.weigh(block);
       bytes += weight;
-      metaAheadBytes += block.kind() == Kind.META_AHEAD ? weight : 0;
+      preloadedMetaBytes += block.kind() == Kind.PRELOADED_META ? weight : 0;
       count += sign;
     }
   }
 
   /** What all of them weigh. */
   long bytes() {
-    return fresh.bytes + main.bytes;
+    return small.bytes + main.bytes;
   }
 
   /**
    * The uses that evictions have come across lately, for each block that left. A block in the main
-   * queue counts once a turn, so this is about the part by which misses rise as room is lost.
+   * queue counts once per reinsertion, so this is about the part by which misses rise as space is
+   * lost.
    */
   double worth() {
     return worth;
   }
 
   /** What those in the short queue weigh. */
-  long unprovenBytes() {
-    return fresh.bytes;
+  long smallQueueBytes() {
+    return small.bytes;
   }
 
-  /** What the indexes and filters weigh that came ahead. */
-  long metaAheadBytes() {
-    return main.metaAheadBytes;
+  /** The weight of the preloaded indexes and filters. */
+  long preloadedMetaBytes() {
+    return main.preloadedMetaBytes;
   }
 
   private static long hashOf(Block block) {
@@ -148,8 +149,9 @@ final class EvictionOrder {
   }
 
   void add(Block block) {
-    block.setProven(
-        block.kind() == Kind.META_AHEAD || ghosts.take(hashOf(block), fresh.count + main.count));
+    block.setInMainQueue(
+        block.kind() == Kind.PRELOADED_META
+            || ghosts.take(hashOf(block), small.count + main.count));
     queueOf(block).append(block);
   }
 
@@ -158,17 +160,17 @@ final class EvictionOrder {
   }
 
   private Queue queueOf(Block block) {
-    return block.isProven() ? main : fresh;
+    return block.isInMainQueue() ? main : small;
   }
 
-  /** Takes out the block that should leave; null when none of those that were looked at may. */
+  /** Takes out the block that should leave; null when none of those that were examined may. */
   @Nullable Block evict() {
-    for (int step = 0; step < MOST_STEPS; step++) {
-      Queue queue = fresh.bytes * SHORT_PART > bytes() || main.count == 0 ? fresh : main;
+    for (int step = 0; step < MAX_STEPS; step++) {
+      Queue queue = small.bytes * SMALL_PART > bytes() || main.count == 0 ? small : main;
       if (queue.count == 0) {
         return null;
       }
-      Block victim = takeFirst(queue, step < PATIENCE);
+      Block victim = takeFirst(queue, step < MAX_REINSERTIONS);
       if (victim != null) {
         return victim;
       }
@@ -176,10 +178,10 @@ final class EvictionOrder {
     return null;
   }
 
-  /** The same from the short queue alone, of a block that has not earned a longer stay. */
-  @Nullable Block evictUnproven() {
-    for (int step = 0; step < MOST_STEPS && fresh.count > 0; step++) {
-      Block victim = takeFirst(fresh, true);
+  /** {@link #evict} from the small queue alone, of a block that has not earned promotion. */
+  @Nullable Block evictFromSmallQueue() {
+    for (int step = 0; step < MAX_STEPS && small.count > 0; step++) {
+      Block victim = takeFirst(small, true);
       if (victim != null) {
         return victim;
       }
@@ -188,7 +190,7 @@ final class EvictionOrder {
   }
 
   /** Takes out the first block of a queue; null when it goes on in one. */
-  private @Nullable Block takeFirst(Queue queue, boolean patient) {
+  private @Nullable Block takeFirst(Queue queue, boolean mayReinsert) {
     Block block = memory.block(queue.first);
     queue.remove(block);
     if (block.isInUse()) {
@@ -196,18 +198,18 @@ final class EvictionOrder {
     } else if (block.isAdopted()) {
       block.adopt();
       orders.apply(block.kind()).add(block);
-    } else if (queue == fresh) {
+    } else if (queue == small) {
       worth += (double) block.uses() / EVICTIONS;
-      if (block.uses() < PROOF || !patient) {
+      if (block.uses() < PROMOTION_USES || !mayReinsert) {
         worth -= worth / EVICTIONS;
         ghosts.add(hashOf(block));
         return block;
       }
-      block.setProven(true);
+      block.setInMainQueue(true);
       block.setUses(0);
       main.append(block);
     } else {
-      if (block.uses() == 0 || !patient) {
+      if (block.uses() == 0 || !mayReinsert) {
         worth -= worth / EVICTIONS;
         return block;
       }
@@ -220,8 +222,8 @@ final class EvictionOrder {
 
   /** Whether readers have shown that they need a block. */
   static boolean isWanted(Block block) {
-    return block.kind().isAhead()
+    return block.kind().isPreloaded()
         ? block.isAdopted()
-        : block.kind() == Kind.META || block.isProven() || block.uses() >= PROOF;
+        : block.kind() == Kind.META || block.isInMainQueue() || block.uses() >= PROMOTION_USES;
   }
 }

@@ -20,7 +20,7 @@ public record PinnedVersion(Path directory, VersionSet versions, VersionSet.Dura
    */
   public static PinnedVersion of(FileSystem files, Path directory, VersionSet versions) {
     PinnedVersion pinned = new PinnedVersion(directory, versions, versions.pin());
-    boolean whole = false;
+    boolean complete = false;
     try {
       for (TableFile table : pinned.state.version().files()) {
         if (!files.exists(table.path())) {
@@ -28,12 +28,12 @@ public record PinnedVersion(Path directory, VersionSet versions, VersionSet.Dura
           throw new CorruptionException(table.path().toString(), -1, "the file is missing");
         }
       }
-      whole = true;
+      complete = true;
       return pinned;
     } catch (IOException e) {
       throw new EngineIoException("look for the SST files in " + directory, e);
     } finally {
-      if (!whole) {
+      if (!complete) {
         pinned.close();
       }
     }

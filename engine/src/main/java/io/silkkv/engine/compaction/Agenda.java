@@ -15,59 +15,58 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts what {@link CompactionPolicy} finds due in an engine, as far as the disk has room. It
- * knows the jobs under way, whose turn it is among the urgent ones, and which have found no room.
- * Those are passed over until the tree or the free space has changed. Knows no file and no thread;
- * not thread-safe, but any thread may ask the questions that have no parameter.
+ * Picks the next compaction of an engine among those that {@link CompactionPolicy} finds due, and
+ * reserves its disk space. Urgent jobs are picked round-robin by their reason. A job that does not
+ * fit on the disk is skipped until the tree or the free space changes. Touches no file and no
+ * thread. Not thread-safe, but any thread may call the getters without parameters.
  */
 final class Agenda {
-  /** Less than a quarter more room is not worth another attempt, nor less than this. */
-  private static final long LEAST_GAIN_BYTES = 256 << 10;
+  /** Less than a quarter more free space is not worth another attempt, nor less than this. */
+  private static final long MIN_GAIN_BYTES = 256 << 10;
 
-  /** Jobs that one look considers while none fits. */
-  private static final int MOST_TRIES = 8;
+  /** Jobs that one pick considers while none fits. */
+  private static final int MAX_TRIES = 8;
 
-  /** A job that starts, with its room on the disk. */
-  record Start(Candidate candidate, Portion portion, TableRoom.Lease lease) {}
+  /** A job that starts, with its reserved disk space. */
+  record Start(Candidate candidate, PartialCompaction partial, TableRoom.Reservation reservation) {}
 
   /**
-   * What a lane does next.
+   * What a pool does next.
    *
-   * @param inTheWay deep jobs that must give up first
+   * @param conflicts deep jobs that must be cancelled first
    */
-  record Step(@Nullable Start start, List<Candidate> inTheWay) {}
+  record Step(@Nullable Start start, List<Candidate> conflicts) {}
 
   private final TableRoom disk;
   private final List<Candidate> running = new ArrayList<>();
 
   /** The reasons of urgent jobs, the one that has waited longest first. */
-  private final List<Reason> turns = new ArrayList<>();
+  private final List<Reason> roundRobin = new ArrayList<>();
 
-  private final Set<Long> unfit = new HashSet<>();
+  private final Set<Long> noSpace = new HashSet<>();
 
-  /** Whether a merge of runs has run out of room although it seemed to fit. */
+  /** Whether a merge of runs has run out of space although it seemed to fit. */
   private boolean mergeFailed;
 
-  /** The tree and the room with which those did not fit. */
-  private Levels unfitIn = Levels.EMPTY;
+  /** The tree and the free space with which those did not fit. */
+  private Levels noSpaceIn = Levels.EMPTY;
 
-  private long unfitBytes;
-
-  /** The room for the rest of a job that goes in portions. Other engines must not take it. */
-  private TableRoom.@Nullable Lease promised;
-
-  private long promisedBytes;
+  private long noSpaceBytes;
 
   /**
-   * Whether a merge of runs {@linkplain #mergeShouldGiveWay gives way}, and has done so for a
-   * flush.
+   * The space reserved for the rest of a job that runs in parts. Other engines must not take it.
    */
-  private boolean givingWay;
+  private TableRoom.@Nullable Reservation reserved;
+
+  private long reservedBytes;
+
+  /** Whether a merge of runs {@linkplain #mergeShouldYield yields}, and has done so for a flush. */
+  private boolean yielding;
 
   private boolean hasWaited;
 
-  /** No urgent job was due or under way at the last look, and nothing was flushed since. */
-  private volatile boolean calm;
+  /** No urgent job was due or under way at the last pick, and nothing was flushed since. */
+  private volatile boolean noUrgentJob;
 
   /** Whether any job but a merge of runs is under way. */
   private volatile boolean shrinking;
@@ -79,26 +78,26 @@ final class Agenda {
   }
 
   boolean isCalm() {
-    return calm;
+    return noUrgentJob;
   }
 
   boolean isShrinking() {
     return shrinking;
   }
 
-  /** Level 0 has one more table. Its lane may be long in looking at it. */
+  /** Level 0 has one more table. Its pool may take long to pick again. */
   void noteFlush() {
-    calm = false;
-    hasWaited |= givingWay;
+    noUrgentJob = false;
+    hasWaited |= yielding;
   }
 
   /** Whether no job is due in a tree without jobs, or only deep ones if those are ignored. */
-  boolean isAtRest(Situation tree, CompactionOptions options, boolean ignoresDeep) {
+  boolean isAtRest(CompactionContext tree, CompactionOptions options, boolean ignoresDeep) {
     List<Candidate> due = CompactionPolicy.rank(tree, options);
     if (due.stream().anyMatch(Candidate::isUrgent)) {
       return false;
     }
-    calm = true;
+    noUrgentJob = true;
     return ignoresDeep || due.isEmpty();
   }
 
@@ -107,46 +106,47 @@ final class Agenda {
   }
 
   /**
-   * Chooses the next job of a lane.
+   * Chooses the next job of a pool.
    *
    * @param tree without jobs under way
    */
-  Step next(Lane lane, Situation tree, CompactionOptions options, Portion.Sizes sizes) {
-    review(tree.levels(), tree.room().atMost());
-    if (tree.marks().begun().isEmpty() && running.stream().noneMatch(Candidate::goesDown)) {
-      releasePromise();
+  Step next(
+      Lane lane, CompactionContext tree, CompactionOptions options, PartialCompaction.Sizes sizes) {
+    review(tree.levels(), tree.diskSpace().atMost());
+    if (tree.flags().begun().isEmpty() && running.stream().noneMatch(Candidate::goesDown)) {
+      releaseReservation();
     }
-    for (int i = 0; i < MOST_TRIES; i++) {
+    for (int i = 0; i < MAX_TRIES; i++) {
       List<Candidate> due =
-          CompactionPolicy.rank(tree.with(List.copyOf(running), Set.copyOf(unfit)), options)
+          CompactionPolicy.rank(tree.with(List.copyOf(running), Set.copyOf(noSpace)), options)
               .stream()
               .filter(job -> !(mergeFailed && job.job().reason() == Reason.L0_COUNT))
               .toList();
-      calm = Stream.concat(due.stream(), running.stream()).noneMatch(Candidate::isUrgent);
-      givingWay = !hasWaited && mergeShouldGiveWay(due, tree, options);
+      noUrgentJob = Stream.concat(due.stream(), running.stream()).noneMatch(Candidate::isUrgent);
+      yielding = !hasWaited && mergeShouldYield(due, tree, options);
       Candidate first =
           due.stream()
               .filter(
-                  job ->
-                      job.lane() == lane && !(givingWay && job.job().reason() == Reason.L0_COUNT))
-              .min(Comparator.comparingInt(this::turn))
+                  job -> job.lane() == lane && !(yielding && job.job().reason() == Reason.L0_COUNT))
+              .min(Comparator.comparingInt(this::queuePosition))
               .orElse(null);
       if (first == null) {
         break;
       }
-      List<Candidate> inTheWay = inTheWay(first, options);
-      if (!inTheWay.isEmpty()) {
+      List<Candidate> conflicts = conflicts(first, options);
+      if (!conflicts.isEmpty()) {
         return new Step(
-            null, inTheWay.stream().filter(job -> first.isUrgent() && !job.isUrgent()).toList());
+            null, conflicts.stream().filter(job -> first.isUrgent() && !job.isUrgent()).toList());
       }
       boolean goesOn =
-          first.goesDown() && !Collections.disjoint(tree.marks().begun(), first.job().numbers());
-      Portion portion =
-          Portion.of(first.job(), goesOn, sizes, tree.room().plus(goesOn ? promisedBytes : 0));
-      if (portion != null) {
-        return new Step(start(first, portion), List.of());
+          first.goesDown() && !Collections.disjoint(tree.flags().begun(), first.job().numbers());
+      PartialCompaction partial =
+          PartialCompaction.of(
+              first.job(), goesOn, sizes, tree.diskSpace().plus(goesOn ? reservedBytes : 0));
+      if (partial != null) {
+        return new Step(start(first, partial), List.of());
       }
-      noteNoRoom(first.job(), tree.levels(), tree.room().atMost());
+      noteNoSpace(first.job(), tree.levels(), tree.diskSpace().atMost());
     }
     return new Step(null, List.of());
   }
@@ -155,45 +155,46 @@ final class Agenda {
    * Whether a merge leaves its runs to an urgent long merge, which may find a thread until the next
    * flush. Merges that follow each other without a pause would never let it begin.
    */
-  private static boolean mergeShouldGiveWay(
-      List<Candidate> due, Situation tree, CompactionOptions options) {
+  private static boolean mergeShouldYield(
+      List<Candidate> due, CompactionContext tree, CompactionOptions options) {
     return due.stream().anyMatch(job -> job.lane() == Lane.BACKLOG && job.goesDown())
         && tree.stayingRuns() + 2 < options.get(EngineOption.L0_STOP_WRITES);
   }
 
   /**
-   * The jobs that it meets, or else those that take runs down if they are too many for one more. A
-   * merge of runs may always run beside those.
+   * The running jobs that conflict with it, or else those that compact level 0 into a lower level,
+   * if they are at their limit. A merge of runs may always run beside those.
    */
-  private List<Candidate> inTheWay(Candidate next, CompactionOptions options) {
-    List<Candidate> met = running.stream().filter(job -> job.job().meets(next.job())).toList();
-    List<Candidate> down = running.stream().filter(Candidate::goesDown).toList();
-    boolean full = next.goesDown() && down.size() >= options.get(EngineOption.MAX_L0_JOBS);
-    return met.isEmpty() && full ? down : met;
+  private List<Candidate> conflicts(Candidate next, CompactionOptions options) {
+    List<Candidate> overlapping =
+        running.stream().filter(job -> job.job().conflictsWith(next.job())).toList();
+    List<Candidate> leaving = running.stream().filter(Candidate::goesDown).toList();
+    boolean full = next.goesDown() && leaving.size() >= options.get(EngineOption.MAX_L0_JOBS);
+    return overlapping.isEmpty() && full ? leaving : overlapping;
   }
 
-  private int turn(Candidate job) {
-    return job.isUrgent() && !job.job().isFree() ? turns.indexOf(job.job().reason()) : -1;
+  private int queuePosition(Candidate job) {
+    return job.isUrgent() && !job.job().isFree() ? roundRobin.indexOf(job.job().reason()) : -1;
   }
 
-  private Start start(Candidate due, Portion portion) {
-    Candidate job = new Candidate(portion.compaction(), due.lane(), due.worth());
+  private Start start(Candidate due, PartialCompaction partial) {
+    Candidate job = new Candidate(partial.compaction(), due.lane(), due.worth());
     running.add(job);
     if (job.job().level() == 0) {
-      givingWay = false;
+      yielding = false;
       hasWaited = false;
     }
     noteRunning();
     if (job.isUrgent()) {
-      turns.remove(job.job().reason());
-      turns.add(job.job().reason());
+      roundRobin.remove(job.job().reason());
+      roundRobin.add(job.job().reason());
     }
-    if (job.goesDown() && portion.growth() > 0) {
-      releasePromise();
-      promisedBytes = portion.growth();
-      promised = disk.lease(promisedBytes);
+    if (job.goesDown() && partial.growth() > 0) {
+      releaseReservation();
+      reservedBytes = partial.growth();
+      reserved = disk.reserve(reservedBytes);
     }
-    return new Start(job, portion, disk.lease(portion.bytes()));
+    return new Start(job, partial, disk.reserve(partial.bytes()));
   }
 
   private void noteRunning() {
@@ -204,48 +205,48 @@ final class Agenda {
   void finish(Start job) {
     running.remove(job.candidate());
     noteRunning();
-    job.lease().close();
-    if (job.candidate().goesDown() && job.portion().end() == null) {
-      releasePromise();
+    job.reservation().close();
+    if (job.candidate().goesDown() && job.partial().end() == null) {
+      releaseReservation();
     }
   }
 
   /** A job did not fit into so many bytes. */
-  void noteNoRoom(Compaction job, Levels levels, long bytes) {
+  void noteNoSpace(Compaction job, Levels levels, long bytes) {
     review(levels, bytes);
     if (!waitsForRoom()) {
-      unfitIn = levels;
-      unfitBytes = bytes;
+      noSpaceIn = levels;
+      noSpaceBytes = bytes;
     }
     waitsForRoom = true;
     if (job.level() == 0 && job.outputLevel() > 0) {
-      // Something else may have taken promised room, and engines would then wait for each other.
-      releasePromise();
+      // Something else may have taken reserved space, and engines would then wait for each other.
+      releaseReservation();
     }
     if (job.reason() == Reason.L0_COUNT) {
       mergeFailed = true;
     } else {
-      job.inputs().forEach(table -> unfit.add(table.number()));
+      job.inputs().forEach(table -> noSpace.add(table.number()));
     }
   }
 
   /** Forgets what may have changed. */
   private void review(Levels levels, long bytes) {
     if (waitsForRoom()
-        && (!levels.equals(unfitIn)
-            || bytes >= unfitBytes + Math.max(LEAST_GAIN_BYTES, unfitBytes / 4))) {
-      unfit.clear();
+        && (!levels.equals(noSpaceIn)
+            || bytes >= noSpaceBytes + Math.max(MIN_GAIN_BYTES, noSpaceBytes / 4))) {
+      noSpace.clear();
       mergeFailed = false;
       waitsForRoom = false;
     }
   }
 
-  /** Gives back the room that is kept for further portions. */
-  void releasePromise() {
-    if (promised != null) {
-      promised.close();
-      promised = null;
-      promisedBytes = 0;
+  /** Releases the space that is reserved for further parts. */
+  void releaseReservation() {
+    if (reserved != null) {
+      reserved.close();
+      reserved = null;
+      reservedBytes = 0;
     }
   }
 }

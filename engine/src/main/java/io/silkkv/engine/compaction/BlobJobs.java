@@ -3,7 +3,7 @@ package io.silkkv.engine.compaction;
 import io.silkkv.engine.compaction.Compaction.Reason;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.BlobCensus;
-import io.silkkv.engine.version.BlobShare;
+import io.silkkv.engine.version.BlobFileUsage;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
 import io.silkkv.engine.volume.TableRoom;
@@ -17,13 +17,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Chooses a table whose values should move to a new blob file: to free files with much garbage, or
- * because it refers to too many. With {@code blob-min-bytes} 0, all values return to the tables. A
- * pure function of the {@link Situation}.
+ * Picks the jobs of blob garbage collection. Each rewrites one table and moves its values to a new
+ * blob file: to free files with much garbage, or because it refers to too many. With {@code
+ * blob-min-bytes} 0, all values return to the tables. A pure function of the {@link
+ * CompactionContext}.
  *
- * <p>A file goes only when no table refers to it, and one that a flush wrote may be spread over
- * all. So the few files with most garbage are drained together, table after table. Each step makes
- * their garbage more, which keeps the choice on them until they are gone.
+ * <p>A blob file is deleted only when no table refers to it, and any table may refer to one that a
+ * flush wrote. So the few files with the most garbage are collected together, table after table.
+ * Each step adds to their garbage, which keeps them chosen until they are gone.
  */
 final class BlobJobs {
   /** Percent of the engine's files that may be garbage, whatever the node's budget allows. */
@@ -35,106 +36,110 @@ final class BlobJobs {
   /** From here on a peak is no reason to wait. Above the half that a split leaves to each side. */
   private static final int URGENT_PERCENT = 60;
 
-  /** The part of the engine that is drained at a time; its live values are on disk twice. */
+  /** The part of the engine that is collected at a time; its live values are on disk twice. */
   private static final int ONE_IN = 16;
 
   /** Blob files that a table may refer to: in a small engine, and in a large one. */
-  private static final int FEWEST_FILES = 8;
+  private static final int MIN_FILES = 8;
 
-  private static final int MOST_FILES = 64;
+  private static final int MAX_FILES = 64;
 
-  private final Situation now;
+  private final CompactionContext now;
   private final CompactionOptions options;
-  private final TableRoom.Offer room;
-  private final BlobCensus census;
+  private final TableRoom.Available diskSpace;
+  private final BlobCensus blobFiles;
   private final long allBytes;
 
-  BlobJobs(Situation now, CompactionOptions options) {
+  BlobJobs(CompactionContext now, CompactionOptions options) {
     this.now = now;
     this.options = options;
-    this.room = now.room();
-    this.census = BlobCensus.of(now.levels());
-    this.allBytes = census.fileBytes() + now.levels().tableBytes();
+    this.diskSpace = now.diskSpace();
+    this.blobFiles = BlobCensus.of(now.levels());
+    this.allBytes = blobFiles.fileBytes() + now.levels().tableBytes();
   }
 
   /** Garbage beyond what is tolerated. Freeing a byte takes writing about one. */
   static long debtBytes(Levels levels) {
-    BlobCensus census = BlobCensus.of(levels);
-    long tolerated = (census.fileBytes() + levels.tableBytes()) / 100 * DUE_PERCENT;
-    return census.garbageBytes() == 0 ? 0 : Math.max(0, census.garbageBytes() - tolerated);
+    BlobCensus blobFiles = BlobCensus.of(levels);
+    long tolerated = (blobFiles.fileBytes() + levels.tableBytes()) / 100 * DUE_PERCENT;
+    return blobFiles.garbageBytes() == 0 ? 0 : Math.max(0, blobFiles.garbageBytes() - tolerated);
   }
 
   /** A job that may be paused and put off; none while an {@link #urgent} one is due. */
   Optional<Compaction> deep() {
     // Joining files frees no space, and may rewrite a table for a few values.
-    int crowd = leavesSavings() ? mostFiles() : Integer.MAX_VALUE;
-    return urgent().isPresent() ? Optional.empty() : job(wasteful(), crowd);
+    int fileLimit = leavesReserve() ? maxFiles() : Integer.MAX_VALUE;
+    return urgent().isPresent() ? Optional.empty() : job(wasteful(), fileLimit);
   }
 
   /** Whether the credit exceeds a long merge, which the space budget may demand at any time. */
-  private boolean leavesSavings() {
+  private boolean leavesReserve() {
     List<List<TableMetadata>> tables = now.levels().byLevel();
-    return now.terms().credit() > 2.0 * tables.stream().mapToLong(Levels::uncompressedBytes).sum();
+    return now.thresholds().credit()
+        > 2.0 * tables.stream().mapToLong(Levels::uncompressedBytes).sum();
   }
 
-  /** Whether a drain is due that frees more than a long merge, which would hold all its tables. */
+  /**
+   * Whether a garbage collection is due that frees more than a long merge, which would hold all its
+   * tables.
+   */
   boolean freeMoreThan(Compaction merge) {
-    long garbage = census.garbageBytes() - Gain.heldGarbage(now.levels().tables(0));
+    long garbage = blobFiles.garbageBytes() - CostModel.heldGarbage(now.levels().tables(0));
     return options.isTiered()
-        && garbage > Gain.ofMovingDown(merge.inputs())
+        && garbage > CostModel.spaceFreedBy(merge.inputs())
         && !wasteful().isEmpty();
   }
 
   /** A job that keeps space or open files bounded. */
   Optional<Compaction> urgent() {
-    return job(beyond(URGENT_PERCENT), 2 * mostFiles());
+    return job(beyond(URGENT_PERCENT), 2 * maxFiles());
   }
 
   /**
    * Lets a long merge move the large values of its runs, if they are less than the tables that it
-   * rewrites. Their many small files would otherwise take a drain, which rewrites those tables
-   * again.
+   * rewrites. Their many small files would otherwise take a garbage collection, which rewrites
+   * those tables again.
    */
-  static Compaction alongWith(Compaction merge, Situation now) {
-    Compaction draining =
-        merge.draining(
+  static Compaction alongWith(Compaction merge, CompactionContext now) {
+    Compaction collectingBlobs =
+        merge.collectingBlobs(
             merge.inputs().stream()
                 .flatMap(run -> run.blobs().stream())
-                .map(BlobShare::number)
+                .map(BlobFileUsage::number)
                 .collect(Collectors.toSet()));
-    boolean pays = draining.bytes() - merge.bytes() <= Levels.bytes(merge.rewritten());
-    return pays && now.damaged().isEmpty() && draining.bytes() <= now.room().bytes()
-        ? draining
+    boolean pays = collectingBlobs.bytes() - merge.bytes() <= Levels.bytes(merge.rewritten());
+    return pays && now.damaged().isEmpty() && collectingBlobs.bytes() <= now.diskSpace().bytes()
+        ? collectingBlobs
         : merge;
   }
 
-  private int mostFiles() {
-    long byBytes = 4 * census.fileBytes() / options.get(EngineOption.TARGET_FILE_BYTES);
-    return (int) Math.max(FEWEST_FILES, Math.min(MOST_FILES, byBytes));
+  private int maxFiles() {
+    long byBytes = 4 * blobFiles.fileBytes() / options.get(EngineOption.TARGET_FILE_BYTES);
+    return (int) Math.max(MIN_FILES, Math.min(MAX_FILES, byBytes));
   }
 
-  private Optional<Compaction> job(Set<Long> wasteful, int crowd) {
-    if (census.files().isEmpty()
+  private Optional<Compaction> job(Set<Long> wasteful, int fileLimit) {
+    if (blobFiles.files().isEmpty()
         || now.running().stream().anyMatch(other -> other.job().reason() == Reason.BLOBS)) {
       return Optional.empty();
     }
     return first(table -> wasteful)
-        .or(() -> first(table -> table.blobs().size() > crowd ? smallest(table) : Set.of()));
+        .or(() -> first(table -> table.blobs().size() > fileLimit ? smallest(table) : Set.of()));
   }
 
   /**
-   * Drains a table that refers to the worst file, so that this file is freed even if more become
-   * due. Level 0 is left out: a deeper job there would hold up the tables that are newer.
+   * Rewrites a table that refers to the worst file, so that this file is freed even if more become
+   * due. Level 0 is left out: a deeper job there would block the tables that are newer.
    */
-  private Optional<Compaction> first(Function<TableMetadata, Set<Long>> toDrain) {
+  private Optional<Compaction> first(Function<TableMetadata, Set<Long>> toCollect) {
     for (int level = 1; level < Levels.COUNT; level++) {
       for (TableMetadata table : now.levels().tables(level)) {
-        Set<Long> files = toDrain.apply(table);
+        Set<Long> files = toCollect.apply(table);
         long worst = files.stream().findFirst().orElse(-1L);
         if (table.blobs().stream().anyMatch(share -> share.number() == worst)) {
           Compaction job =
               new Compaction(now.levels(), level, level, List.of(table), List.of(), Reason.BLOBS)
-                  .draining(files);
+                  .collectingBlobs(files);
           if (now.allows(job)) {
             return Optional.of(job);
           }
@@ -146,37 +151,41 @@ final class BlobJobs {
 
   private Set<Long> wasteful() {
     // Values that return to the tables free no space, so they must not take the last of it.
-    if (options.get(EngineOption.BLOB_MIN_BYTES) == 0 && batchBytes() <= room.bytes()) {
-      return worst(0, room.atMost());
+    if (options.get(EngineOption.BLOB_MIN_BYTES) == 0 && batchBytes() <= diskSpace.bytes()) {
+      return worst(0, diskSpace.atMost());
     }
-    boolean tidies = now.is(Situation.Load.QUIET) && leavesSavings();
-    boolean thrifty = tidies || census.garbageBytes() > room.bytes();
-    double ratio = thrifty ? SpaceBudget.EAGER_RATIO : now.terms().blobRatio();
+    boolean whenQuiet = now.is(CompactionContext.Load.QUIET) && leavesReserve();
+    boolean thrifty = whenQuiet || blobFiles.garbageBytes() > diskSpace.bytes();
+    double ratio = thrifty ? SpaceBudget.EAGER_RATIO : now.thresholds().blobRatio();
     Set<Long> due = beyond(Math.min(DUE_PERCENT, 100 / (1 + 1 / ratio)));
-    return due.isEmpty() && room.toUnblock() > 0 ? worst(FULL_PERCENT, room.toUnblock()) : due;
+    return due.isEmpty() && diskSpace.toUnblock() > 0
+        ? worst(FULL_PERCENT, diskSpace.toUnblock())
+        : due;
   }
 
   /** The worst files, if the engine as a whole has this many percent of garbage. */
   private Set<Long> beyond(double percent) {
-    return census.garbageBytes() * 100.0 < (double) allBytes * percent
+    return blobFiles.garbageBytes() * 100.0 < (double) allBytes * percent
         ? Set.of()
-        : worst(percent, room.atMost());
+        : worst(percent, diskSpace.atMost());
   }
 
-  /** Only files that fit into the room whole: one that is drained in part frees nothing. */
+  /**
+   * Only files whose live values all fit on the disk: one that is partly collected frees nothing.
+   */
   private Set<Long> worst(double percent, long atMost) {
     Set<Long> chosen = new LinkedHashSet<>();
     Set<Long> held = held();
-    List<BlobShare> worstFirst =
-        census.files().values().stream()
+    List<BlobFileUsage> worstFirst =
+        blobFiles.files().values().stream()
             .filter(file -> !held.contains(file.number()))
             .filter(file -> file.garbageBytes() * 100.0 >= (double) file.valueBytes() * percent)
-            .sorted(Comparator.comparingLong(BlobJobs::grade).thenComparing(BlobShare::number))
+            .sorted(Comparator.comparingLong(BlobJobs::grade).thenComparing(BlobFileUsage::number))
             .toList();
     long wanted = batchBytes();
     long moved = 0;
-    for (BlobShare file : worstFirst) {
-      long limit = chosen.isEmpty() ? atMost : room.bytes();
+    for (BlobFileUsage file : worstFirst) {
+      long limit = chosen.isEmpty() ? atMost : diskSpace.bytes();
       if (wanted > 0 && moved + file.liveBytes() <= limit) {
         chosen.add(file.number());
         moved += file.liveBytes();
@@ -193,14 +202,14 @@ final class BlobJobs {
 
   /**
    * Bytes to move for each byte freed, in powers of two. The two sides of a split share their
-   * files, and a file is freed only when both have drained it. By exact shares they would begin at
-   * opposite ends, because the garbage of one side is the live data of the other.
+   * files, and a file is freed only when both have collected it. By exact shares they would begin
+   * at opposite ends, because the garbage of one side is the live data of the other.
    */
-  private static long grade(BlobShare file) {
+  private static long grade(BlobFileUsage file) {
     return Math.round(Math.log((double) file.liveBytes() / file.garbageBytes()) / Math.log(2));
   }
 
-  /** Files that cannot be drained to their end. */
+  /** Files that cannot be collected completely. */
   private Set<Long> held() {
     Set<Long> held = new HashSet<>(now.damaged());
     for (int level = 0; level < Levels.COUNT; level++) {
@@ -218,16 +227,16 @@ final class BlobJobs {
    * as small. Its neighbours then choose the same files, which so become free.
    */
   private Set<Long> smallest(TableMetadata table) {
-    long[] sizes = table.blobs().stream().mapToLong(BlobShare::liveBytes).sorted().toArray();
-    long limit = 2 * sizes[sizes.length - mostFiles() / 2 - 1];
-    List<BlobShare> shares =
+    long[] sizes = table.blobs().stream().mapToLong(BlobFileUsage::liveBytes).sorted().toArray();
+    long limit = 2 * sizes[sizes.length - maxFiles() / 2 - 1];
+    List<BlobFileUsage> shares =
         table.blobs().stream()
             .filter(share -> share.liveBytes() <= limit && !now.damaged().contains(share.number()))
             .toList();
     // This frees no space by itself, so it must not take the last.
-    boolean fits = shares.stream().mapToLong(BlobShare::liveBytes).sum() <= room.bytes();
+    boolean fits = shares.stream().mapToLong(BlobFileUsage::liveBytes).sum() <= diskSpace.bytes();
     return fits && shares.size() > 1
-        ? shares.stream().map(BlobShare::number).collect(Collectors.toSet())
+        ? shares.stream().map(BlobFileUsage::number).collect(Collectors.toSet())
         : Set.of();
   }
 }

@@ -9,7 +9,7 @@ import io.silkkv.engine.scheduler.Lane;
  * @param worth at least 1: how many times its gain pays for its cost, or its limit is reached
  */
 record Candidate(Compaction job, Lane lane, double worth) {
-  /** Whether it goes on in a burst, and deep jobs give way to it. */
+  /** Whether it goes on in a burst, and deep jobs yield to it. */
   boolean isUrgent() {
     return lane != Lane.DEEP;
   }

@@ -1,7 +1,7 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.version.BlobShare;
+import io.silkkv.engine.version.BlobFileUsage;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
 import java.util.ArrayList;
@@ -11,17 +11,19 @@ import java.util.Set;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Tables to merge, and where the result goes: into a deeper level, or back to the same one (a merge
- * within level 0, or a table of the last level that is written anew without its deletions).
+ * One compaction: its input tables and its output level. The output goes into a deeper level, or
+ * back to the same one (a merge within level 0, or a table of the last level that is written anew
+ * without its deletions).
  *
  * @param shape the tree for which this was picked
  * @param level where the inputs are
  * @param outputLevel where the result goes
  * @param inputs tables of {@code level}
  * @param between tables of each level between those two, or no lists at all
- * @param overlapped tables of a deeper output level whose range the inputs meet; merged with them
+ * @param overlapped tables of a deeper output level whose range the inputs overlap; merged with
+ *     them
  * @param reason why it was picked
- * @param drained numbers of the blob files whose values move to new ones
+ * @param collectedBlobs numbers of the blob files whose values move to new ones
  */
 public record Compaction(
     Levels shape,
@@ -31,7 +33,7 @@ public record Compaction(
     List<List<TableMetadata>> between,
     List<TableMetadata> overlapped,
     Reason reason,
-    Set<Long> drained) {
+    Set<Long> collectedBlobs) {
 
   /** What makes a compaction worth its cost. */
   public enum Reason {
@@ -49,7 +51,7 @@ public record Compaction(
     AGE,
     /** Nothing is written, and the levels above the deepest one hold too much of the data. */
     SPACE,
-    /** Tables of a run have nothing right below them, and make room for the next run. */
+    /** Tables of a run have nothing right below them, and free their level for the next run. */
     SINK,
     /** Range tombstones have deleted all keys of the tables, so they go without a successor. */
     COVERED,
@@ -63,7 +65,7 @@ public record Compaction(
     inputs = List.copyOf(inputs);
     between = between.stream().map(List::copyOf).toList();
     overlapped = List.copyOf(overlapped);
-    drained = Set.copyOf(drained);
+    collectedBlobs = Set.copyOf(collectedBlobs);
     if (inputs.isEmpty()) {
       throw new IllegalArgumentException("a compaction needs a table to start from");
     }
@@ -80,35 +82,42 @@ public record Compaction(
     this(shape, level, outputLevel, inputs, List.of(), overlapped, reason, Set.of());
   }
 
-  /** Merges tables with what they meet on the next level. Those of the last level stay there. */
-  static Compaction down(Levels shape, int level, List<TableMetadata> inputs, Reason reason) {
+  /** Merges tables with what they overlap on the next level. Those of the last level stay there. */
+  static Compaction toNextLevel(
+      Levels shape, int level, List<TableMetadata> inputs, Reason reason) {
     return level == Levels.LAST
         ? new Compaction(shape, level, level, inputs, List.of(), reason)
         : new Compaction(
-            shape, level, level + 1, inputs, KeyRange.met(shape, level + 1, inputs), reason);
+            shape,
+            level,
+            level + 1,
+            inputs,
+            TableBounds.overlapping(shape, level + 1, inputs),
+            reason);
   }
 
-  /** Merges tables of level 0 with all that they meet on the way to the last level. */
+  /** Merges tables of level 0 with all that they overlap on the way to the last level. */
   static Compaction toLastLevel(Levels shape, List<TableMetadata> inputs, Reason reason) {
     List<TableMetadata> taken = new ArrayList<>(inputs);
-    List<List<TableMetadata>> met = new ArrayList<>();
+    List<List<TableMetadata>> overlapping = new ArrayList<>();
     for (int level = 1; level < Levels.COUNT; level++) {
-      met.add(KeyRange.met(shape, level, taken));
-      taken.addAll(met.get(level - 1));
+      overlapping.add(TableBounds.overlapping(shape, level, taken));
+      taken.addAll(overlapping.get(level - 1));
     }
-    List<TableMetadata> last = met.remove(Levels.LAST - 1);
-    boolean direct = met.stream().allMatch(List::isEmpty);
+    List<TableMetadata> last = overlapping.remove(Levels.LAST - 1);
+    boolean direct = overlapping.stream().allMatch(List::isEmpty);
     return new Compaction(
-        shape, 0, Levels.LAST, inputs, direct ? List.of() : met, last, reason, Set.of());
+        shape, 0, Levels.LAST, inputs, direct ? List.of() : overlapping, last, reason, Set.of());
   }
 
-  /** The same job, which also moves the values out of some blob files. */
-  Compaction draining(Set<Long> files) {
+  /** This job, extended to move the values out of some blob files. */
+  Compaction collectingBlobs(Set<Long> files) {
     return new Compaction(shape, level, outputLevel, inputs, between, overlapped, reason, files);
   }
 
   Compaction because(Reason other) {
-    return new Compaction(shape, level, outputLevel, inputs, between, overlapped, other, drained);
+    return new Compaction(
+        shape, level, outputLevel, inputs, between, overlapped, other, collectedBlobs);
   }
 
   /** Whether the result goes back to the level of the inputs. */
@@ -121,7 +130,9 @@ public record Compaction(
     return reason == Reason.SINK || reason == Reason.COVERED;
   }
 
-  /** With one input only: the oldest of level 0, or else the first. A merge of runs stays whole. */
+  /**
+   * With one input only: the oldest of level 0, or else the first. A merge of runs is not narrowed.
+   */
   Compaction narrowed() {
     if (inputs.size() == 1 || (level > 0 && !between.isEmpty())) {
       return this;
@@ -130,9 +141,9 @@ public record Compaction(
     if (!between.isEmpty()) {
       return toLastLevel(shape, List.of(one), reason);
     }
-    List<TableMetadata> met =
+    List<TableMetadata> overlapping =
         overlapped.stream().filter(t -> t.overlaps(one.smallest(), one.largest())).toList();
-    return new Compaction(shape, level, outputLevel, List.of(one), met, reason);
+    return new Compaction(shape, level, outputLevel, List.of(one), overlapping, reason);
   }
 
   /** Passes each of its tables with its level, from the top. */
@@ -171,8 +182,9 @@ public record Compaction(
   }
 
   /** Whether two jobs cannot run at the same time. */
-  boolean meets(Compaction other) {
-    return outputsMayMeet(other) || !Collections.disjoint(Set.copyOf(numbers()), other.numbers());
+  boolean conflictsWith(Compaction other) {
+    return outputsMayOverlap(other)
+        || !Collections.disjoint(Set.copyOf(numbers()), other.numbers());
   }
 
   /** The size of its tables, and that of the values that move. */
@@ -180,23 +192,23 @@ public record Compaction(
     return Levels.bytes(tables())
         + tables().stream()
             .flatMap(table -> table.blobs().stream())
-            .filter(share -> drained.contains(share.number()))
-            .mapToLong(BlobShare::liveBytes)
+            .filter(share -> collectedBlobs.contains(share.number()))
+            .mapToLong(BlobFileUsage::liveBytes)
             .sum();
   }
 
   /** The first key that the result may have. */
   Slice smallest() {
-    return KeyRange.smallest(tables());
+    return TableBounds.smallest(tables());
   }
 
   /** The last key that the result may have. */
   Slice largest() {
-    return KeyRange.largest(tables());
+    return TableBounds.largest(tables());
   }
 
   /** Whether two jobs at the same time could put overlapping tables on one level. */
-  boolean outputsMayMeet(Compaction other) {
+  boolean outputsMayOverlap(Compaction other) {
     return outputLevel == other.outputLevel
         && outputLevel > 0
         && smallest().compareTo(other.largest()) <= 0
@@ -204,10 +216,10 @@ public record Compaction(
   }
 
   /**
-   * Whether the tables can change their level without being rewritten: they meet nothing there, not
-   * so much below that moving them on would be a huge job, and no deletion could be dropped.
+   * Whether it is a trivial move, which rewrites nothing: the tables overlap nothing on the output
+   * level and little on the level below it, and no tombstone could be dropped.
    *
-   * @param maxGrandparentBytes bytes of the level below that a table may meet
+   * @param maxGrandparentBytes bytes of the level below the output that a table may overlap
    */
   boolean isMove(long maxGrandparentBytes) {
     return outputLevel != level

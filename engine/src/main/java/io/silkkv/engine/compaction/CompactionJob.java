@@ -1,15 +1,15 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.LookupResult;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.range.RangeUnion;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
-import io.silkkv.engine.sstable.Found;
 import io.silkkv.engine.sstable.KeySketch;
-import io.silkkv.engine.version.BlobShare;
+import io.silkkv.engine.version.BlobFileUsage;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.Overlap;
 import io.silkkv.engine.version.ShadowFilter;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the tables of a {@link Compaction} by the result of their merge: cuts the merge into
- * parts, which know nothing of each other, and puts all that they wrote into one edit.
+ * subcompactions, which know nothing of each other, and puts all that they wrote into one edit.
  *
  * <p>A job that ends early can keep what it has finished. Its outputs hold all keys up to where the
  * last of them ends; inputs that end there too are replaced, and the others go on from that key:
@@ -51,7 +51,8 @@ final class CompactionJob {
    *
    * @param why class of its reads and writes
    */
-  record Place(TableStore store, VersionSet versions, IoClass why, TableRoom.Lease room) {}
+  record Place(
+      TableStore store, VersionSet versions, IoClass why, TableRoom.Reservation diskSpace) {}
 
   private final Place place;
   private final Map<Long, TableFile> tables = new HashMap<>();
@@ -59,7 +60,7 @@ final class CompactionJob {
   /** The blob files of the inputs, which hold them, and a share of each. */
   private final Map<Long, TableFile> blobs = new HashMap<>();
 
-  private final Map<Long, BlobShare> shares = new HashMap<>();
+  private final Map<Long, BlobFileUsage> shares = new HashMap<>();
   private final Compaction compaction;
   private final @Nullable Slice end;
   private final CompactionOptions options;
@@ -76,12 +77,12 @@ final class CompactionJob {
   CompactionJob(
       Place place,
       Version version,
-      Portion portion,
+      PartialCompaction partial,
       CompactionOptions options,
       LiveSequences live) {
     this.place = place;
-    this.compaction = portion.compaction();
-    this.end = portion.end();
+    this.compaction = partial.compaction();
+    this.end = partial.end();
     compaction.forEach((input, level) -> hold(version.table(level, input.number()), input));
     this.options = options;
     this.live = live;
@@ -134,7 +135,10 @@ final class CompactionJob {
     return allRanges;
   }
 
-  /** Those that the outputs of {@code [from, to)} have to hold. The caller holds no lock. */
+  /**
+   * The range tombstones that the outputs of {@code [from, to)} have to hold. The caller holds no
+   * lock.
+   */
   RangeDeletions keptRanges(@Nullable Slice from, @Nullable Slice to) {
     return allRanges.merged(
         from,
@@ -161,12 +165,12 @@ final class CompactionJob {
   void pass(
       Slice key, long sequence, BlobReference reference, BlobReadAhead reads, TableOutput output) {
     TableFile file = Objects.requireNonNull(blobs.get(reference.file()));
-    if (compaction.drained().contains(reference.file())) {
+    if (compaction.collectedBlobs().contains(reference.file())) {
       Slice value = reads.value(file.reader(), key, reference);
-      Found put = Found.put(sequence, value, reference.expiresAt());
+      LookupResult put = LookupResult.put(sequence, value, reference.expiresAt());
       output.add(key, sequence, put.kind(), put.value());
     } else {
-      BlobShare share = Objects.requireNonNull(shares.get(reference.file()));
+      BlobFileUsage share = Objects.requireNonNull(shares.get(reference.file()));
       output.refer(key, sequence, reference, file, share);
     }
   }
@@ -204,32 +208,32 @@ final class CompactionJob {
       return true;
     }
     // A table that should be compressed otherwise where it goes is rewritten there.
-    return compaction.isMove(OutputCuts.maxGrandparentBytes(options))
+    return compaction.isMove(OutputSplitter.maxGrandparentBytes(options))
         && open(compaction.inputs()).stream().allMatch(table -> place.store.fits(table, tier));
   }
 
-  /** Whether one table could be an output as it is, if it met no other. */
+  /** Whether one table could be an output as it is, if it overlapped no other. */
   boolean canMove(TableFile table) {
-    return compaction.canMove(table.metadata(), OutputCuts.maxGrandparentBytes(options))
+    return compaction.canMove(table.metadata(), OutputSplitter.maxGrandparentBytes(options))
         && place.store.fits(table, tier);
   }
 
   /** The merge, cut into parts that can run at the same time; in key order. */
-  List<RangeMerge> parts() {
-    List<RangeMerge> parts = new ArrayList<>();
+  List<Subcompaction> parts() {
+    List<Subcompaction> parts = new ArrayList<>();
     Slice from = null;
     for (Slice border : borders()) {
-      parts.add(new RangeMerge(this, from, border));
+      parts.add(new Subcompaction(this, from, border));
       from = border;
     }
-    parts.add(new RangeMerge(this, from, end));
+    parts.add(new Subcompaction(this, from, end));
     return parts;
   }
 
   /**
    * Keys that cut what goes from level 0 to the base level into parts of about the same size: each
-   * partition of an index stands for about the same number of bytes. A deep job stays whole,
-   * because it may have to end early.
+   * partition of an index stands for about the same number of bytes. A deep job is not cut, because
+   * it may have to end early.
    */
   private List<Slice> borders() {
     boolean cut =
@@ -237,11 +241,11 @@ final class CompactionJob {
             && compaction.level() == 0
             && compaction.outputLevel() > 0
             && end == null;
-    long most =
+    long max =
         Math.min(
             options.get(EngineOption.MAX_SUB_JOBS),
             compaction.bytes() / options.get(EngineOption.TARGET_FILE_BYTES));
-    if (!cut || most < 2) {
+    if (!cut || max < 2) {
       return List.of();
     }
     List<Slice> ends =
@@ -250,8 +254,8 @@ final class CompactionJob {
             .sorted()
             .toList();
     List<Slice> borders = new ArrayList<>();
-    for (int i = 1; i < most; i++) {
-      Slice border = outsideIngested(ends.get((int) (ends.size() * (long) i / most)));
+    for (int i = 1; i < max; i++) {
+      Slice border = outsideIngested(ends.get((int) (ends.size() * (long) i / max)));
       if (borders.isEmpty() || borders.get(borders.size() - 1).compareTo(border) < 0) {
         borders.add(border);
       }
@@ -259,7 +263,7 @@ final class CompactionJob {
     return borders;
   }
 
-  /** A border within an ingested table would keep it from staying {@link IntactTables intact}. */
+  /** A border within an ingested table would keep it from staying {@link ReusedTables reusable}. */
   private Slice outsideIngested(Slice border) {
     return open(compaction.tables()).stream()
         .filter(table -> table.reader().isForIngest() && table.metadata().covers(border))

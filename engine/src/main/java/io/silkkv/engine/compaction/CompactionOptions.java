@@ -5,9 +5,9 @@ import io.silkkv.engine.setting.EngineOption;
 /** The engine options, and the limits that compactions derive from them. Immutable. */
 public interface CompactionOptions {
   /** Without a set trigger: the tables from which level 0 may be compacted, and at which it is. */
-  int FEWEST_L0_RUNS = 4;
+  int MIN_L0_RUNS = 4;
 
-  int MOST_L0_RUNS = 8;
+  int MAX_L0_RUNS = 8;
 
   int MANY_TOMBSTONES_PERCENT = 50;
 
@@ -16,14 +16,14 @@ public interface CompactionOptions {
   /** The number of tables from which level 0 may be compacted. */
   default int l0CompactionTrigger() {
     int trigger = get(EngineOption.L0_COMPACTION_TRIGGER);
-    return trigger == 0 ? FEWEST_L0_RUNS : trigger;
+    return trigger == 0 ? MIN_L0_RUNS : trigger;
   }
 
   /** The number of tables at which level 0 is merged, with itself or with a deeper level. */
   default int maxL0Runs() {
     // Twice as many gather during a long compaction, and must stay far from a stall.
     return isTiered()
-        ? Math.max(FEWEST_L0_RUNS, Math.min(MOST_L0_RUNS, get(EngineOption.L0_STOP_WRITES) / 4))
+        ? Math.max(MIN_L0_RUNS, Math.min(MAX_L0_RUNS, get(EngineOption.L0_STOP_WRITES) / 4))
         : l0CompactionTrigger();
   }
 

@@ -1,7 +1,7 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.compaction.Compaction.Reason;
-import io.silkkv.engine.compaction.Situation.Load;
+import io.silkkv.engine.compaction.CompactionContext.Load;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
@@ -15,82 +15,85 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which compactions of an engine are due, and how urgent they are. A job is due when its
- * {@link Gain} pays for its cost, or a limit is near. The node's {@link SpaceBudget} says what
- * space is worth. A job is urgent when writers would otherwise have to wait; all others are deep
- * work, which SILK pauses in a burst. A pure function; the page on compaction has the whole table.
+ * Says which compactions of an engine are due, and how urgent they are. A job is due when its gain
+ * pays for its cost ({@link CostModel}), or a limit is near. The node's {@link SpaceBudget} says
+ * what space is worth. A job is urgent when writers would otherwise have to wait; all others are
+ * deep work, which SILK pauses in a burst. A pure function; the page on compaction has the full
+ * table.
  */
 final class CompactionPolicy {
   /** So many times its target, the base level costs level 0 more than moving a table costs. */
-  private static final int RELIEF_AT = 2;
+  private static final int SHRINK_BASE_AT = 2;
 
   /** So many times its target, it costs so much that level 0 had better wait. */
-  private static final int RELIEF_FIRST_AT = 8;
+  private static final int SHRINK_BASE_FIRST_AT = 8;
 
   /** The fewest runs that start a merge above a damaged table. */
   private static final int RUNS_BEHIND_DAMAGE = 4;
 
-  private final Situation now;
+  private final CompactionContext now;
   private final Levels levels;
   private final CompactionOptions options;
   private final LevelTargets targets;
   private final LevelZeroJobs zero;
-  private final Gain gain;
+  private final CostModel gain;
 
-  /** Below level 0, a table without room is passed over like a damaged one. */
-  private final Situation below;
+  /** Below level 0, a table without disk space is passed over like a damaged one. */
+  private final CompactionContext below;
 
   private final DeepJobs deep;
   private final BlobJobs blobs;
   private final SmallFiles small;
 
-  /** The job that takes runs down; one that can start, if there is any. */
-  private final @Nullable Candidate down;
+  /** The job that compacts level 0 into a lower level; one that can start, if there is any. */
+  private final @Nullable Candidate levelZeroJob;
 
   /** Whether the runs that stay on level 0 are so many that writes are slowed. */
-  private final boolean braked;
+  private final boolean throttled;
 
   /**
-   * @param stayingRuns see {@link Situation#stayingRuns}
+   * @param stayingRuns see {@link CompactionContext#stayingRuns}
    */
-  private CompactionPolicy(Situation now, CompactionOptions options, int stayingRuns) {
-    this.braked = stayingRuns >= options.l0BrakeWrites();
+  private CompactionPolicy(CompactionContext now, CompactionOptions options, int stayingRuns) {
+    this.throttled = stayingRuns >= options.l0BrakeWrites();
     this.now = now;
     this.levels = now.levels();
     this.options = options;
     this.targets = LevelTargets.of(levels, options);
     this.zero = new LevelZeroJobs(now, options);
-    this.gain = new Gain(now, options);
-    this.below = now.avoidingUnfit();
+    this.gain = new CostModel(now, options);
+    this.below = now.avoidingNoSpace();
     this.deep = new DeepJobs(below, options);
     this.blobs = new BlobJobs(below, options);
     this.small = new SmallFiles(below, options);
-    this.down = bestDown();
+    this.levelZeroJob = bestLevelZeroJob();
   }
 
   /**
-   * The jobs that are due: the urgent ones, which may need deep jobs to give up, and then the deep
-   * ones that can start and are in the way of none of those, the highest worth first.
+   * The jobs that are due: the urgent ones, which may need deep jobs to be cancelled, and then the
+   * deep ones that can start and conflict with none of those, the highest worth first.
    */
-  static List<Candidate> rank(Situation now, CompactionOptions options) {
+  static List<Candidate> rank(CompactionContext now, CompactionOptions options) {
     CompactionPolicy all = new CompactionPolicy(now, options, now.stayingRuns());
     List<Candidate> firm = now.running().stream().filter(Candidate::isUrgent).toList();
     CompactionPolicy unhindered =
         firm.size() == now.running().size()
             ? all
-            : new CompactionPolicy(now.with(firm, now.unfit()), options, now.stayingRuns());
+            : new CompactionPolicy(now.with(firm, now.noSpace()), options, now.stayingRuns());
     List<Candidate> urgent = unhindered.urgentJobs(all);
     Stream<Candidate> others =
         all.deepJobs().stream()
-            .filter(job -> urgent.stream().noneMatch(first -> first.job().meets(job.job())))
+            .filter(job -> urgent.stream().noneMatch(first -> first.job().conflictsWith(job.job())))
             .sorted(Comparator.comparingDouble(Candidate::worth).reversed());
     return Stream.concat(urgent.stream(), others).toList();
   }
 
   /** The next job of level 0 in a tree at rest. */
-  static Optional<Compaction> ofLevelZero(Situation now, CompactionOptions options) {
+  static Optional<Compaction> ofLevelZero(CompactionContext now, CompactionOptions options) {
     CompactionPolicy policy = new CompactionPolicy(now, options, now.stayingRuns());
-    return Optional.ofNullable(policy.down).map(Candidate::job).or(() -> policy.urgentMerge(now));
+    return Optional.ofNullable(policy.levelZeroJob)
+        .map(Candidate::job)
+        .or(() -> policy.urgentMerge(now));
   }
 
   /**
@@ -101,19 +104,20 @@ final class CompactionPolicy {
     // Long merges may hold all deep threads until the next peak, in which this one would fall due.
     Optional<Compaction> merge =
         urgentMerge(withDeep.now)
-            .or(() -> now.is(Load.VALLEY) ? withDeep.optionalMerge() : Optional.empty());
-    boolean goesDown = down != null && down.isUrgent() && now.allows(down.job());
+            .or(() -> now.is(Load.IDLE_PERIOD) ? withDeep.optionalMerge() : Optional.empty());
+    boolean goesDown =
+        levelZeroJob != null && levelZeroJob.isUrgent() && now.allows(levelZeroJob.job());
     // A long merge may have to wait for a thread, so runs are merged meanwhile.
     if (!goesDown || !isLeaving()) {
       merge.ifPresent(job -> jobs.add(new Candidate(job, Lane.L0, 1)));
     }
-    if (down != null && goesDown) {
-      jobs.addAll(withRelief(down));
+    if (levelZeroJob != null && goesDown) {
+      jobs.addAll(withBaseLevelJob(levelZeroJob));
     }
     Stream.of(deep.covered(), awaitedBelowLevelZero(), blobs.urgent())
         .flatMap(Optional::stream)
         .forEach(job -> jobs.add(new Candidate(job, Lane.L0, 1)));
-    if (down == null && now.terms().isBehind()) {
+    if (levelZeroJob == null && now.thresholds().isBehind()) {
       blobs.deep().ifPresent(job -> jobs.add(new Candidate(job, Lane.BACKLOG, 1)));
     }
     return jobs;
@@ -121,17 +125,17 @@ final class CompactionPolicy {
 
   private List<Candidate> deepJobs() {
     List<Candidate> jobs = new ArrayList<>();
-    if (down != null && !down.isUrgent() && now.allows(down.job())) {
-      jobs.add(down);
+    if (levelZeroJob != null && !levelZeroJob.isUrgent() && now.allows(levelZeroJob.job())) {
+      jobs.add(levelZeroJob);
     }
     for (int level = 1; level < Levels.COUNT; level++) {
       addDeep(jobs, level);
     }
-    if (down == null) {
+    if (levelZeroJob == null) {
       // Later: these would hold tables that level 0 needs, and move values that it replaces.
       add(jobs, blobs.deep().or(small::pick), 1);
     }
-    if (down == null || !now.allows(down.job())) {
+    if (levelZeroJob == null || !now.allows(levelZeroJob.job())) {
       // First, because it is short, and reads gain from it.
       add(jobs, optionalMerge(), Double.MAX_VALUE);
     }
@@ -143,14 +147,14 @@ final class CompactionPolicy {
   }
 
   /** The oldest runs that are urgent, or else the oldest that are due. */
-  private @Nullable Candidate bestDown() {
+  private @Nullable Candidate bestLevelZeroJob() {
     List<Candidate> due =
         zero.groups().stream()
             .flatMap(group -> Stream.ofNullable(judge(group)))
             .filter(
                 next ->
                     next.job().inputs().stream()
-                        .noneMatch(run -> now.unfit().contains(run.number())))
+                        .noneMatch(run -> now.noSpace().contains(run.number())))
             .toList();
     return due.stream()
         .filter(next -> now.allows(next.job()))
@@ -160,36 +164,36 @@ final class CompactionPolicy {
         .orElse(null);
   }
 
-  /** Null unless the runs should go down. */
+  /** Null unless the runs should be compacted into a lower level. */
   private @Nullable Candidate judge(LevelZeroJobs.Group group) {
     TableMetadata seed = group.seed();
-    boolean awaited = now.marks().awaited().contains(seed.number());
+    boolean awaited = now.flags().awaited().contains(seed.number());
     boolean garbage = awaited || gain.paysForGarbage(0, seed);
-    Compaction job = BlobJobs.alongWith(zero.down(group, Reason.SIZE), now);
+    Compaction job = BlobJobs.alongWith(zero.levelZeroJob(group, Reason.SIZE), now);
     double worth = Math.max(zero.isBegun(seed) ? 1 : 0, worthForSize(job));
-    if (worth >= 1 && (garbage || zero.isBegun(seed) || braked || !blobs.freeMoreThan(job))) {
+    if (worth >= 1 && (garbage || zero.isBegun(seed) || throttled || !blobs.freeMoreThan(job))) {
       boolean frees = garbage || job.inputs().stream().anyMatch(run -> gain.paysForGarbage(0, run));
       return new Candidate(
-          frees ? job.because(Reason.TOMBSTONES) : job, awaited ? Lane.L0 : laneOf(job), worth);
+          frees ? job.because(Reason.TOMBSTONES) : job, awaited ? Lane.L0 : poolOf(job), worth);
     }
     if (garbage || isOld(seed)) {
       Compaction step = zero.toBase(group.runs(), garbage ? Reason.TOMBSTONES : Reason.AGE);
-      return new Candidate(step, awaited ? Lane.L0 : laneOf(step), 1);
+      return new Candidate(step, awaited ? Lane.L0 : poolOf(step), 1);
     }
-    return isTidied(0) && gain.isAffordable(job)
-        ? new Candidate(job.because(Reason.SPACE), laneOf(job), 1)
+    return isCompactedWhenQuiet(0) && gain.isAffordable(job)
+        ? new Candidate(job.because(Reason.SPACE), poolOf(job), 1)
         : null;
   }
 
   /** Fewer tables than the trigger wait for more: a job has its fsyncs however little it moves. */
   private double worthForSize(Compaction job) {
     List<TableMetadata> idle = zero.idle();
-    if (now.terms().isBehind() && isBeyondHalf(idle)) {
-      return Math.max(1, gain.worthOfMovingDown(job));
+    if (now.thresholds().isBehind() && isBeyondHalf(idle)) {
+      return Math.max(1, gain.worthOfCompacting(job));
     }
     boolean large =
         idle.size() > 1
-            && Levels.bytes(idle) / now.terms().patience()
+            && Levels.bytes(idle) / now.thresholds().patience()
                 >= options.get(EngineOption.LEVEL_BASE_BYTES);
     boolean many = idle.size() >= options.l0CompactionTrigger();
     if (!(many || large) || now.is(Load.PEAK_WITHOUT_OVERLAP)) {
@@ -197,82 +201,88 @@ final class CompactionPolicy {
     }
     boolean earned = !LevelZeroJobs.isSmall(levels, options) || gain.isAffordable(job);
     boolean limit = options.maxL0Runs() == 1 || (large && earned);
-    return Math.max(limit ? 1 : 0, gain.worthOfMovingDown(job));
+    return Math.max(limit ? 1 : 0, gain.worthOfCompacting(job));
   }
 
   /**
-   * Whether runs hold so much that writes would be slowed if those of all engines did. They go down
-   * then however few they are, as after an ingest, or the node would stay behind.
+   * Whether runs hold so much that writes would be slowed if those of all engines did. They are
+   * then compacted however few they are, as after an ingest, or writes would stay throttled.
    */
   private boolean isBeyondHalf(List<TableMetadata> runs) {
     long data = Levels.rawBytes(levels.tables(Levels.LAST));
-    return 2 * Levels.rawBytes(runs) > data * now.terms().patience();
+    return 2 * Levels.rawBytes(runs) > data * now.thresholds().patience();
   }
 
   /**
-   * In a leveled tree, going down is what bounds level 0. In a tiered one it can wait, unless it is
-   * as short as a merge of runs, or space runs out.
+   * In a leveled tree, only this job bounds level 0. In a tiered one it can wait, unless it is as
+   * short as a merge of runs, or space runs out.
    */
-  private Lane laneOf(Compaction job) {
+  private Lane poolOf(Compaction job) {
     if (!options.isTiered()
         || job.rewritten().isEmpty()
         || job.bytes() <= options.get(EngineOption.TARGET_FILE_BYTES)) {
       return Lane.L0;
     }
     boolean runsOut =
-        backlog() > 1 || braked || now.terms().isBehind() || job.bytes() > now.room().bytes();
+        backlog() > 1
+            || throttled
+            || now.thresholds().isBehind()
+            || job.bytes() > now.diskSpace().bytes();
     return runsOut ? Lane.BACKLOG : Lane.DEEP;
   }
 
-  /** The size of level 0, in sizes of what it is merged with. A small tree has room to spare. */
+  /** The size of level 0, in sizes of what it is merged with. A small tree tolerates more. */
   private double backlog() {
     long under = Levels.uncompressedBytes(LevelZeroJobs.mergedWith(levels, options));
-    long least =
+    long min =
         options.isTiered()
             ? options.get(EngineOption.LEVEL_BASE_BYTES)
             : options.get(EngineOption.TARGET_FILE_BYTES);
     return (double) Levels.uncompressedBytes(levels.tables(0))
-        / Math.max(under, least)
-        / now.terms().patience();
+        / Math.max(under, min)
+        / now.thresholds().patience();
   }
 
-  /** An oversized base level is made smaller in turns with level 0, or before it. */
-  private List<Candidate> withRelief(Candidate own) {
+  /** An oversized base level is compacted alternately with level 0, or before it. */
+  private List<Candidate> withBaseLevelJob(Candidate own) {
     int base = targets.baseLevel();
     double over =
         levels.bytes(base)
             / Math.max(targets.bytes(base), (double) options.get(EngineOption.LEVEL_BASE_BYTES));
-    Optional<Compaction> relief =
-        over > RELIEF_AT
+    Optional<Compaction> baseJob =
+        over > SHRINK_BASE_AT
             ? deep.shrink(base, Reason.BASE)
-            : new Runs(below, options).sinks().findFirst();
-    if (relief.isEmpty()) {
+            : new AppendedRuns(below, options).sinks().findFirst();
+    if (baseJob.isEmpty()) {
       return List.of(own);
     }
-    Compaction job = relief.get().isFree() ? relief.get() : relief.get().because(Reason.BASE);
+    Compaction job = baseJob.get().isFree() ? baseJob.get() : baseJob.get().because(Reason.BASE);
     Candidate first = new Candidate(job, own.lane(), 1);
-    return job.isFree() || over > RELIEF_FIRST_AT ? List.of(first) : List.of(own, first);
+    return job.isFree() || over > SHRINK_BASE_FIRST_AT ? List.of(first) : List.of(own, first);
   }
 
   /** The merge that keeps writers from a stall. It leaves a long merge its runs. */
-  private Optional<Compaction> urgentMerge(Situation withDeep) {
+  private Optional<Compaction> urgentMerge(CompactionContext withDeep) {
     if (now.is(Load.PEAK_WITHOUT_OVERLAP)) {
       return Optional.empty();
     }
     List<Candidate> kept =
         withDeep.running().stream().filter(job -> job.isUrgent() || job.goesDown()).toList();
-    LevelZeroJobs runs = new LevelZeroJobs(now.with(kept, now.unfit()), options);
-    int most = options.urgentL0Runs();
+    LevelZeroJobs runs = new LevelZeroJobs(now.with(kept, now.noSpace()), options);
+    int max = options.urgentL0Runs();
     boolean leaving = isLeaving();
     // Above damage, few runs would be rewritten ever more often until the repair.
-    int least = leaving && !now.damaged().isEmpty() ? RUNS_BEHIND_DAMAGE : 0;
-    return runs.merge(Math.max(most, least), leaving ? most : 0)
-        .or(() -> braked ? runs.merge(2, 0) : Optional.empty());
+    int min = leaving && !now.damaged().isEmpty() ? RUNS_BEHIND_DAMAGE : 0;
+    return runs.merge(Math.max(max, min), leaving ? max : 0)
+        .or(() -> throttled ? runs.merge(2, 0) : Optional.empty());
   }
 
-  /** Whether going down takes the place of a merge of runs, because it has the same threads. */
+  /**
+   * Whether the compaction into a lower level takes the place of a merge of runs, because it has
+   * the same threads.
+   */
   private boolean isLeaving() {
-    return down != null && down.lane() == Lane.L0;
+    return levelZeroJob != null && levelZeroJob.lane() == Lane.L0;
   }
 
   /** A merge for the sake of reads. A quiet engine has the bandwidth for more of them. */
@@ -282,14 +292,14 @@ final class CompactionPolicy {
     }
     Optional<Compaction> early =
         now.is(Load.QUIET)
-            ? zero.merge(options.l0CompactionTrigger(), 0).filter(gain::leavesSavings)
+            ? zero.merge(options.l0CompactionTrigger(), 0).filter(gain::leavesReserve)
             : Optional.empty();
     return early.or(() -> zero.merge(options.maxL0Runs(), 0).filter(gain::isAffordable));
   }
 
   /** From the top, so that each level is rewritten once. */
   private Optional<Compaction> awaitedBelowLevelZero() {
-    Set<Long> awaited = now.marks().awaited();
+    Set<Long> awaited = now.flags().awaited();
     Optional<Compaction> job = Optional.empty();
     for (int level = 1; level < Levels.COUNT && job.isEmpty(); level++) {
       job = deep.cheapest(level, table -> awaited.contains(table.number()), Reason.RANGES);
@@ -306,11 +316,11 @@ final class CompactionPolicy {
       return;
     }
     double over = overTarget(level);
-    if (over > 1 || (over > 0 && new Runs(below, options).isAppended(level))) {
+    if (over > 1 || (over > 0 && new AppendedRuns(below, options).isAppended(level))) {
       // What moves into a full level rewrites more of it, and has to move on again.
       double worth = targets.bytes(level) == 0 ? 1 : over / Math.max(1, overTarget(level + 1));
       add(jobs, deep.shrink(level, Reason.SIZE), Math.max(1, worth));
-    } else if (isTidied(level)) {
+    } else if (isCompactedWhenQuiet(level)) {
       add(jobs, deep.cheapest(level, table -> true, Reason.SPACE).filter(gain::isAffordable), 1);
     }
     add(jobs, deep.cheapest(level, this::isOld, Reason.AGE), 1);
@@ -321,11 +331,11 @@ final class CompactionPolicy {
     return bytes == 0 ? 0 : bytes / targets.bytes(level);
   }
 
-  /** A quiet engine moves down the fullest of its upper levels, while those hold too much. */
-  private boolean isTidied(int level) {
+  /** A quiet engine compacts the fullest of its upper levels, while those hold too much. */
+  private boolean isCompactedWhenQuiet(int level) {
     return now.is(Load.QUIET)
-        && Debt.fullestUpperLevel(levels) == level
-        && Debt.idleBytes(levels) > 0;
+        && CompactionDebt.fullestUpperLevel(levels) == level
+        && CompactionDebt.idleBytes(levels) > 0;
   }
 
   /**

@@ -31,11 +31,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects an engine's {@link Agenda} with its open tables and its threads: describes the {@link
- * Situation}, starts a bounded number of jobs on each lane, and tells deep ones to give up for
- * urgent ones.
+ * Runs the compactions of one engine. It describes the {@link CompactionContext} to its {@link
+ * Agenda}, starts a bounded number of jobs in each thread pool, and cancels deep jobs that conflict
+ * with urgent ones.
  *
- * <p>Thread-safe. Under its lock it asks for the open views and looks at jobs; no file is touched.
+ * <p>Thread-safe. Under its lock it asks for the open views and inspects jobs; no file is touched.
  * Callers hold no lock, unless a method says that it takes none.
  */
 public final class CompactionScheduler {
@@ -50,7 +50,7 @@ public final class CompactionScheduler {
   private final Callbacks callbacks;
   private final List<BackgroundJobs.Slot> slots = new ArrayList<>();
   private final SpaceBudget.Share share = new SpaceBudget.Share();
-  private final Economy economy;
+  private final CompactionCredit credit;
   private final Object lock = new Object();
 
   /** Guarded by the lock, but for the methods that say otherwise. */
@@ -58,7 +58,7 @@ public final class CompactionScheduler {
 
   private final Arrears arrears;
 
-  /** What the share said at the last heartbeat, to which this is confined. */
+  /** What the share said at the last tick, to which this is confined. */
   private boolean wasBehind;
 
   @GuardedBy("lock")
@@ -87,7 +87,7 @@ public final class CompactionScheduler {
    * @param failed takes whatever a job failed with
    * @param purge whether range tombstones take too much heap; takes no lock
    * @param io where jobs are announced
-   * @param room of the disk; never asked for an offer under the scheduler's lock
+   * @param diskSpace of the disk; never asked for an offer under the scheduler's lock
    */
   public record Callbacks(
       Supplier<LiveSequences> live,
@@ -96,7 +96,7 @@ public final class CompactionScheduler {
       Consumer<Throwable> failed,
       BooleanSupplier purge,
       EngineIo io,
-      TableRoom room) {}
+      TableRoom diskSpace) {}
 
   /**
    * @param damaged tables to leave alone, and where those go that turn out to be
@@ -116,8 +116,8 @@ public final class CompactionScheduler {
     this.options = options;
     this.clocks = clocks;
     this.callbacks = callbacks;
-    this.economy = new Economy(levels(), clocks.uptimeSeconds());
-    this.agenda = new Agenda(callbacks.room());
+    this.credit = new CompactionCredit(levels(), clocks.uptimeSeconds());
+    this.agenda = new Agenda(callbacks.diskSpace());
     this.arrears = new Arrears(agenda, share);
     IntStream.range(0, Levels.COUNT).forEach(level -> written.set(level, Written.NONE));
     for (Lane lane : List.of(Lane.L0, Lane.BACKLOG)) {
@@ -134,7 +134,7 @@ public final class CompactionScheduler {
     return versions.durable().version().levels();
   }
 
-  /** Looks for work soon. */
+  /** Schedules a pick of the next jobs. */
   public void request() {
     slots.forEach(BackgroundJobs.Slot::request);
   }
@@ -146,8 +146,8 @@ public final class CompactionScheduler {
     }
   }
 
-  /** Looks for work soon, if some waits for room on the disk. */
-  public void requestIfShort() {
+  /** Schedules a pick, if a job waits for disk space. */
+  public void requestIfWaitingForSpace() {
     if (agenda.waitsForRoom()) {
       request();
     }
@@ -159,7 +159,7 @@ public final class CompactionScheduler {
    * @param total bytes written since the start
    */
   public void flushed(long total) {
-    economy.flushed(total, levels(), clocks.uptimeSeconds());
+    credit.flushed(total, levels(), clocks.uptimeSeconds());
     synchronized (lock) {
       agenda.noteFlush();
     }
@@ -167,26 +167,26 @@ public final class CompactionScheduler {
   }
 
   /**
-   * Reports the engine's writes and its tree to the node; called by each heartbeat.
+   * Reports the engine's writes and its tree to the node; called by each tick.
    *
    * @param total bytes written since the start
    */
-  public void report(long total, NodeWrites node, SpaceBudget budget) {
-    boolean peakEnded = economy.noteWrites(total, node, clocks.uptimeSeconds());
+  public void report(long total, NodeWriteLoad node, SpaceBudget budget) {
+    boolean peakEnded = credit.noteWrites(total, node, clocks.uptimeSeconds());
     budget.report(share, levels(), options.get());
     endTrim();
     boolean fellBehind = share.isBehind() && !wasBehind;
     wasBehind = share.isBehind();
     if (fellBehind
         || (peakEnded
-            && (node.isInValley() || options.get().get(EngineOption.L0_OVERLAP_PERCENT) > 0))) {
+            && (node.isInIdlePeriod() || options.get().get(EngineOption.L0_OVERLAP_PERCENT) > 0))) {
       requestIfDue();
     }
   }
 
   /** For how long the engine has had few writes. */
   public long idleSeconds() {
-    return economy.idleSeconds(clocks.uptimeSeconds());
+    return credit.idleSeconds(clocks.uptimeSeconds());
   }
 
   /** Compacts the tables of these numbers for the garbage under them. */
@@ -205,11 +205,11 @@ public final class CompactionScheduler {
     CompletableFuture<Void> over;
     synchronized (lock) {
       over = trim == null ? new CompletableFuture<>() : trim.over();
-      trim = new Trim(start.copy(), end.copy(), clocks.uptimeSeconds() + Trim.MOST_SECONDS, over);
+      trim = new Trim(start.copy(), end.copy(), clocks.uptimeSeconds() + Trim.MAX_SECONDS, over);
       if (!trim.tables(levels()).isEmpty()) {
         running.stream()
             .filter(work -> !work.start().candidate().isUrgent())
-            .forEach(RunningJob::giveUp);
+            .forEach(RunningJob::cancel);
       }
     }
     callbacks.io().wakeStopped();
@@ -219,7 +219,7 @@ public final class CompactionScheduler {
     return over.copy();
   }
 
-  /** Ends it once it is done, or out of time, or a view or damage is in the way of all its jobs. */
+  /** Ends it once it is done, or out of time, or a view or damage blocks all its jobs. */
   private void endTrim() {
     Trim ending = trim;
     if (ending != null
@@ -259,7 +259,7 @@ public final class CompactionScheduler {
     return arrears.runs(levels());
   }
 
-  /** Those without the ones that wait on purpose. Takes no lock. */
+  /** {@link #runs} without those that wait on purpose. Takes no lock. */
   public int pressingRuns() {
     return arrears.pressingRuns(levels(), options.get());
   }
@@ -295,7 +295,7 @@ public final class CompactionScheduler {
     double ratio = share.runRatio(use);
     Known last = known;
     if (last == null || !last.equals(new Known(levels, use, ratio, last.debtBytes))) {
-      last = new Known(levels, use, ratio, Debt.bytes(levels, ratio, use));
+      last = new Known(levels, use, ratio, CompactionDebt.bytes(levels, ratio, use));
       known = last;
     }
     return last.debtBytes;
@@ -305,7 +305,7 @@ public final class CompactionScheduler {
   public void close() {
     slots.forEach(BackgroundJobs.Slot::close);
     synchronized (lock) {
-      agenda.releasePromise();
+      agenda.releaseReservation();
     }
     endTrim();
   }
@@ -326,9 +326,9 @@ public final class CompactionScheduler {
     }
   }
 
-  /** The job on which a thread of a lane should work now. */
+  /** The job on which a thread of a pool should work now. */
   private @Nullable RunningJob pick(Lane lane) {
-    TableRoom.Offer room = callbacks.room().offer();
+    TableRoom.Available diskSpace = callbacks.diskSpace().available();
     synchronized (lock) {
       for (RunningJob work : running) {
         if (work.start().candidate().lane() == lane && work.join()) {
@@ -342,16 +342,16 @@ public final class CompactionScheduler {
       Version version = versions.pin().version();
       try {
         CompactionOptions use = options.get();
-        Situation now = situation(version, room, use);
-        Portion.Sizes sizes =
-            (at, it, end) -> Portion.bytesBefore(version.table(at, it.number()), end);
+        CompactionContext now = context(version, diskSpace, use);
+        PartialCompaction.Sizes sizes =
+            (at, it, end) -> PartialCompaction.bytesBefore(version.table(at, it.number()), end);
         Agenda.Step step = agenda.next(lane, now, use, sizes);
-        if (step.inTheWay().isEmpty()) {
+        if (step.conflicts().isEmpty()) {
           return step.start() == null ? null : start(step.start(), version, now.live());
         }
         running.stream()
-            .filter(work -> step.inTheWay().contains(work.start().candidate()))
-            .forEach(RunningJob::giveUp);
+            .filter(work -> step.conflicts().contains(work.start().candidate()))
+            .forEach(RunningJob::cancel);
       } finally {
         // The job holds the tables that it needs.
         version.release();
@@ -365,8 +365,8 @@ public final class CompactionScheduler {
   @GuardedBy("lock")
   private RunningJob start(Agenda.Start start, Version version, LiveSequences live) {
     IoClass why = start.candidate().isUrgent() ? IoClass.L0 : IoClass.DEEP;
-    var place = new CompactionJob.Place(store, versions, why, start.lease());
-    CompactionJob job = new CompactionJob(place, version, start.portion(), options.get(), live);
+    var place = new CompactionJob.Place(store, versions, why, start.reservation());
+    CompactionJob job = new CompactionJob(place, version, start.partial(), options.get(), live);
     RunningJob work = new RunningJob(job, start, callbacks);
     running.add(work);
     arrears.started(start.candidate(), work::entriesSeen);
@@ -378,17 +378,18 @@ public final class CompactionScheduler {
     RunningJob.End end = RunningJob.End.STOPPED;
     try {
       // Outputs that are deleted are no reason to try again.
-      long room = callbacks.room().offer().atMost() + work.start().lease().written();
+      long diskSpace =
+          callbacks.diskSpace().available().atMost() + work.start().reservation().written();
       end = work.end(damaged);
       if (end == RunningJob.End.COMMITTED) {
-        economy.charge(job, work.done());
+        credit.charge(job, work.done());
         written.accumulateAndGet(job.outputLevel(), work.written(), Written::plus);
         if (job.level() == 0 && job.outputLevel() > 0) {
-          share.wentDown(work.written());
+          share.compactedLevelZero(work.written());
         }
-      } else if (end == RunningJob.End.NO_ROOM) {
+      } else if (end == RunningJob.End.NO_SPACE) {
         synchronized (lock) {
-          agenda.noteNoRoom(job, levels(), room);
+          agenda.noteNoSpace(job, levels(), diskSpace);
         }
       }
     } catch (RuntimeException | Error e) {
@@ -408,7 +409,7 @@ public final class CompactionScheduler {
   }
 
   /**
-   * Whether no job is under way or due, whether or not the disk has room for it.
+   * Whether no job is under way or due, whether or not the disk has space for it.
    *
    * @param ignoresDeep whether deep jobs that are due do not count
    */
@@ -416,15 +417,17 @@ public final class CompactionScheduler {
     if (levels().equals(Levels.EMPTY)) {
       return true;
     }
-    TableRoom.Offer room = callbacks.room().offer();
+    TableRoom.Available diskSpace = callbacks.diskSpace().available();
     synchronized (lock) {
       CompactionOptions use = options.get();
       return running.isEmpty()
-          && agenda.isAtRest(situation(versions.durable().version(), room, use), use, ignoresDeep);
+          && agenda.isAtRest(
+              context(versions.durable().version(), diskSpace, use), use, ignoresDeep);
     }
   }
 
-  private Situation situation(Version version, TableRoom.Offer room, CompactionOptions use) {
+  private CompactionContext context(
+      Version version, TableRoom.Available diskSpace, CompactionOptions use) {
     // After the version: whoever opens a view later does not need what its tables may drop.
     LiveSequences live = callbacks.live().get();
     Trim wanted = trim;
@@ -433,9 +436,9 @@ public final class CompactionScheduler {
             Stream.ofNullable(wanted)
                 .flatMap(each -> each.tables(version.levels()).stream())
                 .filter(table -> live.noneBelow(table.largestSequence())),
-            RangeTombstones.toMoveDown(version, callbacks.purge().getAsBoolean(), live, use));
-    var marks =
-        new Situation.Marks(
+            RangeTombstones.toCompact(version, callbacks.purge().getAsBoolean(), live, use));
+    var flags =
+        new CompactionContext.TableFlags(
             damaged.numbers(),
             numbers(
                 version.tables(0).stream().filter(TableFile::isPartial).map(TableFile::metadata)),
@@ -448,9 +451,11 @@ public final class CompactionScheduler {
             RangeTombstones.bytesByTable(version));
     boolean waits =
         OverlapWait.holds(version.levels(), OverlapWait.sketches(version.tables(0)), use);
-    Situation.Terms terms = economy.terms(use, share, waits, clocks.uptimeSeconds());
+    CompactionContext.Thresholds thresholds =
+        credit.thresholds(use, share, waits, clocks.uptimeSeconds());
     long date = clocks.wall().instant().getEpochSecond();
-    return new Situation(version.levels(), List.of(), Set.of(), marks, terms, room, live, date);
+    return new CompactionContext(
+        version.levels(), List.of(), Set.of(), flags, thresholds, diskSpace, live, date);
   }
 
   private static Set<Long> numbers(Stream<TableMetadata> tables) {

@@ -13,22 +13,22 @@ import java.util.function.Predicate;
 /**
  * The jobs that are possible below level 0. {@link CompactionPolicy} says which are due. Tables of
  * jobs under way are left alone, and ranges that they write to, so jobs can run side by side. Pure
- * functions of the {@link Situation}.
+ * functions of the {@link CompactionContext}.
  */
 final class DeepJobs {
-  private final Situation now;
+  private final CompactionContext now;
   private final Levels levels;
   private final CompactionOptions options;
   private final Set<Long> busy;
 
-  DeepJobs(Situation now, CompactionOptions options) {
+  DeepJobs(CompactionContext now, CompactionOptions options) {
     this.now = now;
     this.levels = now.levels();
     this.options = options;
     this.busy = now.busy();
   }
 
-  /** The size of a level. What is on its way down does not count. */
+  /** The size of a level. Tables that are being compacted do not count. */
   long idleBytes(int level) {
     return Levels.bytes(levels.tables(level).stream().filter(this::isIdle).toList());
   }
@@ -42,7 +42,7 @@ final class DeepJobs {
     for (int level = Levels.LAST; level >= 0; level--) {
       List<TableMetadata> tables =
           levels.tables(level).stream()
-              .filter(table -> now.marks().covered().contains(table.number()) && isIdle(table))
+              .filter(table -> now.flags().covered().contains(table.number()) && isIdle(table))
               .toList();
       if (!tables.isEmpty()) {
         return Optional.of(new Compaction(levels, level, level, tables, List.of(), Reason.COVERED));
@@ -53,19 +53,19 @@ final class DeepJobs {
 
   /** The cheapest job that makes a level smaller and can start. */
   Optional<Compaction> shrink(int level, Reason reason) {
-    Runs runs = new Runs(now, options);
+    AppendedRuns runs = new AppendedRuns(now, options);
     return runs.include(level) ? runs.jobs().findFirst() : cheapest(level, table -> true, reason);
   }
 
   /**
-   * Moves down the table that meets the fewest bytes of the next level for its own size, among
+   * Compacts the table that overlaps the fewest bytes of the next level for its own size, among
    * those that pass a test. A table of the last level is written anew.
    */
   Optional<Compaction> cheapest(int level, Predicate<TableMetadata> wanted, Reason reason) {
     return levels.tables(level).stream()
         .filter(this::isIdle)
         .filter(wanted)
-        .map(table -> Compaction.down(levels, level, List.of(table), reason))
+        .map(table -> Compaction.toNextLevel(levels, level, List.of(table), reason))
         .sorted(Comparator.comparingDouble(DeepJobs::rewrittenPerByte))
         .filter(now::allows)
         .findFirst()
@@ -80,16 +80,18 @@ final class DeepJobs {
         / (table.dataBytes() + 2 * perEntry * table.deletions() + table.ranges().coveredBytes());
   }
 
-  /** With neighbours that meet nothing more of the next level, as far as the job stays bounded. */
+  /**
+   * With neighbours that overlap nothing more of the next level, as far as the job stays bounded.
+   */
   private Compaction grown(Compaction job) {
     if (job.overlapped().isEmpty()) {
       return job;
     }
-    List<TableMetadata> near = KeyRange.met(levels, job.level(), job.overlapped());
+    List<TableMetadata> near = TableBounds.overlapping(levels, job.level(), job.overlapped());
     if (near.size() <= job.inputs().size()) {
       return job;
     }
-    Compaction larger = Compaction.down(levels, job.level(), near, job.reason());
+    Compaction larger = Compaction.toNextLevel(levels, job.level(), near, job.reason());
     boolean free = larger.overlapped().size() == job.overlapped().size();
     return free && larger.bytes() <= options.get(EngineOption.MAX_JOB_BYTES) && now.allows(larger)
         ? larger

@@ -3,8 +3,8 @@ package io.silkkv.engine.compaction;
 import io.silkkv.engine.api.EngineStats.Written;
 
 /**
- * Tells what the entries that a merge writes to a level are, as they pass in internal order: new
- * there, a newer version of what was there, or copied because others went between them. Not
+ * Classifies the entries that a compaction writes, for the statistics: new to the output level, an
+ * update of a key there, or a copy of that level's own. They pass in internal order. Not
  * thread-safe.
  */
 final class EntryOrigins {
@@ -44,7 +44,7 @@ final class EntryOrigins {
     }
   }
 
-  /** The figures, in proportion, when so many bytes were written to files. */
+  /** The statistics, in proportion, when so many bytes were written to files. */
   Written scaledTo(long fileBytes) {
     long all = fresh + updated + copied;
     if (all == 0) {

@@ -5,10 +5,10 @@ import io.silkkv.engine.version.Levels;
 import java.util.List;
 
 /**
- * How large each level may be, computed from the largest level up, so that the levels above the
- * last one together hold about a ninth of it however much data there is ("Optimizing Space
- * Amplification in RocksDB", CIDR 2017, section 3). Level 0 is merged into the <em>base level</em>,
- * the first one that is worth having; levels above it stay empty or are drained.
+ * The dynamic target size of each level, computed from the largest level up, so that the levels
+ * above the last one together hold about a ninth of it however much data there is ("Optimizing
+ * Space Amplification in RocksDB", CIDR 2017, section 3). Level 0 is merged into the <em>base
+ * level</em>, the first one that is worth having; levels above it stay empty or are emptied.
  *
  * <p>Nothing here depends on level 0: its size changes by the second, and targets that follow it
  * would call a good shape bad from one moment to the next. For the same reason a level that has
@@ -72,7 +72,7 @@ public final class LevelTargets {
   }
 
   /**
-   * Bytes that a level may have; 0 for one that should be drained, without limit for the last.
+   * Bytes that a level may have; 0 for one that should be emptied, without limit for the last.
    *
    * @param level 1 or deeper
    */

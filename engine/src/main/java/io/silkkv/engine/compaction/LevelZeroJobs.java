@@ -11,29 +11,29 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The jobs that are possible on level 0, where each table is a sorted run: the oldest runs go down,
- * or the newest are merged with each other. {@link CompactionPolicy} says which are due. Pure
- * functions of the {@link Situation}.
+ * The jobs that are possible on level 0, where each table is a sorted run: the oldest runs are
+ * compacted into a lower level, or the newest are merged with each other. {@link CompactionPolicy}
+ * says which are due. Pure functions of the {@link CompactionContext}.
  */
 final class LevelZeroJobs {
   /** The size up to which a tree is small, in sizes of the base level. */
   private static final int SMALL_TREE_BASES = 4;
 
   /**
-   * A merge stops adding runs at this part of the size at which level 0 goes down. A larger one
-   * would come shortly before that compaction, and only delay it.
+   * A merge stops adding runs at this part of the size at which level 0 is compacted into a lower
+   * level. A larger one would come shortly before that compaction, and only delay it.
    */
   private static final int LARGEST_RUN_ONE_IN = 3;
 
-  /** A run, with the runs that go down with it, newest first. */
+  /** A run, with the runs that must be compacted with it, newest first. */
   record Group(TableMetadata seed, List<TableMetadata> runs) {}
 
-  private final Situation now;
+  private final CompactionContext now;
   private final Levels levels;
   private final CompactionOptions options;
   private final Set<Long> busy;
 
-  LevelZeroJobs(Situation now, CompactionOptions options) {
+  LevelZeroJobs(CompactionContext now, CompactionOptions options) {
     this.now = now;
     this.levels = now.levels();
     this.options = options;
@@ -59,14 +59,18 @@ final class LevelZeroJobs {
     return levels.tables(0).stream().filter(run -> !busy.contains(run.number())).toList();
   }
 
-  /** What can go down, the oldest first. Some may conflict with jobs under way. */
+  /**
+   * What can be compacted into a lower level, the oldest first. Some may conflict with jobs under
+   * way.
+   */
   List<Group> groups() {
     List<Group> groups = new ArrayList<>();
-    // What is older than a damaged table can go without it; what is newer, if it does not meet it.
+    // What is older than a damaged table can be compacted without it; what is newer, unless they
+    // overlap.
     for (List<TableMetadata> window : List.of(oldest(true), oldest(false))) {
       for (int i = window.size() - 1; i >= 0; i--) {
         Group group =
-            new Group(window.get(i), withAllThatTheyMeet(window, window.subList(i, i + 1)));
+            new Group(window.get(i), withAllOverlapping(window, window.subList(i, i + 1)));
         if (!busy.contains(group.seed.number()) && !groups.contains(group)) {
           groups.add(group);
         }
@@ -85,18 +89,18 @@ final class LevelZeroJobs {
    */
   private List<TableMetadata> oldest(boolean olderThanDamage) {
     List<TableMetadata> newestFirst = levels.tables(0);
-    long most =
+    long max =
         isSmall(levels, options) ? Long.MAX_VALUE : options.get(EngineOption.LEVEL_BASE_BYTES);
     int newestBegun = (int) newestFirst.stream().takeWhile(run -> !isBegun(run)).count();
     boolean goesOn =
         newestBegun < newestFirst.size()
             && now.damaged().isEmpty()
-            && now.marks().awaited().isEmpty();
+            && now.flags().awaited().isEmpty();
     int first = goesOn ? newestBegun : 0;
     int from = newestFirst.size();
     int count = 0;
     long bytes = 0;
-    while (from > first && (count < options.l0CompactionTrigger() || bytes < most)) {
+    while (from > first && (count < options.l0CompactionTrigger() || bytes < max)) {
       TableMetadata next = newestFirst.get(from - 1);
       if (isMerging(next) || (olderThanDamage && now.damaged().contains(next.number()))) {
         break;
@@ -111,7 +115,7 @@ final class LevelZeroJobs {
   }
 
   boolean isBegun(TableMetadata run) {
-    return now.marks().begun().contains(run.number());
+    return now.flags().begun().contains(run.number());
   }
 
   private boolean isMerging(TableMetadata run) {
@@ -120,23 +124,24 @@ final class LevelZeroJobs {
   }
 
   /**
-   * Runs with all that they meet, directly or through others. Older ones must come along, or the
+   * Runs with all that they overlap, directly or through others. Older ones must come along, or the
    * result would lie below them; newer ones of the window come because they are at hand.
    */
-  private static List<TableMetadata> withAllThatTheyMeet(
+  private static List<TableMetadata> withAllOverlapping(
       List<TableMetadata> window, List<TableMetadata> runs) {
-    Slice first = KeyRange.smallest(runs);
-    Slice last = KeyRange.largest(runs);
+    Slice first = TableBounds.smallest(runs);
+    Slice last = TableBounds.largest(runs);
     List<TableMetadata> more = window.stream().filter(run -> run.overlaps(first, last)).toList();
-    return more.size() > runs.size() ? withAllThatTheyMeet(window, more) : more;
+    return more.size() > runs.size() ? withAllOverlapping(window, more) : more;
   }
 
   /**
-   * Takes a group as far down as it should go, together with the runs that meet only tables which
-   * it rewrites anyway. Sorted keys make such runs, and none of them alone is worth the rewrite.
+   * Compacts a group into the deepest level that suits it, together with the runs that overlap only
+   * tables which it rewrites anyway. Sorted keys make such runs, and none of them alone is worth
+   * the rewrite.
    */
-  Compaction down(Group group, Reason reason) {
-    Compaction job = farDown(group.runs, reason);
+  Compaction levelZeroJob(Group group, Reason reason) {
+    Compaction job = toDeepestLevel(group.runs, reason);
     List<TableMetadata> below = job.rewritten();
     if (below.isEmpty() || !now.damaged().isEmpty()) {
       return job;
@@ -145,12 +150,12 @@ final class LevelZeroJobs {
     Slice from = job.smallest();
     Slice to = job.largest();
     List<TableMetadata> within =
-        window.stream().filter(run -> KeyRange.isWithin(run, from, to)).toList();
-    Compaction wider = farDown(withAllThatTheyMeet(window, within), reason);
+        window.stream().filter(run -> TableBounds.isWithin(run, from, to)).toList();
+    Compaction wider = toDeepestLevel(withAllOverlapping(window, within), reason);
     return wider.rewritten().size() == below.size() && now.allows(wider) ? wider : job;
   }
 
-  private Compaction farDown(List<TableMetadata> runs, Reason reason) {
+  private Compaction toDeepestLevel(List<TableMetadata> runs, Reason reason) {
     return isSmall(levels, options) && now.damaged().isEmpty()
         ? Compaction.toLastLevel(levels, runs, reason)
         : toBase(runs, reason);
@@ -161,11 +166,11 @@ final class LevelZeroJobs {
    * above it, which is the base level from then on.
    */
   Compaction toBase(List<TableMetadata> runs, Reason reason) {
-    int base = new Runs(now, options).levelFor(runs);
-    List<TableMetadata> overlapped = KeyRange.met(levels, base, runs);
+    int base = new AppendedRuns(now, options).levelFor(runs);
+    List<TableMetadata> overlapped = TableBounds.overlapping(levels, base, runs);
     if (base > 1 && overlapped.stream().anyMatch(t -> now.damaged().contains(t.number()))) {
       base--;
-      overlapped = KeyRange.met(levels, base, runs);
+      overlapped = TableBounds.overlapping(levels, base, runs);
     }
     return new Compaction(levels, 0, base, runs, overlapped, reason);
   }
@@ -175,16 +180,18 @@ final class LevelZeroJobs {
    * together. So sizes grow geometrically, and a byte is rewritten once or twice on level 0. The
    * result fits on the disk, and has few range tombstones.
    *
-   * @param spared how many of the oldest idle runs are left to a job that takes them down
+   * @param spared how many of the oldest idle runs are left to a job that compacts them into a
+   *     lower level
    */
-  Optional<Compaction> merge(int most, int spared) {
+  Optional<Compaction> merge(int max, int spared) {
     List<TableMetadata> idle =
         levels.tables(0).stream().takeWhile(run -> !busy.contains(run.number())).toList();
     int usable = idle.size() - spared;
-    if (usable < Math.max(2, most) || levels.tables(0).stream().anyMatch(this::isMerging)) {
+    if (usable < Math.max(2, max) || levels.tables(0).stream().anyMatch(this::isMerging)) {
       return Optional.empty();
     }
-    double due = now.terms().runRatio() * Levels.uncompressedBytes(mergedWith(levels, options));
+    double due =
+        now.thresholds().runRatio() * Levels.uncompressedBytes(mergedWith(levels, options));
     // Runs that are overdue must not become ever more, all of that size.
     double largest = Math.max(due, (double) Levels.uncompressedBytes(idle)) / LARGEST_RUN_ONE_IN;
     double limit = options.isTiered() && spared == 0 ? largest : Double.MAX_VALUE;
@@ -194,7 +201,7 @@ final class LevelZeroJobs {
       long next = idle.get(end).uncompressedBytes();
       // Small runs that stayed below the result would have it rewritten for each new one.
       boolean large = next > bytes || (bytes + next > limit && next * end > 2 * bytes);
-      if (end >= usable - most + 2 && large) {
+      if (end >= usable - max + 2 && large) {
         break;
       }
       bytes += next;
@@ -207,7 +214,7 @@ final class LevelZeroJobs {
   }
 
   private boolean fits(List<TableMetadata> runs) {
-    return Levels.bytes(runs) <= now.room().atMost()
-        && RangeTombstones.fitOneTable(runs, now.marks());
+    return Levels.bytes(runs) <= now.diskSpace().atMost()
+        && RangeTombstones.fitOneTable(runs, now.flags());
   }
 }

@@ -46,7 +46,7 @@ final class OverlapWait {
                 MAX_TRIGGERS * trigger, options.get(EngineOption.L0_STOP_WRITES) / STOP_ONE_IN)
         && bytes + bytes / tables.size() <= options.get(EngineOption.LEVEL_BASE_BYTES)
         && sketches.size() == tables.size()
-        && Levels.bytes(KeyRange.met(levels, base, tables)) > bytes
+        && Levels.bytes(TableBounds.overlapping(levels, base, tables)) > bytes
         && overlapPercent(sketches) < options.get(EngineOption.L0_OVERLAP_PERCENT);
   }
 

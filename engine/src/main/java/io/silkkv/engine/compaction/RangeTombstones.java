@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What range tombstones ask of compaction. Tables that they cover are dropped, which takes only a
- * manifest edit. A <em>purge</em> frees their heap, by moving them down to where they are dropped.
- * And one table keeps few of them: writing it takes a buffer for all, and a purge frees nothing
- * until its job ends. Pure functions.
+ * The compactions that range tombstones cause. Tables that they cover are dropped, which takes only
+ * a manifest edit. A <em>purge</em> frees their heap, by compacting them into the level where they
+ * are dropped. And one table keeps few of them: writing it takes a buffer for all, and a purge
+ * frees nothing until its job ends. Pure functions.
  */
 final class RangeTombstones {
   /** The heap of range tombstones at which an output ends, unless it is a job's only one. */
@@ -35,13 +35,13 @@ final class RangeTombstones {
   }
 
   /**
-   * The tables to move down: the runs if they are due and cannot become one table, and in a purge
+   * The tables to compact: the runs if they are due and cannot become one table, and in a purge
    * also the deeper tables that free the most.
    */
-  static Stream<TableMetadata> toMoveDown(
+  static Stream<TableMetadata> toCompact(
       Version version, boolean purge, LiveSequences live, CompactionOptions options) {
     List<TableFile> runs = version.tables(0);
-    boolean crowded =
+    boolean tooMany =
         runs.size() >= options.l0CompactionTrigger()
             && runs.stream().mapToLong(TableFile::rangeBytes).sum() > MERGED_BYTES;
     // Only the tombstones' own age counts: under steady writes, some entry is always too new.
@@ -52,7 +52,7 @@ final class RangeTombstones {
     double mean = free.stream().mapToLong(TableFile::rangeBytes).average().orElse(0);
     return free.stream()
         .filter(
-            table -> runs.contains(table) ? purge || crowded : purge && table.rangeBytes() >= mean)
+            table -> runs.contains(table) ? purge || tooMany : purge && table.rangeBytes() >= mean)
         .map(TableFile::metadata);
   }
 
@@ -62,8 +62,8 @@ final class RangeTombstones {
   }
 
   /** Whether runs have few enough range tombstones to become one table. */
-  static boolean fitOneTable(List<TableMetadata> runs, Situation.Marks marks) {
-    return runs.stream().mapToLong(run -> marks.rangeBytes().getOrDefault(run.number(), 0L)).sum()
+  static boolean fitOneTable(List<TableMetadata> runs, CompactionContext.TableFlags flags) {
+    return runs.stream().mapToLong(run -> flags.rangeBytes().getOrDefault(run.number(), 0L)).sum()
         <= MERGED_BYTES;
   }
 }

@@ -18,13 +18,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compaction under way, from its first part to its commit. Whoever started it takes part from the
- * beginning; others may join as long as a part waits. The last one that leaves ends the job.
- * Thread-safe; its lock is a leaf.
+ * A running compaction, from its first subcompaction to its commit. The thread that started it
+ * works on it from the beginning; others may join while a subcompaction waits. The last one to
+ * leave ends the job. Thread-safe; its lock is a leaf.
  */
 final class RunningJob {
-  /** So long without a step, a job that was held up ends and keeps what it has finished. */
-  static final long HELD_UP_NANOS = 5_000_000_000L;
+  /** So long without progress, a throttled job ends and keeps what it has finished. */
+  static final long STALL_NANOS = 5_000_000_000L;
 
   /** How a job has ended. */
   enum End {
@@ -32,7 +32,7 @@ final class RunningJob {
     COMMITTED,
     /** Nothing is kept, and the next attempt may do better. */
     AGAIN,
-    NO_ROOM,
+    NO_SPACE,
     /** The engine has stopped or failed. */
     STOPPED
   }
@@ -42,18 +42,18 @@ final class RunningJob {
   private final CompactionScheduler.Callbacks engine;
 
   /** None when the tables only change their level. */
-  private final List<RangeMerge> parts;
+  private final List<Subcompaction> parts;
 
   private final Object lock = new Object();
 
   @GuardedBy("lock")
-  private final Deque<RangeMerge> waiting;
+  private final Deque<Subcompaction> waiting;
 
   @GuardedBy("lock")
   private int threads = 1;
 
-  /** Should end early, for an urgent job or because it is held up. */
-  private volatile boolean givesUp;
+  /** Should end early, for an urgent job or because it has stalled. */
+  private volatile boolean cancelled;
 
   /** The first failure of a part. Written under the lock. */
   private volatile @Nullable Throwable failure;
@@ -70,7 +70,7 @@ final class RunningJob {
     return start;
   }
 
-  /** Lets go of the inputs. */
+  /** Releases the inputs. */
   void release() {
     job.release();
   }
@@ -90,8 +90,8 @@ final class RunningJob {
   }
 
   /** The job should end as soon as it can. */
-  void giveUp() {
-    givesUp = true;
+  void cancel() {
+    cancelled = true;
   }
 
   /**
@@ -100,7 +100,7 @@ final class RunningJob {
    */
   boolean merge(DoubleSupplier urgency, LongSupplier nanoTime) {
     while (true) {
-      RangeMerge part;
+      Subcompaction part;
       synchronized (lock) {
         part = isStopped() ? null : waiting.poll();
         if (part == null) {
@@ -108,7 +108,7 @@ final class RunningJob {
         }
       }
       try {
-        engine.io().run(describe(part, urgency, nanoTime), () -> run(part));
+        engine.io().execute(describe(part, urgency, nanoTime), () -> part.run(this::isStopped));
       } catch (RuntimeException | Error e) {
         synchronized (lock) {
           failure = failure == null ? e : failure;
@@ -117,32 +117,27 @@ final class RunningJob {
     }
   }
 
-  private int run(RangeMerge part) {
-    part.run(this::isStopped);
-    return 0;
-  }
-
   /** Each byte is read and written. */
   private IoJob.Description describe(
-      RangeMerge part, DoubleSupplier urgency, LongSupplier nanoTime) {
+      Subcompaction part, DoubleSupplier urgency, LongSupplier nanoTime) {
     Candidate due = start.candidate();
     return new IoJob.Description(
         job.place().why(),
         due.goesDown() ? Levels.bytes(due.job().inputs()) / parts.size() : 0,
         2 * due.job().bytes() / parts.size(),
         due.isUrgent() ? urgency : () -> 0,
-        due.isUrgent() ? this::isStopped : new HeldUp(part, nanoTime));
+        due.isUrgent() ? this::isStopped : new StallCheck(part, nanoTime));
   }
 
   private boolean isStopped() {
-    return givesUp
+    return cancelled
         || failure != null
-        || start.lease().isExhausted()
+        || start.reservation().isExhausted()
         || engine.stopped().getAsBoolean();
   }
 
   private boolean isFinished() {
-    return parts.stream().allMatch(RangeMerge::isFinished);
+    return parts.stream().allMatch(Subcompaction::isFinished);
   }
 
   /**
@@ -152,16 +147,16 @@ final class RunningJob {
    */
   End end(DamagedTables damaged) {
     Throwable cause = failure;
-    boolean noRoom =
+    boolean noSpace =
         cause == null
-            ? start.lease().isExhausted() && !isFinished()
-            : engine.room().isCauseOf(cause);
-    if (cause == null && !noRoom && (isFinished() || !engine.stopped().getAsBoolean())) {
+            ? start.reservation().isExhausted() && !isFinished()
+            : engine.diskSpace().isCauseOf(cause);
+    if (cause == null && !noSpace && (isFinished() || !engine.stopped().getAsBoolean())) {
       return commit() ? End.COMMITTED : End.AGAIN;
     }
-    parts.forEach(RangeMerge::giveUp);
-    if (noRoom || cause == null) {
-      return noRoom ? End.NO_ROOM : End.STOPPED;
+    parts.forEach(Subcompaction::abandon);
+    if (noSpace || cause == null) {
+      return noSpace ? End.NO_SPACE : End.STOPPED;
     }
     // After the failure of a volume, the next attempt writes to another.
     if (setAside(cause, damaged) || VolumeException.isBehind(cause)) {
@@ -204,30 +199,32 @@ final class RunningJob {
 
   /** The entries that its parts have seen so far. Takes no lock. */
   long entriesSeen() {
-    return parts.stream().mapToLong(RangeMerge::entriesSeen).sum();
+    return parts.stream().mapToLong(Subcompaction::entriesSeen).sum();
   }
 
   Written written() {
-    return parts.stream().map(RangeMerge::written).reduce(new Written(1, 0, 0, 0), Written::plus);
+    return parts.stream()
+        .map(Subcompaction::written)
+        .reduce(new Written(1, 0, 0, 0), Written::plus);
   }
 
   /** The part of the compaction's bytes that it has moved. */
   double done() {
-    boolean whole = !parts.isEmpty() && isFinished() && start.portion().end() == null;
-    return whole ? 1 : (double) written().bytes() / Math.max(1, job.compaction().bytes());
+    boolean complete = !parts.isEmpty() && isFinished() && start.partial().end() == null;
+    return complete ? 1 : (double) written().bytes() / Math.max(1, job.compaction().bytes());
   }
 
   /**
    * Tells the I/O scheduler whether to let a thread go on, because the job should end. One that has
-   * finished a table and is held up for long should. Asked by that thread only.
+   * finished a table and then stalls for long should. Asked by that thread only.
    */
-  private final class HeldUp implements BooleanSupplier {
-    private final RangeMerge part;
+  private final class StallCheck implements BooleanSupplier {
+    private final Subcompaction part;
     private final LongSupplier nanoTime;
     private long seen = -1;
     private long sinceNanos;
 
-    HeldUp(RangeMerge part, LongSupplier nanoTime) {
+    StallCheck(Subcompaction part, LongSupplier nanoTime) {
       this.part = part;
       this.nanoTime = nanoTime;
     }
@@ -238,8 +235,8 @@ final class RunningJob {
       if (part.outputs().isEmpty() || part.entriesSeen() != seen) {
         seen = part.entriesSeen();
         sinceNanos = now;
-      } else if (now - sinceNanos >= HELD_UP_NANOS) {
-        giveUp();
+      } else if (now - sinceNanos >= STALL_NANOS) {
+        cancel();
       }
       return isStopped();
     }

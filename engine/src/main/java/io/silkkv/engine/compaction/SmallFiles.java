@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * Keeps the number of files in proportion to the data. Tables of ascending or descending keys
  * overlap nothing, so no other rule would ever merge them, however small they are.
  *
- * <p>A job that moves small tables down takes their small neighbours and blob files along ({@link
+ * <p>A job that compacts small tables takes their small neighbours and blob files along ({@link
  * #widen}). That needs no job of its own, so it also works while deeper jobs are paused. Small
  * files that no write comes near are merged in place ({@link #pick}).
  *
@@ -40,10 +40,10 @@ final class SmallFiles {
   private static final int REFERRED_PER_BYTE = 8;
 
   /** Files that a job of its own must save. */
-  private static final int LEAST_SAVED = 3;
+  private static final int MIN_SAVED = 3;
 
   /** Small tables of one level that a job takes. */
-  private static final int MOST_TABLES = 128;
+  private static final int MAX_TABLES = 128;
 
   /** What the tables of a job refer to in one blob file. */
   private record Values(long file, long storedBytes, long rawBytes) {
@@ -52,23 +52,23 @@ final class SmallFiles {
     }
   }
 
-  private final Situation now;
+  private final CompactionContext now;
   private final Levels levels;
   private final CompactionOptions options;
   private final Set<Long> busy;
-  private final BlobCensus census;
+  private final BlobCensus blobFiles;
   private final long smallBytes;
 
-  SmallFiles(Situation now, CompactionOptions options) {
+  SmallFiles(CompactionContext now, CompactionOptions options) {
     this.now = now;
     this.levels = now.levels();
     this.options = options;
     this.busy = now.busy();
-    this.census = BlobCensus.of(levels);
+    this.blobFiles = BlobCensus.of(levels);
     this.smallBytes = options.get(EngineOption.TARGET_FILE_BYTES) / SMALL_ONE_IN;
   }
 
-  /** The job with the small files that it should take along, if the disk has room for them. */
+  /** The job with the small files that it should take along, if the disk has space for them. */
   Compaction widen(Compaction job) {
     if (job.isFree()
         || job.isRewrite()
@@ -89,8 +89,8 @@ final class SmallFiles {
         if (!run.isEmpty()) {
           Compaction job =
               withBlobFiles(new Compaction(levels, level, level, run, List.of(), Reason.FILES));
-          int saved = run.size() - 1 + Math.max(0, job.drained().size() - 1);
-          if (saved >= LEAST_SAVED && canStart(job)) {
+          int saved = run.size() - 1 + Math.max(0, job.collectedBlobs().size() - 1);
+          if (saved >= MIN_SAVED && canStart(job)) {
             return Optional.of(job);
           }
         }
@@ -102,7 +102,7 @@ final class SmallFiles {
 
   /** Fewer files free no space, so they must not take the last of it. */
   private boolean canStart(Compaction job) {
-    return job.bytes() <= now.room().bytes() && now.allows(job);
+    return job.bytes() <= now.diskSpace().bytes() && now.allows(job);
   }
 
   /** Adds the oldest small tables of level 0, unless much of the base level lies between them. */
@@ -120,12 +120,14 @@ final class SmallFiles {
     // They must not end up below older tables of their range.
     IntStream passed = IntStream.range(1, job.outputLevel());
     if (!inputs.containsAll(job.inputs())
-        || passed.anyMatch(at -> !KeyRange.met(levels, at, inputs).isEmpty())) {
+        || passed.anyMatch(at -> !TableBounds.overlapping(levels, at, inputs).isEmpty())) {
       return job;
     }
-    List<TableMetadata> met = KeyRange.met(levels, job.outputLevel(), inputs);
-    return pays(bytes, Levels.uncompressedBytes(met) - Levels.uncompressedBytes(job.overlapped()))
-        ? new Compaction(levels, 0, job.outputLevel(), inputs, met, job.reason())
+    List<TableMetadata> overlapping = TableBounds.overlapping(levels, job.outputLevel(), inputs);
+    return pays(
+            bytes,
+            Levels.uncompressedBytes(overlapping) - Levels.uncompressedBytes(job.overlapped()))
+        ? new Compaction(levels, 0, job.outputLevel(), inputs, overlapping, job.reason())
         : job;
   }
 
@@ -136,7 +138,7 @@ final class SmallFiles {
     int from = Levels.firstEndingAtOrAfter(tables, job.smallest());
     int to = from + job.overlapped().size();
     Compaction wider = job;
-    while (to - from < MOST_TABLES
+    while (to - from < MAX_TABLES
         && size(wider.tables()) < options.get(EngineOption.TARGET_FILE_BYTES) / 2) {
       if (from > 0
           && takes(wider, tables.get(from - 1))
@@ -149,8 +151,8 @@ final class SmallFiles {
       } else {
         break;
       }
-      List<TableMetadata> met = tables.subList(from, to);
-      wider = new Compaction(levels, job.level(), level, job.inputs(), met, job.reason());
+      List<TableMetadata> overlapping = tables.subList(from, to);
+      wider = new Compaction(levels, job.level(), level, job.inputs(), overlapping, job.reason());
     }
     return wider;
   }
@@ -159,7 +161,7 @@ final class SmallFiles {
     return isSmall(next) && pays(Levels.uncompressedBytes(job.tables()), next.uncompressedBytes());
   }
 
-  /** Drains the smallest blob files, as long as each is comparable to one that the job writes. */
+  /** Collects the smallest blob files, as long as each is comparable to one that the job writes. */
   private Compaction withBlobFiles(Compaction job) {
     List<Values> smallestFirst = smallBlobFiles(job);
     long outputs = 1 + size(job.tables()) / options.get(EngineOption.TARGET_FILE_BYTES);
@@ -177,7 +179,7 @@ final class SmallFiles {
     // Each output gets a blob file, which it may not have needed otherwise.
     return separated == 0 && count <= outputs
         ? job
-        : job.draining(
+        : job.collectingBlobs(
             smallestFirst.stream().limit(count).map(Values::file).collect(Collectors.toSet()));
   }
 
@@ -189,7 +191,7 @@ final class SmallFiles {
     }
     return byFile.values().stream()
         .filter(values -> !busy.contains(values.file))
-        .filter(values -> values.storedBytes == census.liveBytes(values.file))
+        .filter(values -> values.storedBytes == blobFiles.liveBytes(values.file))
         .sorted(Comparator.comparingLong(Values::rawBytes))
         .toList();
   }
@@ -197,7 +199,7 @@ final class SmallFiles {
   /** The most small tables from an index on that are worth merging into one; may be empty. */
   private List<TableMetadata> runFrom(int level, int first) {
     List<TableMetadata> tables = levels.tables(level);
-    int limit = Math.min(tables.size(), first + MOST_TABLES);
+    int limit = Math.min(tables.size(), first + MAX_TABLES);
     int end = first;
     long size = 0;
     long bytes = 0;
@@ -216,12 +218,12 @@ final class SmallFiles {
     return tables.subList(first, end);
   }
 
-  /** Whether a run that takes one more table can still move down in a bounded job. */
+  /** Whether a run that takes one more table can still be compacted in a bounded job. */
   private boolean mayExtend(int level, int first, int next) {
     List<TableMetadata> tables = levels.tables(level);
     return maySpan(level, tables.get(next - 1).largest(), tables.get(next).smallest())
         && Levels.bytes(below(level, tables.get(first).smallest(), tables.get(next).largest()))
-            <= OutputCuts.maxGrandparentBytes(options);
+            <= OutputSplitter.maxGrandparentBytes(options);
   }
 
   /** A table that spans a gap would later rewrite the tables that lie below the gap. */
@@ -246,7 +248,7 @@ final class SmallFiles {
   private boolean isSmall(TableMetadata table) {
     return size(table) < smallBytes
         && !busy.contains(table.number())
-        && now.marks().rangeBytes().getOrDefault(table.number(), 0L)
+        && now.flags().rangeBytes().getOrDefault(table.number(), 0L)
             <= RangeTombstones.OUTPUT_BYTES / SMALL_ONE_IN;
   }
 

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A wish that no table reach beyond a key range. What lies outside is deleted, so it is enough to
- * move the tombstones down: they take the tables below them along.
+ * A request to compact away all that lies outside a key range. Those keys are deleted already, so
+ * it is enough to compact their tombstones, which drop the tables below them.
  *
  * @param untilSeconds the uptime at which it is given up
  */
 record Trim(Slice start, Slice end, long untilSeconds, CompletableFuture<Void> over) {
   /** Its jobs may wait for disk space without limit. */
-  static final long MOST_SECONDS = 60;
+  static final long MAX_SECONDS = 60;
 
   /** The tables whose tombstones are still to be moved or dropped. */
   List<TableMetadata> tables(Levels levels) {

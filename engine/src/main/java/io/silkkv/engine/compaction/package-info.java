@@ -1,7 +1,8 @@
 /**
- * Keeps the tree in shape: how large levels may be, what to merge next (pure functions), the merge,
- * and the turn-taking of both on the background lanes. The engine asks for a look after every
- * change of the version.
+ * Compaction: the target sizes of levels, the choice of the next job (pure functions), the merge
+ * itself, and its scheduling in the thread pools. Start at {@link
+ * io.silkkv.engine.compaction.CompactionPolicy}. The engine requests a pick after every change of
+ * the version.
  */
 @NullMarked
 package io.silkkv.engine.compaction;

@@ -27,13 +27,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one rotation durable: writes the memtable as a table, syncs it and its name, and only then
- * the manifest edit with the position. Used once, by one thread.
+ * Writes a memtable as a table of level 0, fsyncs it and its name, and only then commits the
+ * manifest edit with its log position. {@code Flusher} states the invariants. Keeps no state
+ * between two runs.
  */
 public final class FlushJob {
   private final TableStore store;
   private final VersionSet versions;
-  private final TableRoom room;
+  private final TableRoom diskSpace;
   private final InstantSource clock;
   private final BooleanSupplier stopped;
 
@@ -44,12 +45,12 @@ public final class FlushJob {
   public FlushJob(
       TableStore store,
       VersionSet versions,
-      TableRoom room,
+      TableRoom diskSpace,
       InstantSource clock,
       BooleanSupplier stopped) {
     this.store = store;
     this.versions = versions;
-    this.room = room;
+    this.diskSpace = diskSpace;
     this.clock = clock;
     this.stopped = stopped;
   }
@@ -59,7 +60,7 @@ public final class FlushJob {
    *
    * @param live views as of now or of any moment after the memtable was closed
    * @param install publishes the version that holds the table
-   * @return bytes written; -1 when the job was stopped or the disk has no room, and then nothing
+   * @return bytes written; -1 when the job was stopped or the disk has no space, and then nothing
    *     has changed
    * @throws io.silkkv.engine.api.EngineException when a file could not be written; the outcome is
    *     unknown then
@@ -87,6 +88,7 @@ public final class FlushJob {
           VersionEdit.flush(flush.flushed(), tables.stream().map(TableFile::metadata).toList()),
           tables,
           install);
+      assert versions.durable().flushed().equals(flush.flushed()) : "another flush came between";
       return written;
     } finally {
       tables.forEach(TableFile::release);
@@ -95,11 +97,11 @@ public final class FlushJob {
 
   /** A volume that fails gets no table for a while, so each attempt goes to another. */
   private @Nullable TableFile writeAnywhere(MemTable memtable, LiveSequences live) {
-    while (room.takesFlush(memtable.sizeBytes())) {
+    while (diskSpace.takesFlush(memtable.sizeBytes())) {
       try {
         return write(memtable, live);
       } catch (EngineException e) {
-        if (room.isCauseOf(e)) {
+        if (diskSpace.isCauseOf(e)) {
           break;
         }
         if (!VolumeException.isBehind(e)) {

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rotations in the order in which they have to become durable. Its length is bounded by the owner,
- * which stops to rotate when the engine says so. Thread-safe; its lock is a leaf.
+ * The immutable memtables of an engine that wait for their flush, oldest first. The owner bounds
+ * its length, because it stops rotating when the engine says so. Thread-safe; its lock is a leaf.
  */
 public final class FlushQueue {
   private final Object lock = new Object();

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rotation that is not durable yet.
+ * An immutable memtable and its log position, queued for a flush.
  *
  * @param memtable what was written since the rotation before; null when nothing was
  * @param ingested a staged table that is newer than the memtable, or null; not retained

@@ -1,6 +1,6 @@
 /**
- * From a closed memtable to a table on level 0, and the queue of memtables that wait for it. The
- * engine feeds the queue when it rotates and runs the jobs on the flush lane.
+ * Flushes: the queue of immutable memtables, and the job that writes one as a table of level 0.
+ * {@link io.silkkv.engine.write.Flusher} runs the jobs.
  */
 @NullMarked
 package io.silkkv.engine.flush;

@@ -18,7 +18,7 @@ final class AlignedBuffers {
   /** The size of a buffer for reads of clients, and with it of their largest request. */
   static final int BUFFER_BYTES = 128 << 10;
 
-  /** The same for background work. Cloud volumes count a larger request as several. */
+  /** The size of a buffer for background work. Cloud volumes count a larger request as several. */
   static final int LARGE_BYTES = 256 << 10;
 
   private final Semaphore reads;

@@ -53,7 +53,10 @@ public final class DescriptorCache {
     this.limit = limit;
   }
 
-  /** The same files, with the descriptors of {@link FileSystem#openUncached} in this cache. */
+  /**
+   * Wraps a file system, so that the descriptors of {@link FileSystem#openUncached} are in this
+   * cache.
+   */
   public FileSystem over(FileSystem files) {
     return new ForwardingFileSystem(files) {
       @Override

@@ -57,12 +57,12 @@ final class DirectReadableFile implements ReadableFile {
   /** One request; returns how many bytes of it went to the target. */
   private int readSome(long offset, ByteBuffer target, ByteBuffer buffer, IoClass why)
       throws IOException {
-    int lead = (int) (offset & (reads.unit() - 1));
-    int wanted = Math.min(target.remaining(), buffer.capacity() - lead);
-    buffer.clear().limit(AlignedBuffers.roundUp(lead + wanted, reads.unit()));
-    reads.readAtLeast(lead + wanted, buffer, offset - lead);
+    int padding = (int) (offset & (reads.unit() - 1));
+    int wanted = Math.min(target.remaining(), buffer.capacity() - padding);
+    buffer.clear().limit(AlignedBuffers.roundUp(padding + wanted, reads.unit()));
+    reads.readAtLeast(padding + wanted, buffer, offset - padding);
     counters.add(why, Direction.READ, buffer.position());
-    target.put(buffer.limit(lead + wanted).position(lead));
+    target.put(buffer.limit(padding + wanted).position(padding));
     return wanted;
   }
 

@@ -92,7 +92,7 @@ public abstract class ForwardingFileSystem implements FileSystem {
     return target.announce(operation, file);
   }
 
-  /** The same for a file that is read. */
+  /** Forwards every operation of a file that is read. */
   public abstract static class ForwardingReadableFile implements ReadableFile {
     private final ReadableFile file;
 
@@ -116,7 +116,7 @@ public abstract class ForwardingFileSystem implements FileSystem {
     }
   }
 
-  /** The same for a file that is written. */
+  /** Forwards every operation of a file that is written. */
   public abstract static class ForwardingWritableFile implements WritableFile {
     private final WritableFile file;
 

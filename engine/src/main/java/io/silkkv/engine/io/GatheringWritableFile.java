@@ -6,12 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Gathers what is written and makes requests of it, past the page cache where that is possible. A
- * request has 256 KiB, or ends with a write at a multiple of 32 KiB, so whoever writes such pieces
- * chooses the size. A device takes whole blocks only, so the last one is padded with zeros and the
- * file is cut to its length before it is synced. A crash in between leaves padding behind the end
- * of a file that was not yet synced, where anything may be anyway. What follows a sync writes the
- * padded block again, with the same bytes at its beginning.
+ * Buffers writes into large requests, with direct I/O where that is possible. A request has 256
+ * KiB, or ends with a write at a multiple of 32 KiB, so whoever writes such pieces chooses the
+ * size. A device takes whole blocks only, so the last one is padded with zeros and the file is cut
+ * to its length before it is synced. A crash in between leaves padding after the end of a file that
+ * was not yet synced, where anything may be anyway. What follows a sync writes the padded block
+ * again, with the same bytes at its beginning.
  *
  * <p>A device that is told to make bytes durable may answer no reads until it has. So a long file
  * is synced in steps: that takes longer all together, but a reader waits for a step and not for a

@@ -1,6 +1,6 @@
 package io.silkkv.engine.io;
 
-/** Why a byte moves. The order is the order of importance. */
+/** The purpose of an I/O request, by which it is counted and scheduled. In order of priority. */
 public enum IoClass {
   /** The Raft log: measured, never throttled. */
   LOG,
@@ -22,7 +22,7 @@ public enum IoClass {
   DEEP,
   /** Checkpoints on their way to another node. */
   TRANSFER,
-  /** Background verification, and surveys of sizes and garbage. */
+  /** Background verification, and estimates of sizes and garbage. */
   SCRUB,
   /** Removal of obsolete files. */
   DELETE,

@@ -34,17 +34,17 @@ public final class IoCounters {
   /** Filled by the constructor and never changed after. */
   private final Map<IoClass, Adders> byClass = new EnumMap<>(IoClass.class);
 
-  private final @Nullable IoCounters whole;
+  private final @Nullable IoCounters total;
 
   public IoCounters() {
     this(null);
   }
 
   /**
-   * @param whole counts all that this one does too, for the sum over several volumes
+   * @param total counts all that this one does too, for the sum over several volumes
    */
-  public IoCounters(@Nullable IoCounters whole) {
-    this.whole = whole;
+  public IoCounters(@Nullable IoCounters total) {
+    this.total = total;
     for (IoClass each : IoClass.values()) {
       byClass.put(
           each,
@@ -66,16 +66,16 @@ public final class IoCounters {
     Adders adders = of(why);
     adders.bytes(direction).add(count);
     adders.operations(direction).increment();
-    if (whole != null) {
-      whole.add(why, direction, count);
+    if (total != null) {
+      total.add(why, direction, count);
     }
   }
 
   /** Counts one sync of a file. */
   public void addSync(IoClass why) {
     of(why).syncs().increment();
-    if (whole != null) {
-      whole.addSync(why);
+    if (total != null) {
+      total.addSync(why);
     }
   }
 

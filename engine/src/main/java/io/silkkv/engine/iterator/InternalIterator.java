@@ -48,7 +48,7 @@ public interface InternalIterator extends AutoCloseable {
     }
   }
 
-  /** Moves to the first entry behind a range, or to the last one before it. */
+  /** Moves to the first entry after a range, or to the last one before it. */
   default void seekPast(RangeDeletion range, boolean ascending) {
     if (ascending) {
       seek(range.end(), Long.MAX_VALUE);

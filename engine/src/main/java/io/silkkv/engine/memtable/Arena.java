@@ -94,7 +94,7 @@ final class Arena {
   }
 
   private void countUsed() {
-    usedBytes.setRelease((long) slabCount * slabBytes - nodes.roomBytes - values.roomBytes);
+    usedBytes.setRelease((long) slabCount * slabBytes - nodes.freeBytes - values.freeBytes);
   }
 
   /** Takes consecutive bytes for a part of a value, with undefined content. */
@@ -104,7 +104,7 @@ final class Arena {
 
   /** Bytes that the next part of a value can have without a new slab; a multiple of the unit. */
   int valueRoomBytes() {
-    return values.roomBytes;
+    return values.freeBytes;
   }
 
   /** The slab that one sort of things is filled into. */
@@ -112,19 +112,19 @@ final class Arena {
     /** Reference of the next free unit. */
     private int next;
 
-    private int roomBytes;
+    private int freeBytes;
 
     int allocate(int bytes) {
       int padded = (bytes + UNIT_BYTES - 1) & -UNIT_BYTES;
-      if (padded > roomBytes) {
+      if (padded > freeBytes) {
         int slab = addSlab();
         int skipped = slab == 0 ? UNIT_BYTES : 0;
         next = (slab << slabShift) + (skipped >>> UNIT_SHIFT);
-        roomBytes = slabBytes - skipped;
+        freeBytes = slabBytes - skipped;
       }
       int reference = next;
       next += padded >>> UNIT_SHIFT;
-      roomBytes -= padded;
+      freeBytes -= padded;
       countUsed();
       return reference;
     }

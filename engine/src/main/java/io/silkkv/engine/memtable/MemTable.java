@@ -3,12 +3,13 @@ package io.silkkv.engine.memtable;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.base.ExpiringValue;
+import io.silkkv.engine.base.LookupResult;
+import io.silkkv.engine.base.RefCounted;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletion;
 import io.silkkv.engine.range.RangeDeletions;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -21,18 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The creator holds the first reference. Whoever reads holds one too; when the last is released,
  * the slabs go back to the pool and every further use is an {@link IllegalStateException}.
  */
-public final class MemTable {
+public final class MemTable extends RefCounted {
   /**
-   * What {@link #get} found.
-   *
-   * @param kind whether the key was set or removed
-   * @param sequence sequence of that mutation
-   * @param value a copy of the value on the heap; empty for a deletion
-   */
-  public record Entry(ValueKind kind, long sequence, Slice value) {}
-
-  /**
-   * An {@link Entry} without its value.
+   * A {@link LookupResult} without its value.
    *
    * @param expiresAt 0 without a TTL
    * @param valueBytes length of the user's value
@@ -45,13 +37,12 @@ public final class MemTable {
   /** More than a fragment takes: each write of a range copies the list, so it must stay short. */
   private static final int RANGE_OVERHEAD_BYTES = 256;
 
-  /** What each fragment that a range meets costs: it has one sequence more. */
+  /** What each fragment that a range overlaps costs: it has one sequence more. */
   private static final int FRAGMENT_BYTES = 72;
 
   private final long limitBytes;
   private final Arena arena;
   private final SkipList list;
-  private final AtomicInteger references = new AtomicInteger(1);
 
   /** Written by the single writer. */
   private final AtomicLong entryCount = new AtomicLong();
@@ -92,7 +83,7 @@ public final class MemTable {
    * @throws io.silkkv.engine.api.EngineClosedException when the wait for memory was ended
    */
   public void add(ValueKind kind, Slice key, long sequence, Slice value) {
-    checkHeld();
+    checkRetained();
     list.insert(kind, key, sequence, value);
     entryCount.setRelease(entryCount.getPlain() + 1);
     if (kind.isTombstone()) {
@@ -102,7 +93,7 @@ public final class MemTable {
     }
   }
 
-  /** Adds a put, with its lifetime if it has one. */
+  /** Adds a put, with its TTL if it has one. */
   public void add(WriteBatch.Put put, long sequence) {
     if (put.expiresAt() == 0) {
       add(ValueKind.PUT, put.key(), sequence, put.value());
@@ -115,7 +106,7 @@ public final class MemTable {
     }
   }
 
-  /** Whether an entry has a lifetime. */
+  /** Whether an entry has a TTL. */
   public boolean hasExpiring() {
     return hasExpiring;
   }
@@ -134,7 +125,7 @@ public final class MemTable {
 
   /** Adds the range deletions of one batch, oldest first, after its other entries. */
   public void addRanges(List<RangeDeletion> deletions) {
-    checkHeld();
+    checkRetained();
     RangeDeletions batch = RangeDeletions.ofBatch(deletions);
     RangeDeletions before = ranges;
     long bytes = rangeCost;
@@ -164,7 +155,7 @@ public final class MemTable {
 
   /** The range deletions so far. */
   public RangeDeletions ranges() {
-    checkHeld();
+    checkRetained();
     return ranges;
   }
 
@@ -172,18 +163,18 @@ public final class MemTable {
    * The newest entry of a key that is not newer than {@code sequence}, or null when there is none.
    * A range deletion of the key is an entry too.
    */
-  public @Nullable Entry get(Slice key, long sequence) {
-    checkHeld();
+  public @Nullable LookupResult get(Slice key, long sequence) {
+    checkRetained();
     long deleted = ranges.newestOf(key, sequence);
-    Entry entry = point(key, sequence);
-    return deleted > 0 && (entry == null || entry.sequence < deleted)
-        ? new Entry(ValueKind.DELETE, deleted, Slice.EMPTY)
+    LookupResult entry = point(key, sequence);
+    return deleted > 0 && (entry == null || entry.sequence() < deleted)
+        ? new LookupResult(ValueKind.DELETE, deleted, Slice.EMPTY)
         : entry;
   }
 
   /** {@link #get} that does not copy the value. */
   public @Nullable Header header(Slice key, long sequence) {
-    checkHeld();
+    checkRetained();
     long deleted = ranges.newestOf(key, sequence);
     int node = list.atOrAfter(key, sequence);
     if (node == SkipList.NONE || !list.hasKey(node, key) || list.sequence(node) < deleted) {
@@ -199,13 +190,13 @@ public final class MemTable {
     return new Header(kind, list.sequence(node), expiresAt, list.valueLength(node) - start.length);
   }
 
-  private @Nullable Entry point(Slice key, long sequence) {
+  private @Nullable LookupResult point(Slice key, long sequence) {
     int node = list.atOrAfter(key, sequence);
     if (node == SkipList.NONE || !list.hasKey(node, key)) {
       return null;
     }
     ValueKind kind = list.kind(node);
-    return new Entry(kind, list.sequence(node), copyValue(node));
+    return new LookupResult(kind, list.sequence(node), copyValue(node));
   }
 
   private Slice copyValue(int node) {
@@ -258,43 +249,8 @@ public final class MemTable {
     return entryCount.get() == 0 && ranges.isEmpty();
   }
 
-  /** Takes a reference; the caller must be sure that somebody holds one. */
-  public void retain() {
-    if (!tryRetain()) {
-      throw released();
-    }
-  }
-
-  /** Takes a reference unless the last one has been released. */
-  public boolean tryRetain() {
-    int count = references.get();
-    while (count > 0) {
-      if (references.compareAndSet(count, count + 1)) {
-        return true;
-      }
-      count = references.get();
-    }
-    return false;
-  }
-
-  /** Gives a reference back. */
-  public void release() {
-    int left = references.decrementAndGet();
-    if (left < 0) {
-      throw released();
-    }
-    if (left == 0) {
-      arena.release();
-    }
-  }
-
-  private void checkHeld() {
-    if (references.get() <= 0) {
-      throw released();
-    }
-  }
-
-  private static IllegalStateException released() {
-    return new IllegalStateException("memtable is used after its last reference was released");
+  @Override
+  protected void free() {
+    arena.release();
   }
 }

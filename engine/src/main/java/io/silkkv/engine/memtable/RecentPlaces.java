@@ -1,9 +1,9 @@
 package io.silkkv.engine.memtable;
 
 /**
- * Remembers, by the hash of a key, the node behind which that key was last inserted. Its next
- * version belongs there too, unless another key has come between. So a hot key is spared a search,
- * whose cache misses are the largest part of applying a put.
+ * Insert hints for a skip list: by the hash of a key, the node after which that key was last
+ * inserted. Its next version belongs there too, unless another key has come between. So a hot key
+ * is spared a search, whose cache misses are the largest part of applying a put.
  *
  * <p>Takes up to two bytes of heap per entry of the memtable. For the memtable's writer only.
  */
@@ -11,7 +11,7 @@ final class RecentPlaces {
   private static final int ENTRIES_PER_SLOT = 8;
 
   /** 64 KiB stay in a CPU's cache, so that other keys lose little. */
-  private static final int MOST_SLOTS = 1 << 13;
+  private static final int MAX_SLOTS = 1 << 13;
 
   /** Each holds a hash above a node. Their number is a power of two. */
   private long[] slots = new long[1];
@@ -25,7 +25,7 @@ final class RecentPlaces {
   }
 
   void remember(int hash, int node) {
-    if (slots.length < MOST_SLOTS && ++entries > slots.length * ENTRIES_PER_SLOT) {
+    if (slots.length < MAX_SLOTS && ++entries > slots.length * ENTRIES_PER_SLOT) {
       long[] known = slots;
       slots = new long[2 * known.length];
       for (long slot : known) {

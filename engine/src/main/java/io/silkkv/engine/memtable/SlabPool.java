@@ -24,7 +24,7 @@ public final class SlabPool implements AutoCloseable {
   private static final int HARD_LIMIT_FACTOR = 2;
 
   /** A budget of gigabytes is for many busy shards, which a node may never have. */
-  private static final long MOST_BYTES_AHEAD = 256L << 20;
+  private static final long MAX_BYTES_AHEAD = 256L << 20;
 
   private final long budgetBytes;
   private final int slabBytes;
@@ -119,7 +119,7 @@ public final class SlabPool implements AutoCloseable {
    * @param bytes that should exist afterwards, used ones included; 256 MiB at most are made
    */
   public void fill(long bytes) {
-    while (startOne(Math.min(bytes, MOST_BYTES_AHEAD))) {
+    while (startOne(Math.min(bytes, MAX_BYTES_AHEAD))) {
       release(create());
     }
   }
@@ -159,7 +159,7 @@ public final class SlabPool implements AutoCloseable {
     waits.incrementAndGet();
     heldByWaiters += held;
     try {
-      // Only a new waiter can make this true, so it is enough to look before waiting.
+      // Only a new waiter can make this true, so it is enough to check before waiting.
       if (mustWait() && heldByWaiters >= usedSlabs.get()) {
         throw new IllegalStateException(
             "writes hold all "

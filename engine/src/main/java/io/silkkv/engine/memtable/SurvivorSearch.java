@@ -17,7 +17,7 @@ final class SurvivorSearch {
 
   private final SkipList list;
   private final long deletedAt;
-  private final int leastMark;
+  private final int minMark;
   private final boolean ascending;
 
   // The positions between which it searches, both excluded.
@@ -31,7 +31,7 @@ final class SurvivorSearch {
       SkipList list, Slice key, long sequence, RangeDeletion tombstone, boolean ascending) {
     this.list = list;
     this.deletedAt = tombstone.sequence();
-    this.leastMark = list.markOf(deletedAt);
+    this.minMark = list.markOf(deletedAt);
     this.ascending = ascending;
     this.lowKey = ascending ? key : tombstone.start();
     this.lowSequence = ascending ? sequence : Long.MAX_VALUE;
@@ -62,7 +62,7 @@ final class SurvivorSearch {
     for (int i = 0; i < links && found == NONE; i++) {
       int link = ascending ? i : links - 1 - i;
       int next = nodes[link + 1];
-      if (list.mark(nodes[link], level) >= leastMark && (next == NONE || isAfterLow(next))) {
+      if (list.mark(nodes[link], level) >= minMark && (next == NONE || isAfterLow(next))) {
         found = find(nodes[link], next, level - 1);
       }
     }

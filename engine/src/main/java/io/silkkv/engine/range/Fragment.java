@@ -51,12 +51,12 @@ final class Fragment {
     return of(start, end, newest).deletedAt(newest, older);
   }
 
-  /** The same keys, deleted once more. */
+  /** These keys, deleted once more. */
   Fragment deletedAgain(long sequence) {
     return deletedAt(sequence, new Sequences(newest, older));
   }
 
-  /** The same keys, deleted at other sequences: at least one, newest first. */
+  /** These keys, deleted at other sequences: at least one, newest first. */
   Fragment deletedAt(long[] sequences) {
     Sequences rest = null;
     for (int i = sequences.length - 1; i > 0; i--) {

@@ -3,10 +3,10 @@ package io.silkkv.engine.range;
 import io.silkkv.engine.api.Slice;
 
 /**
- * Every version older than a sequence, of every key in {@code [start, end)}, is deleted.
+ * A range tombstone. It deletes every older version of the keys in {@code [start, end)}.
  *
  * @param start first key
- * @param end first key behind the range; greater than the start
+ * @param end first key after the range; greater than the start
  * @param sequence the deletion's own; versions with a smaller one are deleted
  */
 public record RangeDeletion(Slice start, Slice end, long sequence) {

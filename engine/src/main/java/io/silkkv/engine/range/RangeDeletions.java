@@ -52,11 +52,6 @@ public final class RangeDeletions {
     return RangeUnion.of(parts).merged(null, null, (start, end, newer, sequence) -> true);
   }
 
-  /** These and one more, whose sequence is newer than all of theirs. */
-  public RangeDeletions with(RangeDeletion newer) {
-    return with(ofBatch(List.of(newer)));
-  }
-
   /**
    * Deletions that become visible together, given oldest first. No reader can see the state between
    * them, so each fragment keeps only its newest sequence. Nested ranges would take quadratic
@@ -91,27 +86,27 @@ public final class RangeDeletions {
       next.addAll(fragments.subList(at, first));
       at = first;
       // Only the rest of a fragment that the previous deletion has cut can reach this far.
-      List<Fragment> met = new ArrayList<>();
+      List<Fragment> overlapping = new ArrayList<>();
       if (!next.isEmpty() && next.get(next.size() - 1).compareEndTo(newer.start()) > 0) {
-        met.add(next.remove(next.size() - 1));
+        overlapping.add(next.remove(next.size() - 1));
       }
       while (at < size() && newer.compareEndTo(fragments.get(at).start()) > 0) {
-        met.add(fragments.get(at++));
+        overlapping.add(fragments.get(at++));
       }
-      List<Fragment> pieces = overlay(met, newer);
-      bytes += heapBytes(pieces) - heapBytes(met);
+      List<Fragment> pieces = overlay(overlapping, newer);
+      bytes += heapBytes(pieces) - heapBytes(overlapping);
       next.addAll(pieces);
     }
     next.addAll(fragments.subList(at, size()));
     return new RangeDeletions(next, bytes);
   }
 
-  /** What becomes of a new deletion and of the fragments that it meets. */
-  private static List<Fragment> overlay(List<Fragment> met, Fragment newer) {
+  /** What becomes of a new deletion and of the fragments that it overlaps. */
+  private static List<Fragment> overlay(List<Fragment> overlapping, Fragment newer) {
     List<Fragment> pieces = new ArrayList<>();
     Slice from = newer.start();
     Slice end = newer.end();
-    for (Fragment old : met) {
+    for (Fragment old : overlapping) {
       if (old.compareStartTo(from) < 0) {
         pieces.add(old.over(old.start(), from));
       } else if (old.compareStartTo(from) > 0) {
@@ -131,7 +126,9 @@ public final class RangeDeletions {
     return pieces;
   }
 
-  /** How many fragments meet a range: {@link #with} of a deletion of it makes as many new ones. */
+  /**
+   * How many fragments overlap a range: {@link #with} of a deletion of it makes as many new ones.
+   */
   public int fragmentsIn(Slice start, Slice end) {
     int first = firstEndingBehind(start);
     int at = first;
@@ -179,7 +176,7 @@ public final class RangeDeletions {
     return fragments.get(0).start();
   }
 
-  /** First key behind all that are deleted. Not empty. */
+  /** First key after all that are deleted. Not empty. */
   public Slice end() {
     return fragments.get(fragments.size() - 1).end();
   }

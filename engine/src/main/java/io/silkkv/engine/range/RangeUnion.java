@@ -23,9 +23,9 @@ public final class RangeUnion {
     boolean test(Slice start, Slice end, long newer, long sequence);
   }
 
-  private final List<Run> runs;
+  private final List<FragmentRun> runs;
 
-  private RangeUnion(List<Run> runs) {
+  private RangeUnion(List<FragmentRun> runs) {
     this.runs = runs;
   }
 
@@ -48,7 +48,7 @@ public final class RangeUnion {
       }
       runs.get(at).add(list);
     }
-    return new RangeUnion(runs.stream().map(Run::new).toList());
+    return new RangeUnion(runs.stream().map(FragmentRun::new).toList());
   }
 
   private static boolean endsBefore(List<RangeDeletions> run, Slice key) {
@@ -61,8 +61,8 @@ public final class RangeUnion {
     if (list.isEmpty()) {
       return this;
     }
-    List<Run> more = new ArrayList<>(runs);
-    more.add(new Run(List.of(list)));
+    List<FragmentRun> more = new ArrayList<>(runs);
+    more.add(new FragmentRun(List.of(list)));
     return new RangeUnion(more);
   }
 
@@ -81,7 +81,7 @@ public final class RangeUnion {
 
   /** The fragment around a key of the deletion that {@link #newestOf} has returned for it. */
   public RangeDeletion around(Slice key, long sequence) {
-    for (Run run : runs) {
+    for (FragmentRun run : runs) {
       Fragment covering = run.partFor(key).covering(key);
       if (covering != null && covering.newestUpTo(sequence) == sequence) {
         return new RangeDeletion(covering.start(), covering.end(), sequence);

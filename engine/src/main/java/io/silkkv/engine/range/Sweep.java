@@ -7,21 +7,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges sorted runs of fragments in one pass. A fragment that meets no other is handed on as it
+ * Merges sorted runs of fragments in one pass. A fragment that overlaps no other is handed on as it
  * is, so a merged list shares it with its source. Not thread-safe.
  */
 final class Sweep {
   /** Of the runs that have fragments left. */
   private final List<Head> heads = new ArrayList<>();
 
-  /** Those with the smallest key; reused by each step. */
+  /** The heads with the smallest key; reused by each step. */
   private final List<Head> first = new ArrayList<>();
 
   /**
    * @param from the key at which the result is cut off; null for the beginning
    */
-  Sweep(List<Run> runs, @Nullable Slice from) {
-    for (Run run : runs) {
+  Sweep(List<FragmentRun> runs, @Nullable Slice from) {
+    for (FragmentRun run : runs) {
       Head head = new Head(run, from);
       if (head.settle()) {
         heads.add(head);
@@ -107,7 +107,7 @@ final class Sweep {
     /** From where on its fragment has not been handed on. */
     private Slice start = Slice.EMPTY;
 
-    Head(Run run, @Nullable Slice from) {
+    Head(FragmentRun run, @Nullable Slice from) {
       this.parts = run.parts();
       if (from != null) {
         this.part = run.indexFor(from);
@@ -119,7 +119,7 @@ final class Sweep {
       return parts.get(part).fragment(index);
     }
 
-    /** Moves on to the next part if need be; false behind the last one. */
+    /** Moves on to the next part if need be; false after the last one. */
     boolean settle() {
       if (index == parts.get(part).size()) {
         index = 0;

@@ -118,14 +118,12 @@ public final class PinnedView implements ReadView {
   }
 
   /**
-   * Goes over to a newer state, to which the caller holds a reference.
+   * Switches to a newer state, to which the caller holds a reference.
    *
    * @return the state whose reference the caller has to give back
    */
   ReadState moveTo(ReadState next) {
-    if (!next.tryRetain()) {
-      throw new IllegalStateException("the state being published has no reference");
-    }
+    next.retain();
     // Only a close can come between: changes of the state are made one at a time.
     ReadState held = state.get();
     return held != null && state.compareAndSet(held, next) ? held : next;

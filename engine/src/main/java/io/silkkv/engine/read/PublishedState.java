@@ -10,7 +10,7 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.version.LiveSequences;
-import io.silkkv.engine.version.ReadSources;
+import io.silkkv.engine.version.ReadStatistics;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.Version;
 import java.util.ArrayList;
@@ -23,7 +23,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that readers see now, and the views that are pinned to an earlier sequence.
+ * What readers see: the current memtables and version (RocksDB's SuperVersion), the last visible
+ * sequence, and the read views that are pinned to an earlier one.
  *
  * <p>A reader must not combine a sequence with memtables that were rotated away before it: it takes
  * the state, then the sequence, and starts over when the state has changed meanwhile. A writer adds
@@ -55,7 +56,7 @@ public final class PublishedState {
 
   /**
    * @param name what is closed when somebody comes too late; for messages
-   * @param active empty memtable; its reference goes over
+   * @param active empty memtable; takes over the caller's reference
    * @param version a version; the caller keeps its reference
    * @param applied how far the log is reflected
    * @param keyVersions whether readers are told when values were written
@@ -67,7 +68,7 @@ public final class PublishedState {
       Version version,
       LogPosition applied,
       boolean keyVersions,
-      ReadSources sources) {
+      ReadStatistics sources) {
     this.name = name;
     this.current = new ReadState(List.of(active), version, keyVersions, sources);
     this.applied = new Applied(applied, 0);
@@ -86,31 +87,22 @@ public final class PublishedState {
 
   /** The newest value of a key. */
   public @Nullable VersionedValue get(Slice key) {
-    Moment now = now();
-    try {
+    try (Moment now = now()) {
       return now.state.get(key, now.sequence, now.clock, IoClass.CLIENT_READ);
-    } finally {
-      now.state.release();
     }
   }
 
   /** The newest value of a key, even if it has expired. */
   public @Nullable VersionedValue stored(Slice key) {
-    Moment now = now();
-    try {
+    try (Moment now = now()) {
       return now.state.get(key, now.sequence, 0, IoClass.CLIENT_READ);
-    } finally {
-      now.state.release();
     }
   }
 
   /** {@link #stored} without the value. */
   public @Nullable KeyMetadata metadata(Slice key) {
-    Moment now = now();
-    try {
+    try (Moment now = now()) {
       return now.state.metadata(key, now.sequence, IoClass.CLIENT_READ);
-    } finally {
-      now.state.release();
     }
   }
 
@@ -126,55 +118,51 @@ public final class PublishedState {
 
   /** The first key of {@code [start, end)} that is live at a time and newer than a sequence. */
   public @Nullable Slice firstNewer(Slice start, Slice end, long after, long clock) {
-    Moment now = now();
-    try {
+    try (Moment now = now()) {
       return new NewerKeys(now.state, now.sequence, clock).first(start, end, after);
-    } finally {
-      now.state.release();
     }
   }
 
   /** The newest values of several keys; {@code loaded} is told the length of each. */
   public List<@Nullable VersionedValue> getAll(List<Slice> keys, IntConsumer loaded) {
-    Moment now = now();
-    try {
+    try (Moment now = now()) {
       return now.state.getAll(keys, now.sequence, now.clock, IoClass.CLIENT_READ, loaded);
-    } finally {
-      now.state.release();
     }
   }
 
   /** What memtables and cached blocks say about a key. */
   public Probe probe(Slice key) {
-    Moment now = now();
-    try {
+    try (Moment now = now()) {
       return now.state.probe(key, now.sequence, now.clock);
-    } finally {
-      now.state.release();
     }
   }
 
   /** The estimated size of {@code [start, end)}. */
   public long bytesIn(Slice start, Slice end) {
-    return survey(start, end, RangeSurvey::bytes);
+    return estimate(start, end, RangeSizeEstimator::bytes);
   }
 
   /** Keys that cut {@code [start, end)} into parts of about equal size. */
   public List<Slice> keysBySize(Slice start, Slice end, int count) {
-    return survey(start, end, survey -> survey.keys(count));
+    return estimate(start, end, estimate -> estimate.keys(count));
   }
 
-  private <T> T survey(Slice start, Slice end, Function<RangeSurvey, T> question) {
+  private <T> T estimate(Slice start, Slice end, Function<RangeSizeEstimator, T> question) {
     ReadState state = acquire();
     try {
-      return question.apply(new RangeSurvey(state, start, end));
+      return question.apply(new RangeSizeEstimator(state, start, end));
     } finally {
       state.release();
     }
   }
 
   /** A state, with a reference for the caller, and a sequence that it holds. */
-  private record Moment(ReadState state, long sequence, long clock) {}
+  private record Moment(ReadState state, long sequence, long clock) implements AutoCloseable {
+    @Override
+    public void close() {
+      state.release();
+    }
+  }
 
   private Moment now() {
     while (true) {
@@ -249,7 +237,7 @@ public final class PublishedState {
     }
   }
 
-  /** Puts an empty memtable in front; its reference goes over. By the single writer. */
+  /** Puts an empty memtable in front; takes over the caller's reference. By the single writer. */
   public void rotate(MemTable fresh) {
     replace(
         state -> {
@@ -262,8 +250,8 @@ public final class PublishedState {
   }
 
   /**
-   * Adds a table, which shows once its sequence is published; its reference goes over. By the
-   * single writer.
+   * Adds a table, which shows once its sequence is published; takes over the caller's reference. By
+   * the single writer.
    */
   public void ingest(TableFile table) {
     replace(
@@ -273,6 +261,17 @@ public final class PublishedState {
           return state.with(state.memtables(), ingested, state.version());
         });
     table.release();
+  }
+
+  /** Whether readers search a memtable. None is published after {@link #close}. */
+  public boolean isPublished(@Nullable MemTable memtable) {
+    ReadState state = current;
+    return state != null && memtable != null && state.memtables().contains(memtable);
+  }
+
+  /** Whether {@link #close} was called. */
+  public boolean isClosed() {
+    return current == null;
   }
 
   /** Ingested tables that are not in the version yet. */
@@ -287,7 +286,7 @@ public final class PublishedState {
     return state == null ? 0 : state.rangeBytes();
   }
 
-  /** Replaces the version, and lets go of a memtable and a staged table whose content is in it. */
+  /** Replaces the version, and releases a memtable and a staged table whose content is in it. */
   public void install(Version next, @Nullable MemTable flushed, @Nullable TableFile linked) {
     replace(
         state -> {
@@ -319,7 +318,7 @@ public final class PublishedState {
     left.forEach(ReadState::release);
   }
 
-  /** Closes all views and lets go of the state. Cursors that are open keep theirs. Idempotent. */
+  /** Closes all views and releases the state. Cursors that are open keep theirs. Idempotent. */
   public void close() {
     List<PinnedView> open;
     ReadState last;

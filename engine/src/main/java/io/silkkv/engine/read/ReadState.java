@@ -5,30 +5,30 @@ import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.base.ExpiringValue;
+import io.silkkv.engine.base.LookupResult;
+import io.silkkv.engine.base.RefCounted;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.iterator.MergingIterator;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.range.RangeUnion;
 import io.silkkv.engine.sstable.BlobReference;
-import io.silkkv.engine.sstable.Found;
-import io.silkkv.engine.version.ReadSources;
+import io.silkkv.engine.version.ReadStatistics;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Memtables and tables that together hold everything. Keeps a reference to each of its parts and is
- * itself counted: one reference of its publisher, one of each reader. Immutable but for the count
- * and for what the writer adds to the active memtable. Thread-safe.
+ * The memtables, ingested tables and version that together hold all data of an engine. It retains
+ * its parts and is reference-counted itself: by its publisher, and by each reader. Immutable,
+ * except that the writer adds to the active memtable. Thread-safe.
  */
-final class ReadState {
+final class ReadState extends RefCounted {
   private static final Probe UNKNOWN = new Probe.Unknown();
   private static final Probe ABSENT = new Probe.Absent();
 
@@ -43,10 +43,10 @@ final class ReadState {
 
   private final Version version;
   private final boolean keyVersions;
-  private final ReadSources sources;
-  private final AtomicInteger references = new AtomicInteger(1);
+  private final ReadStatistics sources;
 
-  ReadState(List<MemTable> memtables, Version version, boolean keyVersions, ReadSources sources) {
+  ReadState(
+      List<MemTable> memtables, Version version, boolean keyVersions, ReadStatistics sources) {
     this(memtables, List.of(), version, keyVersions, sources);
   }
 
@@ -55,7 +55,7 @@ final class ReadState {
       List<TableFile> ingested,
       Version version,
       boolean keyVersions,
-      ReadSources sources) {
+      ReadStatistics sources) {
     this.memtables = List.copyOf(memtables);
     this.ingested = List.copyOf(ingested);
     this.version = version;
@@ -90,7 +90,7 @@ final class ReadState {
 
   /** The newest value of a key that is not newer than a sequence. */
   @Nullable VersionedValue get(Slice key, long sequence, long clock, IoClass why) {
-    Found found = unflushed(key, sequence, why);
+    LookupResult found = unflushed(key, sequence, why);
     return value(found != null ? found : version.get(key, sequence, why, sources), clock);
   }
 
@@ -103,10 +103,10 @@ final class ReadState {
     }
     order.sort(Comparator.comparing(keys::get));
     List<Slice> sorted = order.stream().map(keys::get).toList();
-    @Nullable Found[] found = new Found[keys.size()];
+    @Nullable LookupResult[] found = new LookupResult[keys.size()];
     for (int i = 0; i < found.length; i++) {
       found[i] = unflushed(sorted.get(i), sequence, why);
-      Found.report(found[i], loaded);
+      LookupResult.report(found[i], loaded);
     }
     version.getAll(sorted, found, sequence, why, sources, loaded);
     @Nullable VersionedValue[] values = new VersionedValue[keys.size()];
@@ -119,9 +119,9 @@ final class ReadState {
   /** What {@link #get} would find if no key had expired, without the value. */
   @Nullable KeyMetadata metadata(Slice key, long sequence, IoClass why) {
     MemTable.Header header = header(key, sequence);
-    Found newer = inIngested(key, header == null ? 0 : header.sequence(), sequence, why);
+    LookupResult newer = inIngested(key, header == null ? 0 : header.sequence(), sequence, why);
     if (newer != null || header == null) {
-      Found found = newer != null ? newer : version.entry(key, sequence, why, sources);
+      LookupResult found = newer != null ? newer : version.entry(key, sequence, why, sources);
       return found == null ? null : metadata(found);
     }
     sources.memtable();
@@ -131,7 +131,7 @@ final class ReadState {
             keyVersions ? header.sequence() : 0, header.expiresAt(), header.valueBytes());
   }
 
-  private @Nullable KeyMetadata metadata(Found found) {
+  private @Nullable KeyMetadata metadata(LookupResult found) {
     long written = keyVersions ? found.sequence() : 0;
     Slice stored = found.value();
     return switch (found.kind()) {
@@ -164,17 +164,18 @@ final class ReadState {
     return null;
   }
 
-  private @Nullable Found unflushed(Slice key, long sequence, IoClass why) {
-    Found found = inMemtables(key, sequence);
-    Found newer = inIngested(key, found == null ? 0 : found.sequence(), sequence, why);
+  private @Nullable LookupResult unflushed(Slice key, long sequence, IoClass why) {
+    LookupResult found = inMemtables(key, sequence);
+    LookupResult newer = inIngested(key, found == null ? 0 : found.sequence(), sequence, why);
     return newer == null ? found : newer;
   }
 
   /** The newest entry of a key in {@code (after, sequence]} among the ingested tables. */
-  private @Nullable Found inIngested(Slice key, long after, long sequence, IoClass why) {
+  private @Nullable LookupResult inIngested(Slice key, long after, long sequence, IoClass why) {
     for (int i = 0; i < ingested.size(); i++) {
       TableFile table = ingested.get(i);
-      Found found = mayBeNewer(table, key, after) ? table.reader().get(key, sequence, why) : null;
+      LookupResult found =
+          mayBeNewer(table, key, after) ? table.reader().get(key, sequence, why) : null;
       if (found != null) {
         return found;
       }
@@ -186,18 +187,18 @@ final class ReadState {
     return than < table.metadata().largestSequence() && table.metadata().covers(key);
   }
 
-  private @Nullable Found inMemtables(Slice key, long sequence) {
+  private @Nullable LookupResult inMemtables(Slice key, long sequence) {
     for (MemTable memtable : memtables) {
-      MemTable.Entry entry = memtable.get(key, sequence);
+      LookupResult entry = memtable.get(key, sequence);
       if (entry != null) {
         sources.memtable();
-        return new Found(entry.kind(), entry.sequence(), entry.value());
+        return entry;
       }
     }
     return null;
   }
 
-  private @Nullable VersionedValue value(@Nullable Found found, long clock) {
+  private @Nullable VersionedValue value(@Nullable LookupResult found, long clock) {
     if (found == null) {
       return null;
     }
@@ -217,7 +218,7 @@ final class ReadState {
 
   /** What memtables and cached blocks say. */
   Probe probe(Slice key, long sequence, long clock) {
-    Found found = inMemtables(key, sequence);
+    LookupResult found = inMemtables(key, sequence);
     for (int i = 0; i < ingested.size(); i++) {
       if (mayBeNewer(ingested.get(i), key, found == null ? 0 : found.sequence())) {
         return UNKNOWN;
@@ -275,7 +276,7 @@ final class ReadState {
     return new MergingIterator(parts);
   }
 
-  /** The entries of the parts that hold any with a lifetime, from a key on. */
+  /** The entries of the parts that hold any with a TTL, from a key on. */
   MergingIterator expiring(@Nullable Slice lower, IoClass why) {
     List<InternalIterator> parts = new ArrayList<>();
     memtables.stream().filter(MemTable::hasExpiring).forEach(each -> parts.add(each.iterator()));
@@ -295,27 +296,10 @@ final class ReadState {
         || version.changedOutsideExpiring(key, after, sequence, why);
   }
 
-  /** Takes a reference unless the last one is gone already. */
-  boolean tryRetain() {
-    int seen = references.get();
-    while (seen > 0) {
-      if (references.compareAndSet(seen, seen + 1)) {
-        return true;
-      }
-      seen = references.get();
-    }
-    return false;
-  }
-
-  void release() {
-    int left = references.decrementAndGet();
-    if (left < 0) {
-      throw new IllegalStateException("a read state is released more often than retained");
-    }
-    if (left == 0) {
-      memtables.forEach(MemTable::release);
-      ingested.forEach(TableFile::release);
-      version.release();
-    }
+  @Override
+  protected void free() {
+    memtables.forEach(MemTable::release);
+    ingested.forEach(TableFile::release);
+    version.release();
   }
 }

@@ -14,7 +14,8 @@ import io.silkkv.engine.sstable.BlobReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live keys at a sequence, out of all versions of all keys.
+ * Turns the internal entries of all versions into the live keys at a sequence, like LevelDB's
+ * DBIter.
  *
  * <p>Going forward, the inner iterator stands on the entry that the cursor shows. Going backward,
  * it stands before the first version of the key that the cursor shows, because all versions had to
@@ -24,13 +25,13 @@ final class UserCursor implements Cursor {
   /** After so many useless steps a seek is cheaper than one more. */
   private static final int STEPS_BEFORE_SEEK = 16;
 
-  /** The most dead keys that one move of a halting cursor meets. */
+  /** The most dead keys that one move of a halting cursor passes. */
   private static final int DEAD_KEYS_PER_MOVE = 128;
 
   /** Before every version of a key. */
   private static final long NEWEST = Long.MAX_VALUE;
 
-  /** Behind every version of a key: sequences start at 1. */
+  /** After every version of a key: sequences start at 1. */
   private static final long OLDEST = 0;
 
   /** Which of the cursors of a {@link io.silkkv.engine.api.ReadView} this is. */
@@ -75,12 +76,12 @@ final class UserCursor implements Cursor {
   private @Nullable RangeDeletion skipped;
 
   /**
-   * @param state what to read; its reference goes over when this returns
+   * @param state what to read; takes over the caller's reference when it returns
    * @param sequence newest visible sequence
    * @param clock keys that expired before this are not shown
    * @param why class of the reads
    * @param lower first key within the bounds, or null
-   * @param upper first key behind the bounds, or null
+   * @param upper first key after the bounds, or null
    */
   UserCursor(
       ReadState state,
@@ -262,7 +263,7 @@ final class UserCursor implements Cursor {
     }
   }
 
-  /** Stands on a dead key if it is the last that this move may meet. */
+  /** Stands on a dead key if it is the last that this move may pass. */
   private boolean haltsAt(Slice deadKey, int deadKeys) {
     if (mode != Mode.PLAIN && deadKeys == DEAD_KEYS_PER_MOVE) {
       key = deadKey;
@@ -280,7 +281,7 @@ final class UserCursor implements Cursor {
     long newestVersion = 0;
     while (entries.valid() && entries.key().equals(candidate)) {
       if (++steps > STEPS_BEFORE_SEEK && entries.sequence() <= sequence) {
-        // A key with many versions: go straight to the newest visible one, then behind them all.
+        // A key with many versions: go straight to the newest visible one, then past them all.
         entries.seek(candidate, sequence);
         newest = isLive(candidate) ? entries.value().copy() : null;
         newestVersion = entries.sequence();

@@ -12,9 +12,9 @@ import io.silkkv.engine.range.RangeDeletion;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.sstable.BlobAccess;
 import io.silkkv.engine.sstable.BlobReference;
+import io.silkkv.engine.sstable.IntactBlocks;
 import io.silkkv.engine.sstable.SSTableProperties;
 import io.silkkv.engine.sstable.SSTableReader;
-import io.silkkv.engine.sstable.SoundBlocks;
 import io.silkkv.engine.version.FileNames;
 import io.silkkv.engine.version.StoredState;
 import io.silkkv.engine.version.TableMetadata;
@@ -60,15 +60,15 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
 
   /**
    * @param reader empty if the file cannot be opened; all its keys are then one gap
-   * @param sound null unless some blocks are corrupt
+   * @param intact null unless some blocks are corrupt
    */
   private record Table(
-      Optional<SSTableReader> reader, @Nullable SoundBlocks sound, List<KeyRange> gaps) {
+      Optional<SSTableReader> reader, @Nullable IntactBlocks intact, List<KeyRange> gaps) {
     Stream<InternalIterator> entries(KeyRange part) {
       // A patch asks for each lost value by its key. A read-ahead would be wasted every time.
       boolean oneKey = part.end().equals(KeyRange.after(part.start()));
       return reader.stream()
-          .map(file -> sound == null ? file.iterator(WHY, oneKey) : sound.iterator());
+          .map(file -> intact == null ? file.iterator(WHY, oneKey) : intact.iterator());
     }
   }
 
@@ -240,8 +240,8 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
       reader.get().verify(WHY, (key, value) -> {});
       return new Table(reader, null, List.of());
     } catch (CorruptionException e) {
-      SoundBlocks sound = new SoundBlocks(reader.get(), WHY);
-      return new Table(reader, sound, sound.gaps().stream().map(CheckpointCopy::keysOf).toList());
+      IntactBlocks intact = new IntactBlocks(reader.get(), WHY);
+      return new Table(reader, intact, intact.gaps().stream().map(CheckpointCopy::keysOf).toList());
     }
   }
 
@@ -253,7 +253,7 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
         && found.largest().equals(table.largest());
   }
 
-  private static KeyRange keysOf(SoundBlocks.Gap gap) {
+  private static KeyRange keysOf(IntactBlocks.Gap gap) {
     return new KeyRange(
         gap.after() == null ? Slice.EMPTY : KeyRange.after(gap.after()),
         KeyRange.after(gap.upTo()));

@@ -36,7 +36,11 @@ import org.jspecify.annotations.Nullable;
  * @param fileBytes size at which a table and its blob file end
  */
 public record Rebuilder(
-    FileSystem files, TableLayout layout, long fileBytes, TableRoom room, InstantSource clock) {
+    FileSystem files,
+    TableLayout layout,
+    long fileBytes,
+    TableRoom diskSpace,
+    InstantSource clock) {
   /**
    * Writes the directory and makes it durable. A failure removes what was written.
    *
@@ -44,19 +48,19 @@ public record Rebuilder(
    * @param patched the original, {@linkplain EngineCopy#patchedBy patched} until all keys are
    *     readable
    * @param bytes disk space that it is expected to take
-   * @throws IOException also when a key is unreadable, or the disk has no room
+   * @throws IOException also when a key is unreadable, or the disk has no space
    */
   public void write(
       CheckpointCopy original, EngineCopy patched, KeyRange keys, long bytes, Path target)
       throws IOException {
-    long free = room.offer().atMost();
+    long free = diskSpace.available().atMost();
     if (free < bytes) {
       throw new IOException(
           "a rebuild needs "
               + bytes
-              + " bytes and this node's disk has room for "
+              + " bytes and this node's disk can spare "
               + Math.max(0, free)
-              + "; make room on that disk");
+              + "; free space on that disk");
     }
     DirectoryImage.write(
         files,
@@ -78,7 +82,7 @@ public record Rebuilder(
 
   private final class Output implements EngineCopy.Visitor, AutoCloseable {
     private final TableStore store;
-    private final TableRoom.Lease lease;
+    private final TableRoom.Reservation reservation;
     private final List<VersionEdit.Added> tables = new ArrayList<>();
     private long lastNumber;
     private @Nullable TableOutput table;
@@ -89,7 +93,7 @@ public record Rebuilder(
       this.store =
           new TableStore(
               files, target, tier -> layout, new BlockCache(0), obsolete, new AtomicLong());
-      this.lease = room.lease(bytes);
+      this.reservation = diskSpace.reserve(bytes);
     }
 
     @Override
@@ -109,7 +113,7 @@ public record Rebuilder(
 
     @Override
     public void unreadable(KeyRange range, long version) throws IOException {
-      throw new IOException("the rebuild met more unreadable keys");
+      throw new IOException("the rebuild found more unreadable keys");
     }
 
     void finishTable() {
@@ -120,21 +124,22 @@ public record Rebuilder(
         TableFile file = table.finish(RangeDeletions.NONE, 0, clock.instant().getEpochSecond());
         table = null;
         tables.add(new VersionEdit.Added(Levels.LAST, file.metadata()));
-        lease.wrote(file.metadata().writtenBytes());
+        reservation.wrote(file.metadata().writtenBytes());
         file.release();
       } catch (CorruptionException e) {
         // The copy that is being scanned must not take this for damage of its own.
         throw new UncheckedIOException(new IOException(e));
       }
-      if (lease.isExhausted()) {
+      if (reservation.isExhausted()) {
         throw new UncheckedIOException(
-            new IOException("this node's disk filled up during a rebuild; make room on that disk"));
+            new IOException(
+                "this node's disk filled up during a rebuild; free space on that disk"));
       }
     }
 
     @Override
     public void close() {
-      lease.close();
+      reservation.close();
       if (table != null) {
         table.abandon();
       }

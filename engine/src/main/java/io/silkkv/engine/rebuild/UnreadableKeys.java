@@ -8,7 +8,7 @@ import java.util.List;
 /** Lists what a copy cannot read. */
 public final class UnreadableKeys implements EngineCopy.Visitor {
   /** Further ranges are not listed. A later search finds them, once these are readable. */
-  private static final int MOST_RANGES = 1_000;
+  private static final int MAX_RANGES = 1_000;
 
   private final List<KeyRange> found = new ArrayList<>();
 
@@ -32,7 +32,7 @@ public final class UnreadableKeys implements EngineCopy.Visitor {
     int last = found.size() - 1;
     if (last >= 0 && found.get(last).end().equals(range.start())) {
       found.set(last, new KeyRange(found.get(last).start(), range.end()));
-    } else if (found.size() < MOST_RANGES) {
+    } else if (found.size() < MAX_RANGES) {
       found.add(range);
     }
   }

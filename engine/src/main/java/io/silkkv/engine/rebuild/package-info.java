@@ -1,4 +1,4 @@
-/** Writes a sound engine directory from copies of the same data, each of which may be damaged. */
+/** Writes an intact engine directory from copies of the same data, each of which may be damaged. */
 @NullMarked
 package io.silkkv.engine.rebuild;
 

@@ -1,6 +1,6 @@
 package io.silkkv.engine.reclaim;
 
-/** How much rewriting {@link Garbage} is worth. This bounds write amplification. */
+/** How many bytes may be rewritten to remove {@link Garbage}. This bounds write amplification. */
 enum Effort {
   /** Under writes, a compaction must free half of what it reads. */
   BUSY(0, 2),
@@ -8,7 +8,7 @@ enum Effort {
   /** A delete may cost a page, as in a B-tree. A tenth of garbage is tolerated. */
   IDLE(4 << 10, 10),
 
-  /** Writes are refused until there is room, so the disk has nothing better to do. */
+  /** Writes are refused until space is freed, so the disk has nothing better to do. */
   DISK_FULL(4 << 10, 500);
 
   private final int writtenPerEntry;

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * Frees the space of deleted and shrunk values when no writes push them down the tree. It asks for
- * the flushes and compactions that a {@link GarbageSurvey} finds worth the {@link Effort}. Under
+ * the flushes and compactions that a {@link GarbageEstimator} finds worth the {@link Effort}. Under
  * load it flushes only for a range tombstone that frees a memtable's worth of tables. Nothing is
  * stored, so a restart comes to the same result.
  *
@@ -24,10 +24,10 @@ public final class Reclaimer {
   /** So long with few writes, an engine is idle. */
   private static final long IDLE_SECONDS = 5;
 
-  /** Least time between two surveys of memtables, and so between two flushes for tombstones. */
+  /** Least time between two estimates of memtables, and so between two flushes for tombstones. */
   private static final long PAUSE_SECONDS = 10;
 
-  /** Least time between two surveys of a tree under load, which changes all the time. */
+  /** Least time between two estimates of a tree under load, which changes all the time. */
   private static final long BUSY_PAUSE_SECONDS = 30;
 
   /** A memtable is sampled again when this part of its entries is new. */
@@ -47,10 +47,10 @@ public final class Reclaimer {
       Runnable flush,
       Consumer<Set<Long>> compact) {}
 
-  /** What a survey of a memtable depends on. */
-  private record Question(long lastTombstone, Effort effort) {}
+  /** What an estimate of a memtable depends on. */
+  private record Subject(long lastTombstone, Effort effort) {}
 
-  /** What a survey of the tables depends on. */
+  /** What an estimate of the tables depends on. */
   private record Tree(Levels levels, Effort effort) {}
 
   /** The last sample of a memtable, which is told from the next by the flush before it. */
@@ -64,9 +64,9 @@ public final class Reclaimer {
   private final Map<Long, Garbage> samples = new HashMap<>();
 
   // Written by run only.
-  private volatile Tree surveyed = new Tree(Levels.EMPTY, Effort.BUSY);
-  private volatile long surveyedAt;
-  private volatile Question answered = new Question(0, Effort.BUSY);
+  private volatile Tree estimated = new Tree(Levels.EMPTY, Effort.BUSY);
+  private volatile long estimatedAt;
+  private volatile Subject examined = new Subject(0, Effort.BUSY);
   private volatile Sampled sampled = new Sampled(0, 0, Effort.BUSY);
   private volatile long pausedUntil;
 
@@ -78,25 +78,25 @@ public final class Reclaimer {
     this.nanoTime = nanoTime;
     this.engine = engine;
     this.pausedUntil = nanoTime.getAsLong();
-    this.surveyedAt = pausedUntil;
+    this.estimatedAt = pausedUntil;
   }
 
   /** Whether something has changed since the last {@link #run}. Does not wait. */
   public boolean due(boolean diskFull) {
     Effort effort = effort(diskFull);
     MemTable memtable = engine.active.get();
-    return isOpen(new Question(memtable.lastTombstone(), effort))
+    return isOpen(new Subject(memtable.lastTombstone(), effort))
         || isSampleDue(memtable, effort)
         || isTreeDue(effort);
   }
 
-  /** Surveys what has changed, and asks for the work that pays. May read files. */
+  /** Estimates the garbage in what has changed, and asks for the work that pays. May read files. */
   public void run(boolean diskFull) {
     Effort effort = effort(diskFull);
     Version version = versions.pin().version();
     try {
       if (isTreeDue(effort)) {
-        surveyTree(version, effort);
+        estimateTree(version, effort);
       }
       MemTable memtable = engine.active.get();
       if (isWorthFlushing(memtable, version, effort) && memtable == engine.active.get()) {
@@ -107,12 +107,12 @@ public final class Reclaimer {
     }
   }
 
-  private void surveyTree(Version version, Effort effort) {
-    var survey = new GarbageSurvey(version, effort);
-    Set<Long> tables = survey.worthCompacting(samples);
-    surveyedAt = nanoTime.getAsLong();
-    if (survey.isComplete()) {
-      surveyed = new Tree(version.levels(), effort);
+  private void estimateTree(Version version, Effort effort) {
+    var estimator = new GarbageEstimator(version, effort);
+    Set<Long> tables = estimator.worthCompacting(samples);
+    estimatedAt = nanoTime.getAsLong();
+    if (estimator.isComplete()) {
+      estimated = new Tree(version.levels(), effort);
     }
     engine.compact.accept(tables);
   }
@@ -122,7 +122,7 @@ public final class Reclaimer {
       return false;
     }
     try {
-      // Asked first, because a survey of tombstones begins a pause.
+      // Asked first, because an estimate of tombstones begins a pause.
       boolean sampleIsDue = isSampleDue(memtable, effort);
       return tombstonesPay(memtable, version, effort)
           || (sampleIsDue && shrunkValuesPay(memtable, version, effort));
@@ -132,31 +132,31 @@ public final class Reclaimer {
   }
 
   private boolean tombstonesPay(MemTable memtable, Version version, Effort effort) {
-    var question = new Question(memtable.lastTombstone(), effort);
-    if (!isOpen(question)) {
+    var subject = new Subject(memtable.lastTombstone(), effort);
+    if (!isOpen(subject)) {
       return false;
     }
-    answered = question;
+    examined = subject;
     boolean freesMuch =
         version.levels().bytesCovered(0, memtable.ranges()) >= memtable.limitBytes();
     if (!freesMuch && effort == Effort.BUSY) {
       return false;
     }
     pause();
-    return freesMuch || new GarbageSurvey(version, effort).tombstonesPayFlush(memtable);
+    return freesMuch || new GarbageEstimator(version, effort).tombstonesPayFlush(memtable);
   }
 
   private boolean shrunkValuesPay(MemTable memtable, Version version, Effort effort) {
     sampled = new Sampled(flushedSequence(), memtable.entryCount(), effort);
-    boolean pays = new GarbageSurvey(version, effort).shrunkValuesPayFlush(memtable);
+    boolean pays = new GarbageEstimator(version, effort).shrunkValuesPayFlush(memtable);
     if (pays) {
       pause();
     }
     return pays;
   }
 
-  private boolean isOpen(Question question) {
-    return question.lastTombstone > 0 && !question.equals(answered) && !isPaused();
+  private boolean isOpen(Subject subject) {
+    return subject.lastTombstone > 0 && !subject.equals(examined) && !isPaused();
   }
 
   private boolean isSampleDue(MemTable memtable, Effort effort) {
@@ -170,10 +170,10 @@ public final class Reclaimer {
 
   private boolean isTreeDue(Effort effort) {
     Levels levels = versions.durable().version().levels();
-    long seconds = TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong() - surveyedAt);
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong() - estimatedAt);
     return (effort != Effort.BUSY || seconds >= BUSY_PAUSE_SECONDS)
         && levels.count() > 0
-        && !new Tree(levels, effort).equals(surveyed);
+        && !new Tree(levels, effort).equals(estimated);
   }
 
   private void pause() {

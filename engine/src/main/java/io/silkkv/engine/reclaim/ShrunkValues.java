@@ -2,12 +2,12 @@ package io.silkkv.engine.reclaim;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.LookupResult;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.sstable.BlobReference;
-import io.silkkv.engine.sstable.Found;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.TableMetadata;
@@ -101,16 +101,16 @@ final class ShrunkValues {
   /** The space of the version before an entry, if the entry has shrunk; else 0. */
   private double hiddenBytes(InternalIterator entry, int level, @Nullable TableFile holder) {
     Slice key = entry.key();
-    long least = FACTOR * entryBytes(key, entry.kind(), entry.value());
+    long min = FACTOR * entryBytes(key, entry.kind(), entry.value());
     List<TableFile> older = older(level, holder, key, key);
-    if (older.stream().noneMatch(file -> largeEntryBytes(file) > least)) {
+    if (older.stream().noneMatch(file -> largeEntryBytes(file) > min)) {
       return 0;
     }
     for (TableFile file : older) {
-      Found found = file.reader().get(key, entry.sequence(), IoClass.SCRUB);
+      LookupResult found = file.reader().get(key, entry.sequence(), IoClass.SCRUB);
       if (found != null) {
         long bytes = entryBytes(key, found.kind(), found.value());
-        return bytes > least ? bytes * file.metadata().storedPerRawByte() : 0;
+        return bytes > min ? bytes * file.metadata().storedPerRawByte() : 0;
       }
     }
     return 0;

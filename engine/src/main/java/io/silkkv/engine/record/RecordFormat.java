@@ -57,11 +57,11 @@ public record RecordFormat(String magic, int oldest, int newest) {
   /** Length that a record header at an index claims; -1 when it is damaged or exceeds the limit. */
   static int payloadLength(byte[] bytes, int header, long limit) {
     int length = intAt(bytes, header);
-    boolean whole =
+    boolean intact =
         length >= 0
             && length <= limit
             && intAt(bytes, header + 4) == Crc32c.of(bytes, header, Integer.BYTES);
-    return whole ? length : -1;
+    return intact ? length : -1;
   }
 
   /** Whether a payload is the one that the record header at an index was written for. */

@@ -65,7 +65,7 @@ public final class RecordReader {
     }
     byte[] payload = readPayload();
     if (payload == null) {
-      if (wholeRecordFollows()) {
+      if (intactRecordFollows()) {
         throw new CorruptionException(name, offset, "a record does not match its checksum");
       }
       torn = true;
@@ -90,7 +90,7 @@ public final class RecordReader {
     return RecordFormat.payloadMatches(header, 0, payload, 0, length) ? payload : null;
   }
 
-  private boolean wholeRecordFollows() throws IOException {
+  private boolean intactRecordFollows() throws IOException {
     byte[] bytes = read(offset, Math.toIntExact(file.size() - offset));
     for (int at = 1; at + RecordFormat.RECORD_HEADER_BYTES <= bytes.length; at++) {
       int from = at + RecordFormat.RECORD_HEADER_BYTES;

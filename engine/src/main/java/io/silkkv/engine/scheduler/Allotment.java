@@ -1,10 +1,10 @@
 package io.silkkv.engine.scheduler;
 
 /**
- * How a volume is shared from now on; rates in bytes per second.
+ * The controller's output: how a volume is shared from now on, with rates in bytes per second.
  *
- * @param trustedRate T, or less when the volume could not carry it lately
- * @param collisions how often requests were found to wait in the volume
+ * @param trustedRate the estimated capacity
+ * @param collisions congestion events so far
  * @param clientRate C: what clients, the log and replication use
  * @param replicationRate the part of it that replication uses
  * @param internal I: what internal work may use

@@ -5,7 +5,7 @@ package io.silkkv.engine.scheduler;
  * nothing of clients or of the device: that is what it is here to be compared for.
  */
 final class AutoTune {
-  /** Refills between two looks. */
+  /** Refills between two adjustments. */
   static final int PERIODS = 100;
 
   private static final int LOW_PERCENT = 50;

@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs background work of all engines of a node. Work is announced through a {@link Slot}, one per
- * engine and kind: a slot is queued at most once and never runs twice at a time, so a queue is
- * never longer than the number of slots and needs no other bound. The most urgent slot of a lane
- * goes first, and among those the one that has waited longest. The flush lane has two more threads
- * for <em>express</em> runs, which are short and must not wait for long ones.
+ * The thread pools that run the background jobs of all engines of a node. Work is announced through
+ * a {@link Slot}, one per engine and kind: a slot is queued at most once and never runs twice at a
+ * time, so a queue is never longer than the number of slots and needs no other bound. The most
+ * urgent slot of a pool goes first, and among those the one that has waited longest. The flush pool
+ * has two more threads for <em>express</em> runs, which are short and must not wait for long ones.
  *
  * <p>Three modes: {@link #threads} for use; {@link #inline}, where the thread that asks does the
  * work; and {@link #manual}, where a test decides what runs next. Thread-safe. Its lock is a leaf
@@ -53,7 +53,7 @@ public final class BackgroundJobs implements AutoCloseable {
   private static final int EXPRESS_THREADS = 2;
 
   /**
-   * Jobs hold buffers outside all budgets, so a lane has over four threads only in a large heap.
+   * Jobs hold buffers outside all budgets, so a pool has over four threads only in a large heap.
    */
   private static final long HEAP_PER_THREAD = 512L << 20;
 
@@ -61,7 +61,7 @@ public final class BackgroundJobs implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition runEnded = lock.newCondition();
 
-  /** What the idle threads of each lane wait for. */
+  /** What the idle threads of each pool wait for. */
   @GuardedBy("lock")
   private final Map<Lane, Condition> queued = new EnumMap<>(Lane.class);
 
@@ -75,14 +75,6 @@ public final class BackgroundJobs implements AutoCloseable {
 
   private BackgroundJobs(Mode mode, ToIntFunction<Lane> threadsOf) {
     this.mode = mode;
-    lock.lock();
-    try {
-      for (Lane lane : Lane.values()) {
-        queues.put(lane, new ArrayDeque<>());
-      }
-    } finally {
-      lock.unlock();
-    }
     for (Lane lane : Lane.values()) {
       for (int i = 0; i < threadsOf.applyAsInt(lane); i++) {
         addThread(lane, Integer.toString(i), false);
@@ -105,14 +97,14 @@ public final class BackgroundJobs implements AutoCloseable {
   /**
    * Starts the threads.
    *
-   * @param threadsPerLane how many jobs of a kind run at a time, at least 1
+   * @param threadsPerPool how many jobs of a kind run at a time, at least 1
    */
-  public static BackgroundJobs threads(int threadsPerLane) {
-    if (threadsPerLane < 1) {
+  public static BackgroundJobs threads(int threadsPerPool) {
+    if (threadsPerPool < 1) {
       throw new IllegalArgumentException(
-          "threadsPerLane " + threadsPerLane + " must be at least 1");
+          "threadsPerPool " + threadsPerPool + " must be at least 1");
     }
-    return start(lane -> threadsPerLane);
+    return start(lane -> threadsPerPool);
   }
 
   /**
@@ -151,7 +143,7 @@ public final class BackgroundJobs implements AutoCloseable {
   }
 
   /**
-   * A place in the queue of a lane.
+   * A place in the queue of a pool.
    *
    * @param body does all work that is due, or a part of it and then asks for another run; it
    *     handles its own failures
@@ -161,7 +153,7 @@ public final class BackgroundJobs implements AutoCloseable {
   }
 
   /**
-   * The same for work that may be more urgent than that of other engines.
+   * A slot for work that may be more urgent than that of other engines.
    *
    * @param urgency whole steps count; asked under a lock, so it must neither wait nor take a lock
    */
@@ -170,7 +162,7 @@ public final class BackgroundJobs implements AutoCloseable {
   }
 
   /**
-   * The same for work that is sometimes short and awaited.
+   * A slot for work that is sometimes short and awaited.
    *
    * @param express whether the next run is; asked like the urgency. A request must follow when it
    *     changes
@@ -179,7 +171,7 @@ public final class BackgroundJobs implements AutoCloseable {
     return new Slot(lane, body, urgency, express);
   }
 
-  /** Runs the slot of a lane that is next; false when none waits. */
+  /** Runs the slot of a pool that is next; false when none waits. */
   public boolean runOne(Lane lane) {
     Slot next;
     lock.lock();
@@ -196,7 +188,7 @@ public final class BackgroundJobs implements AutoCloseable {
     return true;
   }
 
-  /** Runs slots in the order of the lanes until none waits. */
+  /** Runs slots in the order of the pools until none waits. */
   public void runAll() {
     boolean ran = true;
     while (ran) {
@@ -207,7 +199,7 @@ public final class BackgroundJobs implements AutoCloseable {
     }
   }
 
-  /** How many slots of a lane wait for a thread. */
+  /** How many slots of a pool wait for a thread. */
   public int waiting(Lane lane) {
     lock.lock();
     try {
@@ -282,20 +274,20 @@ public final class BackgroundJobs implements AutoCloseable {
   }
 
   /**
-   * Takes the next slot of a lane out. A slot that was passed over becomes more urgent, or a calm
-   * engine beside busy ones would never have its turn.
+   * Takes the next slot of a pool out. A slot that was passed over becomes more urgent, or a quiet
+   * engine beside busy ones would starve.
    */
   @GuardedBy("lock")
   private @Nullable Slot poll(Lane lane, Predicate<Slot> eligible) {
     Deque<Slot> queue = queue(lane);
     int passesPerStep = Math.max(PASSES_PER_STEP, queue.size());
     Slot next = null;
-    long most = Long.MIN_VALUE;
+    long max = Long.MIN_VALUE;
     for (Slot slot : queue) {
       long steps = (long) slot.urgency.getAsDouble() + slot.passedOver / passesPerStep;
-      if (steps > most && eligible.test(slot)) {
+      if (steps > max && eligible.test(slot)) {
         next = slot;
-        most = steps;
+        max = steps;
       }
     }
     if (next != null) {
@@ -310,11 +302,7 @@ public final class BackgroundJobs implements AutoCloseable {
 
   @GuardedBy("lock")
   private Deque<Slot> queue(Lane lane) {
-    Deque<Slot> queue = queues.get(lane);
-    if (queue == null) {
-      throw new IllegalStateException("no queue for " + lane);
-    }
-    return queue;
+    return queues.computeIfAbsent(lane, unused -> new ArrayDeque<>());
   }
 
   @GuardedBy("lock")
@@ -333,14 +321,17 @@ public final class BackgroundJobs implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+    threads.forEach(BackgroundJobs::join);
+  }
+
+  /** Waits for a thread, unless it is the caller. An interrupt is kept, and ends no wait. */
+  static void join(Thread thread) {
     boolean interrupted = false;
-    for (Thread thread : threads) {
-      while (thread.isAlive() && thread != Thread.currentThread()) {
-        try {
-          thread.join();
-        } catch (InterruptedException e) {
-          interrupted = true;
-        }
+    while (thread.isAlive() && thread != Thread.currentThread()) {
+      try {
+        thread.join();
+      } catch (InterruptedException e) {
+        interrupted = true;
       }
     }
     if (interrupted) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A function of its inputs and of what it saw before; never waits, knows no clock and no thread.
  * Inputs may be any: totals that go back count as no progress, absurd ones are cut, and within
- * {@value VolumeShare#WINDOW} looks nothing of them is left in C. Not thread-safe.
+ * {@value VolumeShare#WINDOW} samples nothing of them is left in C. Not thread-safe.
  */
 final class BandwidthController {
   /** Part of T that floors and the logs may take together. The floors keep half of it. */
@@ -41,13 +41,13 @@ final class BandwidthController {
   private static final double FLUSHED_PER_BYTE = 1.25;
 
   /** The part of the bandwidth that the logs' fsyncs keep, beside their entries. */
-  private static final double LEAST_FOR_SYNCS = 0.05;
+  private static final double MIN_FOR_SYNCS = 0.05;
 
   /**
    * The most that flushes and compactions move for a byte that is logged, if they keep up. What
    * they move beyond that is left over from an earlier load, and no reason to delay this one.
    */
-  private static final double MOST_AMPLIFICATION = 12;
+  private static final double MAX_AMPLIFICATION = 12;
 
   /**
    * Totals since any start, at one moment.
@@ -114,20 +114,20 @@ final class BandwidthController {
   private final VolumeShare replication;
 
   private final Burst burst = new Burst();
-  private final SyncShare syncsOfAll = new SyncShare(LEAST_FOR_SYNCS);
-  private final SyncShare syncsOfWrites = new SyncShare(LEAST_FOR_SYNCS);
+  private final SyncShare syncsOfAll = new SyncShare(MIN_FOR_SYNCS);
+  private final SyncShare syncsOfWrites = new SyncShare(MIN_FOR_SYNCS);
 
   /** Null while the IOPS are unknown. */
   private final @Nullable RequestShare requests;
 
-  /** Collisions of reads or writes that were held against the IOPS alone. */
+  /** Congestion events of reads or writes that were held against the IOPS alone. */
   private int excused;
 
   private @Nullable Sample last;
   private Allotment current;
 
   /**
-   * Gives internal work everything until the second look.
+   * Gives internal work everything until the second sample.
    *
    * @param processors of the machine or container
    */
@@ -140,7 +140,7 @@ final class BandwidthController {
     this.writes = share(budget.writeBytesPerSecond());
     this.replication = share(budget.totalBytesPerSecond());
     this.requests = budget.iops() == 0 ? null : new RequestShare(share(budget.iops()));
-    this.current = allotment(Needs.NONE, processors, false);
+    this.current = allocation(Needs.NONE, processors, false);
   }
 
   /** With its part of epsilon. */
@@ -150,7 +150,7 @@ final class BandwidthController {
         (double) bound, options.epsilonBytesPerSecond() * part, options.learns());
   }
 
-  /** Shares out these IOPS from the next look on, unless they are unknown. */
+  /** Shares out these IOPS from the next sample on, unless they are unknown. */
   void limitRequests(long iops) {
     if (requests != null) {
       requests.replace(share(iops));
@@ -167,7 +167,7 @@ final class BandwidthController {
     return current;
   }
 
-  /** Takes a look; the result is {@link #current()}. */
+  /** Takes a sample; the result is {@link #current()}. */
   Allotment look(Sample now) {
     Sample before = last;
     if (before == null) {
@@ -179,7 +179,7 @@ final class BandwidthController {
       last = now;
       return current;
     }
-    // Two looks shortly after each other, as after a pause of the process, say nothing.
+    // Two samples shortly after each other, as after a pause of the process, say nothing.
     if (elapsed < options.periodMillis() * 1e6 / 2) {
       return current;
     }
@@ -188,8 +188,8 @@ final class BandwidthController {
     double cores = now.cores() > 0 ? Math.min(now.cores(), processors) : processors;
     current =
         switch (options.parts()) {
-          case ALL -> allotment(now.needs(), cores, true);
-          case BANDWIDTH_ONLY -> allotment(Needs.NONE, processors, false);
+          case ALL -> allocation(now.needs(), cores, true);
+          case BANDWIDTH_ONLY -> allocation(Needs.NONE, processors, false);
           case PRIORITIES_ONLY -> prioritiesOnly();
         };
     return current;
@@ -207,13 +207,13 @@ final class BandwidthController {
     writes.follow(written, ownWritten, elapsed);
     replication.follow(sent, 0, elapsed);
     // Absurd totals must not linger in the averages.
-    double most = all.most() * elapsed / 1e9 * VolumeShare.WINDOW;
+    double max = all.max() * elapsed / 1e9 * VolumeShare.WINDOW;
     double syncs = progress(before.requests().logSyncs(), now.requests().logSyncs());
-    double cost = sane(progress(before.requests().syncBytes(), now.requests().syncBytes()), most);
-    burst.follow(sane(written, most) - cost, elapsed);
-    syncsOfWrites.follow(syncs, cost, sane(written, most), sane(ownWritten, most), elapsed);
+    double cost = sane(progress(before.requests().syncBytes(), now.requests().syncBytes()), max);
+    burst.follow(sane(written, max) - cost, elapsed);
+    syncsOfWrites.follow(syncs, cost, sane(written, max), sane(ownWritten, max), elapsed);
     syncsOfAll.follow(
-        syncs, cost, sane(read + written + sent, most), sane(ownRead + ownWritten, most), elapsed);
+        syncs, cost, sane(read + written + sent, max), sane(ownRead + ownWritten, max), elapsed);
     Verdicts verdicts = now.verdicts();
     if (requests != null) {
       requests.follow(before.requests(), now.requests(), verdicts.ofRequests(), elapsed);
@@ -236,8 +236,8 @@ final class BandwidthController {
   }
 
   /** Also NaN becomes a number. */
-  private static double sane(double need, double most) {
-    return need > 0 ? Math.min(need, most) : 0;
+  private static double sane(double need, double max) {
+    return need > 0 ? Math.min(need, max) : 0;
   }
 
   /** What flushes and L0 compactions keep, in bytes per second. */
@@ -268,23 +268,23 @@ final class BandwidthController {
 
   /** Floors that overfill the volume only lengthen its queue, in which all fsyncs wait. */
   private Floors floors(double flushNeed, double l0Need) {
-    double least = options.floorBytesPerSecond() / 2.0;
+    double min = options.floorBytesPerSecond() / 2.0;
     // A log that waits in that queue writes nothing meanwhile, which must not raise them.
     double logs = Math.max(writes.clientRate(), syncsOfWrites.clients());
-    double l0 = Math.min(Math.max(l0Need, least), 2 * MAX_FLOORS * reads.most());
-    double leastWrites = Math.min(new Floors(least, least).writes(), writes.most());
-    return new Floors(Math.max(flushNeed, least), l0)
-        .within(Math.max(forFloors(all, logs), 2 * least), 1)
-        .within(Math.max(forFloors(writes, logs), leastWrites), 0.5);
+    double l0 = Math.min(Math.max(l0Need, min), 2 * MAX_FLOORS * reads.max());
+    double minWrites = Math.min(new Floors(min, min).writes(), writes.max());
+    return new Floors(Math.max(flushNeed, min), l0)
+        .within(Math.max(forFloors(all, logs), 2 * min), 1)
+        .within(Math.max(forFloors(writes, logs), minWrites), 0.5);
   }
 
   private static double forFloors(VolumeShare bound, double logs) {
-    double most = MAX_FLOORS * bound.most();
-    return Math.max(most / 2, most - logs);
+    double max = MAX_FLOORS * bound.max();
+    return Math.max(max / 2, max - logs);
   }
 
-  private Allotment allotment(Needs needs, double cores, boolean pauses) {
-    double device = all.most();
+  private Allotment allocation(Needs needs, double cores, boolean pauses) {
+    double device = all.max();
     double trim = needs.trimming() ? TRIM_PART * Math.min(device, processors * BYTES_PER_CORE) : 0;
     double l0Need = Math.max(sane(needs.l0(), device), trim);
     Floors floors = floors(sane(needs.flush(), device), l0Need);
@@ -297,30 +297,30 @@ final class BandwidthController {
     double writesLeft = writes.left(chance);
     boolean leavesNothing =
         left < floor || readsLeft < floors.reads() || writesLeft < floors.writes();
-    // A volume that is trusted with little leaves nothing, even when nobody else wants it.
+    // A volume with a low estimated capacity leaves nothing, even when nobody else wants it.
     boolean idle =
         floor <= options.floorBytesPerSecond()
             && all.clientRate() < options.epsilonBytesPerSecond();
     boolean known = pauses && !options.budget().isUnknown();
-    // Not the trust, which follows what the volume carries for a tenth of a second.
+    // Not the estimated capacity, which follows what the volume carries for a tenth of a second.
     boolean bursts = known && burst.lasts((double) options.budget().writeBytesPerSecond());
     double logged = burst.logged();
-    double claimable = bursts ? 0 : MOST_AMPLIFICATION * logged;
+    double claimable = bursts ? 0 : MAX_AMPLIFICATION * logged;
 
     Allotment.Requests counted =
-        requests == null ? Allotment.Requests.UNLIMITED : requests.allot(floor, claimable, size);
+        requests == null ? Allotment.Requests.UNLIMITED : requests.allocate(floor, claimable, size);
     if (bursts || (known && needs.due() > 0)) {
       var claim = new SyncShare.Claim(FLUSHED_PER_BYTE * logged, 0, claimable);
       counted =
           counted
               .within(syncsOfAll.syncs(device, claim))
-              .within(syncsOfWrites.syncs(writes.most(), claim));
+              .within(syncsOfWrites.syncs(writes.max(), claim));
     }
     Allotment.Rates rates =
         new Allotment.Rates(
             rate(left, floor), rate(readsLeft, floors.reads()), rate(writesLeft, floors.writes()));
     return new Allotment(
-        (long) Math.min(all.trusted(), reads.trusted() + writes.trusted()),
+        (long) Math.min(all.capacity(), reads.capacity() + writes.capacity()),
         collisions(),
         (long) all.clientRate(),
         (long) replication.clientRate(),
@@ -342,8 +342,8 @@ final class BandwidthController {
       return IoRequest.USUAL_BYTES;
     }
     long brief = Long.highestOneBit(options.budget().writeBytesPerSecond() / REQUESTS_PER_SECOND);
-    long least = Math.max(IoRequest.SMALL_BYTES, Math.min(IoRequest.USUAL_BYTES, brief));
-    return requests.sizeFor(syncsOfAll.background(), (int) least);
+    long min = Math.max(IoRequest.SMALL_BYTES, Math.min(IoRequest.USUAL_BYTES, brief));
+    return requests.sizeFor(syncsOfAll.background(), (int) min);
   }
 
   private static long rate(double left, double floor) {

@@ -1,9 +1,9 @@
 package io.silkkv.engine.scheduler;
 
 /**
- * Tells when the logs and their flushes need the volume for themselves, for a while. C alone does
- * not show it: between two flushes something is left, but the next flush needs it. A load that
- * lasts is no burst, because no valley would make up for it. Not thread-safe.
+ * Detects a burst: when the logs and their flushes need the volume for themselves, for a while. C
+ * alone does not show it: between two flushes something is left, but the next flush needs it. A
+ * load that lasts is no burst, because no idle period would make up for it. Not thread-safe.
  */
 final class Burst {
   /** The part of the write bandwidth from which compaction could not keep up with a load. */
@@ -12,7 +12,7 @@ final class Burst {
   /** How far above their usual rate writes are in a burst. */
   private static final double ABOVE_USUAL = 1.5;
 
-  // One look sees only a few entries.
+  // One sample sees only a few entries.
   private final MovingRate recent = new MovingRate(0.5e9);
   private final MovingRate usual = new MovingRate(120e9);
 

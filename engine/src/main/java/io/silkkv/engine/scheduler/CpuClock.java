@@ -62,13 +62,13 @@ public record CpuClock(
 
   /** These clocks, with the limit and the idle time of this process's cgroup if it has a quota. */
   public CpuClock withinCgroup(LongSupplier nanoTime) {
-    CpuAllowance allowance = new CpuAllowance(Path.of("/"), this, nanoTime);
+    CgroupCpu allowance = new CgroupCpu(Path.of("/"), this, nanoTime);
     return new CpuClock(process, thread, waited, allowance::idle, allowance::limit);
   }
 
   /** The CPUs that quota and affinity allow this process, read at each call; 0 when unknown. */
   public static DoubleSupplier currentLimit() {
-    return new CpuAllowance(Path.of("/"), unknown(), () -> 0)::readLimit;
+    return new CgroupCpu(Path.of("/"), unknown(), () -> 0)::readLimit;
   }
 
   /** The JDK's readers would allocate 8 to 24 KiB of buffers for each poll. */
@@ -87,11 +87,11 @@ public record CpuClock(
     }
   }
 
-  /** Linux states time on a processor, time waited for one, and turns. */
+  /** Linux states time on a processor, time waited for one, and time slices. */
   static long waitedIn(String statistics) {
-    String[] figures = statistics.split(" ", 3);
+    String[] fields = statistics.split(" ", 3);
     try {
-      return figures.length < 3 ? 0 : Long.parseLong(figures[1]);
+      return fields.length < 3 ? 0 : Long.parseLong(fields[1]);
     } catch (NumberFormatException e) {
       return 0;
     }

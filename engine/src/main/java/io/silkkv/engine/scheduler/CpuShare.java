@@ -44,7 +44,7 @@ final class CpuShare {
    */
   private static final long SAMPLE_NANOS = 100_000_000;
 
-  /** Time in which the averages of calls and of free CPUs follow a new figure for the most part. */
+  /** Time in which the averages of calls and of free CPUs follow a new value for the most part. */
   private static final double MACHINE_NANOS = 500e6;
 
   /** Calls per second above which clients count; the cluster makes fewer by itself. */
@@ -60,7 +60,7 @@ final class CpuShare {
   private final int processors;
   private final AtomicLong background = new AtomicLong();
 
-  // Confined to the thread that looks.
+  // Confined to the thread that samples.
   private @Nullable Totals last;
   private double share;
   private double callRate;
@@ -113,8 +113,8 @@ final class CpuShare {
   private double left(Totals before, Totals now) {
     double elapsed = (double) (now.time() - before.time());
     double weight = elapsed / MACHINE_NANOS;
-    double most = cores() * (1 - RESERVE);
-    double left = most - Math.max(0, now.busy() - before.busy()) / elapsed;
+    double max = cores() * (1 - RESERVE);
+    double left = max - Math.max(0, now.busy() - before.busy()) / elapsed;
     callRate = follow(callRate, 1e9 * (now.calls() - before.calls()) / elapsed, weight);
     boolean serving = callRate > SERVING;
     long idleNow = serving ? clock.idle().getAsLong() : -1;
@@ -126,12 +126,12 @@ final class CpuShare {
     idle = idleNow;
     double available =
         clock.limit().getAsDouble() > processors
-            ? Math.max(left, Math.min(freeCores, most))
+            ? Math.max(left, Math.min(freeCores, max))
             : Math.min(left, freeCores);
     return serving ? available * HARMLESS_PART : left;
   }
 
-  private static double follow(double average, double figure, double weight) {
-    return average + (figure - average) * Math.min(1, weight);
+  private static double follow(double average, double value, double weight) {
+    return average + (value - average) * Math.min(1, weight);
   }
 }

@@ -1,9 +1,10 @@
 package io.silkkv.engine.scheduler;
 
 /**
- * What one engine needs of the volume so that its writers never wait: a flush has to end before the
- * active memtable is full, and a level 0 that is filling up has to lose as many bytes as flushes
- * add. Follows the rate at which the engine is written to. Confined to the controller's thread.
+ * Estimates the bandwidth that one engine needs so that its writes never stall: a flush has to end
+ * before the active memtable is full, and a level 0 that is filling up has to lose as many bytes as
+ * flushes add. Follows the rate at which the engine is written to. Confined to the controller's
+ * thread.
  */
 final class EngineDemand {
   /** Time in which the measured rate follows a new one for the most part. */
@@ -16,20 +17,20 @@ final class EngineDemand {
    * Up to this fill, level 0 absorbs a peak and needs nothing: a floor takes bandwidth that clients
    * are using. At twice this fill it is worked off as fast as it fills, and beyond that faster.
    */
-  private static final double CALM_FILL = 0.25;
+  private static final double ABSORBED_FILL = 0.25;
 
   /** From this fill on, writes are slowed so far that their rate no longer shows the demand. */
-  private static final double BRAKED_FILL = 2.0 / 3;
+  private static final double THROTTLED_FILL = 2.0 / 3;
 
   /** The best compression that floors count on, since the next writes may not shrink. */
-  private static final double LEAST_STORED = 0.25;
+  private static final double MIN_STORED = 0.25;
 
   /** Larger needs are all the same: more than any volume has. */
   private static final double MAX_NEED = 1e15;
 
   private long lastWritten;
-  private long lastLook;
-  private boolean looked;
+  private long lastSample;
+  private boolean sampled;
   private double writeRate;
   private double wantedRate;
   private double unflushed;
@@ -39,7 +40,7 @@ final class EngineDemand {
   private boolean trimming;
 
   /**
-   * Takes a look.
+   * Takes a sample.
    *
    * @param load the engine now
    * @param flushedBytes bytes that the flush under way has moved
@@ -48,15 +49,15 @@ final class EngineDemand {
    */
   void look(EngineLoad load, long flushedBytes, long jobBytes, double l0Amplification, long now) {
     follow(load.writtenBytes(), now);
-    double stored = Math.max(LEAST_STORED, load.storedPerByte());
+    double stored = Math.max(MIN_STORED, load.storedPerByte());
     unflushed = stored * Math.max(0, (double) load.unflushedBytes() - Math.max(0, flushedBytes));
-    flushNeed = flushNeed(unflushed, writeRate, (double) load.roomBytes());
-    double pressure = Math.min(load.l0Fill(), 1) / CALM_FILL - 1;
-    // What is written was read before. Some jobs pay no debt: they tidy the tree while nobody
+    flushNeed = flushNeed(unflushed, writeRate, (double) load.freeBytes());
+    double pressure = Math.min(load.l0Fill(), 1) / ABSORBED_FILL - 1;
+    // What is written was read before. Some jobs pay no debt: they shrink the tree while nobody
     // writes.
     dueBytes = bounded(Math.max(2.0 * load.debtBytes(), (double) jobBytes));
     trimming = load.trimming();
-    wantedRate = load.l0Fill() > BRAKED_FILL ? Math.max(wantedRate, writeRate) : writeRate;
+    wantedRate = load.l0Fill() > THROTTLED_FILL ? Math.max(wantedRate, writeRate) : writeRate;
     l0Need = bounded(wantedRate * stored * l0Amplification * pressure);
   }
 
@@ -65,21 +66,21 @@ final class EngineDemand {
    *
    * @param unflushed bytes that wait
    * @param writeRate bytes that come per second
-   * @param room bytes that there is still memory for
+   * @param freeMemory bytes that there is still memory for
    */
-  static double flushNeed(double unflushed, double writeRate, double room) {
-    return bounded(unflushed * writeRate / Math.max(1, room) * MARGIN);
+  static double flushNeed(double unflushed, double writeRate, double freeMemory) {
+    return bounded(unflushed * writeRate / Math.max(1, freeMemory) * MARGIN);
   }
 
   private void follow(long written, long now) {
-    long elapsed = now - lastLook;
-    if (looked && elapsed > 0) {
+    long elapsed = now - lastSample;
+    if (sampled && elapsed > 0) {
       double rate = bounded(((double) written - lastWritten) / elapsed * 1e9);
       writeRate += (rate - writeRate) * Math.min(1, elapsed / FOLLOW_NANOS);
     }
-    looked = true;
+    sampled = true;
     lastWritten = written;
-    lastLook = now;
+    lastSample = now;
   }
 
   /** Also NaN becomes a number. */

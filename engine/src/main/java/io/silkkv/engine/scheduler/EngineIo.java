@@ -78,6 +78,16 @@ public final class EngineIo implements AutoCloseable {
     }
   }
 
+  /** Runs a job that has no result. */
+  public void execute(IoJob.Description description, Runnable body) {
+    run(
+        description,
+        () -> {
+          body.run();
+          return 0;
+        });
+  }
+
   private void started(IoJob job) {
     IoJob.Description what = job.description();
     synchronized (lock) {

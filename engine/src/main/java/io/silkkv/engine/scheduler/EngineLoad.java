@@ -5,7 +5,7 @@ package io.silkkv.engine.scheduler;
  *
  * @param writtenBytes bytes written to its memtables since it was opened; only grows
  * @param unflushedBytes size of the memtables that are closed and not yet durable
- * @param roomBytes what still fits into the active memtable before it wants to be flushed
+ * @param freeBytes what still fits into the active memtable before it wants to be flushed
  * @param l0Fill how far compactions are behind: up to a quarter while the write rate has no limit,
  *     and a half where it settles
  * @param debtBytes what compactions have to write until the tree has its shape
@@ -15,7 +15,7 @@ package io.silkkv.engine.scheduler;
 public record EngineLoad(
     long writtenBytes,
     long unflushedBytes,
-    long roomBytes,
+    long freeBytes,
     double l0Fill,
     long debtBytes,
     boolean trimming,

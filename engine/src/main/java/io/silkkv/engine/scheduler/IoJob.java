@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A flush or compaction under way, so that the scheduler can tell which of two should go first. One
- * thread works on it; figures may be read by any.
+ * thread works on it; its counters may be read by any.
  */
 public final class IoJob {
   /** The steps of urgency that a job can gain by its age. */

@@ -15,22 +15,22 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets threads wait until a {@link TokenLedger} grants what they ask for. A thread waits no longer
- * than until its request is due, and then looks for everybody; it is woken earlier when its request
- * was granted by another, when rates change, and on close. Whether its job should stop is looked at
- * now and then, and at once after {@link #wakeStopped}. Thread-safe; its lock is a leaf and not
- * held while bytes move.
+ * The rate limiter: blocks threads until a {@link TokenPolicy} grants what they ask for. A thread
+ * waits no longer than until its request is due, and then grants what is due to all; it is woken
+ * earlier when its request was granted by another, when rates change, and on close. Whether its job
+ * should stop is polled now and then, and at once after {@link #wakeStopped}. Thread-safe; its lock
+ * is a leaf and not held while bytes move.
  */
-final class IoLimiter<L extends TokenLedger> implements AutoCloseable {
-  /** Timers are not finer than this; it also bounds how often a thread looks. */
+final class IoLimiter<L extends TokenPolicy> implements AutoCloseable {
+  /** Timers are not finer than this; it also bounds how often a thread polls. */
   private static final long MIN_WAIT_NANOS = 20_000;
 
   private final LongSupplier nanoTime;
-  private final long lookNanos;
+  private final long pollNanos;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private final L ledger;
+  private final L policy;
 
   private final boolean limitsReads;
 
@@ -50,12 +50,12 @@ final class IoLimiter<L extends TokenLedger> implements AutoCloseable {
 
   /**
    * @param nanoTime a clock that never goes back, in nanoseconds
-   * @param lookNanos how often a thread that waits looks whether its job should stop
+   * @param pollNanos how often a thread that waits checks whether its job should stop
    */
-  IoLimiter(L ledger, LongSupplier nanoTime, long lookNanos) {
-    this.ledger = ledger;
-    this.lookNanos = lookNanos;
-    this.limitsReads = ledger.limitsReads();
+  IoLimiter(L policy, LongSupplier nanoTime, long pollNanos) {
+    this.policy = policy;
+    this.pollNanos = pollNanos;
+    this.limitsReads = policy.limitsReads();
     this.nanoTime = nanoTime;
     lock.lock();
     try {
@@ -105,24 +105,24 @@ final class IoLimiter<L extends TokenLedger> implements AutoCloseable {
     long now = askedAt;
     boolean waits;
     try {
-      ledger.add(request, now);
-      ledger.advance(now);
+      policy.add(request, now);
+      policy.advance(now);
       waits = !request.granted();
       while (!request.granted() && !closed && !request.stopped()) {
-        long nanos = Math.min(ledger.nanosUntilDue(request, now), lookNanos);
+        long nanos = Math.min(policy.nanosUntilDue(request, now), pollNanos);
         try {
           var unused = wake.awaitNanos(Math.max(MIN_WAIT_NANOS, nanos));
         } catch (InterruptedException e) {
           interrupted = true;
         }
         now = nanoTime.getAsLong();
-        ledger.advance(now);
+        policy.advance(now);
       }
     } finally {
       if (!request.granted()) {
         // Also when something failed on the way: a request without a thread would block its class.
-        ledger.remove(request);
-        ledger.recheckAll();
+        policy.remove(request);
+        policy.recheckAll();
       }
     }
     count(request.why(), bytes - request.ungranted(), waits, now - askedAt);
@@ -150,17 +150,17 @@ final class IoLimiter<L extends TokenLedger> implements AutoCloseable {
   }
 
   /**
-   * Changes the ledger, grants what is due after that, and lets all who wait look again.
+   * Changes the policy, grants what is due after that, and wakes all waiters.
    *
-   * @param change gets the ledger and the time; must not wait
+   * @param change gets the policy and the time; must not wait
    */
   void update(ObjLongConsumer<L> change) {
     lock.lock();
     try {
       long now = nanoTime.getAsLong();
-      change.accept(ledger, now);
-      ledger.advance(now);
-      ledger.recheckAll();
+      change.accept(policy, now);
+      policy.advance(now);
+      policy.recheckAll();
     } finally {
       lock.unlock();
     }
@@ -170,7 +170,7 @@ final class IoLimiter<L extends TokenLedger> implements AutoCloseable {
   void wakeStopped() {
     lock.lock();
     try {
-      ledger.recheckAll();
+      policy.recheckAll();
     } finally {
       lock.unlock();
     }
@@ -180,7 +180,7 @@ final class IoLimiter<L extends TokenLedger> implements AutoCloseable {
   long ratePerSecond() {
     lock.lock();
     try {
-      return ledger.ratePerSecond();
+      return policy.ratePerSecond();
     } finally {
       lock.unlock();
     }
@@ -200,7 +200,7 @@ final class IoLimiter<L extends TokenLedger> implements AutoCloseable {
                       tally.bytes,
                       tally.waits,
                       tally.waitedNanos,
-                      ledger.waiting(why))));
+                      policy.waiting(why))));
       return figures;
     } finally {
       lock.unlock();
@@ -213,7 +213,7 @@ final class IoLimiter<L extends TokenLedger> implements AutoCloseable {
     lock.lock();
     try {
       closed = true;
-      ledger.recheckAll();
+      policy.recheckAll();
     } finally {
       lock.unlock();
     }

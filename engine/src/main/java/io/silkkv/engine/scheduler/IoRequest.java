@@ -5,10 +5,10 @@ import io.silkkv.engine.io.IoCounters.Direction;
 import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
-/** One wish of a thread to move bytes. Belongs to the lock of its limiter. */
+/** One thread's request to read or write some bytes. Guarded by the lock of its limiter. */
 final class IoRequest {
   /**
-   * The size of a request, unless IOPS are short. Each is a point at which a job can be held up.
+   * The size of a request, unless IOPS are short. Each is a point at which a job can be throttled.
    */
   static final int USUAL_BYTES = 128 << 10;
 
@@ -80,7 +80,7 @@ final class IoRequest {
     }
   }
 
-  /** Lets the thread look again: how long it has to wait may have changed. */
+  /** Wakes the thread: how long it has to wait may have changed. */
   void recheck() {
     if (wake != null) {
       wake.signal();
@@ -92,10 +92,12 @@ final class IoRequest {
     return job != null && job.stopped();
   }
 
-  /** How much its engine suffers, in whole steps; a job gains one step with every half minute. */
+  /**
+   * How urgently its engine needs it, in whole steps; a job gains one step with every half minute.
+   */
   long urgency(long now) {
     if (job == null) {
-      // The few index reads of a survey must not wait until a whole file is scrubbed.
+      // The few index reads of an estimate must not wait until a whole file is scrubbed.
       return why == IoClass.SCRUB ? Integer.MAX_VALUE : 0;
     }
     return job.urgency(now);

@@ -26,8 +26,8 @@ public final class IoScheduler implements AutoCloseable {
   /** The job of a thread, so that the file layer knows what the bytes are for. */
   private static final ThreadLocal<@Nullable IoJob> JOB = new ThreadLocal<>();
 
-  /** How often a thread that waits looks whether its job should stop. */
-  private static final long LOOK_NANOS = 100_000_000;
+  /** How often a thread that waits checks whether its job should stop. */
+  private static final long POLL_NANOS = 100_000_000;
 
   private final String policy;
   private final FileSystem files;
@@ -41,8 +41,8 @@ public final class IoScheduler implements AutoCloseable {
 
   private volatile boolean flushesAreFree;
 
-  /** Those of the node's other volumes. */
-  private final List<IoScheduler> followers = new CopyOnWriteArrayList<>();
+  /** The schedulers of the node's other volumes. */
+  private final List<IoScheduler> secondaries = new CopyOnWriteArrayList<>();
 
   private IoScheduler(
       String policy,
@@ -61,7 +61,7 @@ public final class IoScheduler implements AutoCloseable {
   /**
    * Lets everything pass.
    *
-   * @param policy its name in figures
+   * @param policy its name in statistics
    */
   public static IoScheduler unlimited(String policy, FileSystem files) {
     return new IoScheduler(policy, files, () -> 0, null, null);
@@ -76,16 +76,17 @@ public final class IoScheduler implements AutoCloseable {
   /** RocksDB's limiter with a constant rate in bytes per second. */
   public static IoScheduler fixed(
       String policy, long rate, FileSystem files, LongSupplier nanoTime, RandomGenerator random) {
-    RefillLedger ledger = new RefillLedger(rate, null, random, nanoTime.getAsLong());
-    return of(policy, files, new IoLimiter<>(ledger, nanoTime, LOOK_NANOS), nanoTime);
+    RefillTokenPolicy tokens = new RefillTokenPolicy(rate, null, random, nanoTime.getAsLong());
+    return of(policy, files, new IoLimiter<>(tokens, nanoTime, POLL_NANOS), nanoTime);
   }
 
   /** RocksDB's limiter with a rate that tunes itself, up to {@code max} bytes per second. */
   public static IoScheduler autoTuned(
       String policy, long max, FileSystem files, LongSupplier nanoTime, RandomGenerator random) {
     AutoTune tune = new AutoTune(max);
-    RefillLedger ledger = new RefillLedger(tune.first(), tune, random, nanoTime.getAsLong());
-    return of(policy, files, new IoLimiter<>(ledger, nanoTime, LOOK_NANOS), nanoTime);
+    RefillTokenPolicy tokens =
+        new RefillTokenPolicy(tune.first(), tune, random, nanoTime.getAsLong());
+    return of(policy, files, new IoLimiter<>(tokens, nanoTime, POLL_NANOS), nanoTime);
   }
 
   /**
@@ -102,11 +103,11 @@ public final class IoScheduler implements AutoCloseable {
       CpuClock cpu,
       int processors,
       LongSupplier nanoTime) {
-    PriorityLedger ledger =
-        new PriorityLedger(
+    PriorityTokenPolicy tokens =
+        new PriorityTokenPolicy(
             settings.given().get(SilkSettings.PARTS) != SilkOptions.Parts.BANDWIDTH_ONLY,
             nanoTime.getAsLong());
-    IoLimiter<PriorityLedger> limiter = new IoLimiter<>(ledger, nanoTime, LOOK_NANOS);
+    IoLimiter<PriorityTokenPolicy> limiter = new IoLimiter<>(tokens, nanoTime, POLL_NANOS);
     SilkControl control = new SilkControl(settings, counters, cpu, processors, limiter, nanoTime);
     control.start();
     return new IoScheduler(policy, files, nanoTime, limiter, control);
@@ -122,9 +123,7 @@ public final class IoScheduler implements AutoCloseable {
     }
   }
 
-  /**
-   * Lets it correct the IOPS that {@link #calibrate} gives, here and on the volumes that it leads.
-   */
+  /** Lets it correct the IOPS that {@link #calibrate} gives, here and on its secondary volumes. */
   public void correctIops() {
     if (control != null) {
       control.correctIops();
@@ -135,14 +134,14 @@ public final class IoScheduler implements AutoCloseable {
    * Tells the scheduler of another volume what the engines need, and closes it in the end. Each
    * volume keeps the whole floors, because a job writes to one at a time.
    */
-  public void lead(IoScheduler other) {
-    followers.add(other);
+  public void addSecondary(IoScheduler other) {
+    secondaries.add(other);
     if (control != null && other.control != null) {
       other.control.follow(control);
     }
   }
 
-  /** The files of the volume, where internal work waits for its turn. */
+  /** The files of the volume, where internal work waits for tokens. */
   public FileSystem files() {
     return files;
   }
@@ -202,11 +201,11 @@ public final class IoScheduler implements AutoCloseable {
   /**
    * Tells how much memory all memtables together may still take before writes are refused.
    *
-   * @param room bytes; asked often and by one thread, must not wait
+   * @param freeMemory bytes; asked often and by one thread, must not wait
    */
-  public void watchMemory(LongSupplier room) {
+  public void watchMemory(LongSupplier freeMemory) {
     if (control != null) {
-      control.watchMemory(room);
+      control.watchMemory(freeMemory);
     }
   }
 
@@ -236,7 +235,7 @@ public final class IoScheduler implements AutoCloseable {
     return control != null && control.bursts();
   }
 
-  /** What compactions have to read and write, as of the controller's last look. */
+  /** What compactions have to read and write, as of the controller's last sample. */
   public long dueBytes() {
     return control == null ? 0 : control.dueBytes();
   }
@@ -250,7 +249,7 @@ public final class IoScheduler implements AutoCloseable {
   /** From now on flushes wait for nobody: the node stops, and has no clients to spare. */
   public void freeFlushes() {
     flushesAreFree = true;
-    followers.forEach(IoScheduler::freeFlushes);
+    secondaries.forEach(IoScheduler::freeFlushes);
   }
 
   /** The calling thread works on a job from now on. */
@@ -306,7 +305,7 @@ public final class IoScheduler implements AutoCloseable {
   }
 
   void wakeStopped() {
-    followers.forEach(IoScheduler::wakeStopped);
+    secondaries.forEach(IoScheduler::wakeStopped);
     if (limiter != null) {
       limiter.wakeStopped();
     }
@@ -327,7 +326,7 @@ public final class IoScheduler implements AutoCloseable {
   /** Ends all waits and the thread. Idempotent. */
   @Override
   public void close() {
-    followers.forEach(IoScheduler::close);
+    secondaries.forEach(IoScheduler::close);
     if (control != null) {
       control.close();
     }

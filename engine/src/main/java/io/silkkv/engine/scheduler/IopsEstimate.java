@@ -19,7 +19,7 @@ final class IopsEstimate {
   private static final int PROVING_WINDOWS = 4;
 
   /** One slow window may be chance. */
-  private static final int MEETING_WINDOWS = 2;
+  private static final int CONFIRMING_WINDOWS = 2;
 
   /** So many slow windows, or quick ones, are no chance at any rate. */
   private static final int TELLING_WINDOWS = 10;
@@ -56,7 +56,7 @@ final class IopsEstimate {
   /** Windows in a row with a queue, and with one at the estimated rate. */
   private long queueing;
 
-  private long meeting;
+  private long queuedAtEstimate;
 
   IopsEstimate(long measured) {
     this.iops = (double) measured;
@@ -82,12 +82,13 @@ final class IopsEstimate {
     rates[(int) (windows++ % PROVING_WINDOWS)] = rate;
     iops = Math.max(iops, Arrays.stream(rates).min().orElseThrow());
     queueing = queued ? queueing + 1 : 0;
-    meeting = queued && isSame(rate, iops) ? meeting + 1 : 0;
+    queuedAtEstimate = queued && isSame(rate, iops) ? queuedAtEstimate + 1 : 0;
     holdLeft = Math.max(0, holdLeft - 1);
     if (holdLeft == 0 && !queued) {
       hasHeadroom = rate >= IN_USE * iops;
       quick++;
-    } else if (hasHeadroom && (meeting >= MEETING_WINDOWS || queueing >= TELLING_WINDOWS)) {
+    } else if (hasHeadroom
+        && (queuedAtEstimate >= CONFIRMING_WINDOWS || queueing >= TELLING_WINDOWS)) {
       hold();
     }
   }

@@ -1,6 +1,9 @@
 package io.silkkv.engine.scheduler;
 
-/** Kinds of background work. Each has threads of its own: a flush never queues behind a merge. */
+/**
+ * The thread pools, one for each kind of background work, so that a flush never queues behind a
+ * compaction.
+ */
 public enum Lane {
   /** Memtables to level 0. */
   FLUSH,
@@ -14,7 +17,7 @@ public enum Lane {
   CLEANUP,
   /** Verification of tables. */
   SCRUB,
-  /** Reads for the block cache, ahead of its readers. */
+  /** Preloading of the block cache. */
   WARM,
   /** Calls to the owners of engines. */
   NOTICE

@@ -7,17 +7,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What all engines together need of the volume. A look asks the engines that flush, compact or have
- * changed, and a few of the others in turn, so it costs little however many there are. Confined to
- * the controller's thread, except for {@link #changed}.
+ * What all engines together need of the volume. A sample asks the engines that flush, compact or
+ * have changed, and a few of the others in turn, so it costs little however many there are.
+ * Confined to the controller's thread, except for {@link #changed}.
  */
 final class NodeDemand {
-  /** Every engine is asked within so many looks: a second with the default period. */
-  static final int LOOKS_PER_ROUND = 100;
+  /** Every engine is asked within so many samples: a second with the default period. */
+  static final int SAMPLES_PER_ROUND = 100;
 
-  private static final int FEWEST_PER_LOOK = 4;
+  private static final int MIN_PER_SAMPLE = 4;
 
-  /** Engines to ask at the next look. */
+  /** Engines to ask at the next sample. */
   private final Set<EngineIo> changed = ConcurrentHashMap.newKeySet();
 
   /** The last answer of each open engine, oldest first. */
@@ -25,7 +25,7 @@ final class NodeDemand {
 
   private Share total = Share.NONE;
 
-  /** The figures of {@link EngineDemand} as whole numbers, so that their sums do not drift. */
+  /** The statistics of {@link EngineDemand} as whole numbers, so that their sums do not drift. */
   private record Share(
       long flushNeed, long l0Need, long unflushed, long writeRate, long due, int trims) {
     static final Share NONE = new Share(0, 0, 0, 0, 0, 0);
@@ -57,13 +57,13 @@ final class NodeDemand {
   }
 
   /**
-   * Takes a look.
+   * Takes a sample.
    *
-   * @param memoryRoom bytes that all memtables together may still take
+   * @param freeMemory bytes that all memtables together may still take
    */
-  BandwidthController.Needs look(long now, long memoryRoom) {
-    int turns = Math.max(FEWEST_PER_LOOK, shares.size() / LOOKS_PER_ROUND + 1);
-    for (int left = Math.min(turns, shares.size()); left > 0; left--) {
+  BandwidthController.Needs look(long now, long freeMemory) {
+    int extra = Math.max(MIN_PER_SAMPLE, shares.size() / SAMPLES_PER_ROUND + 1);
+    for (int left = Math.min(extra, shares.size()); left > 0; left--) {
       ask(shares.keySet().iterator().next(), now);
     }
     if (!changed.isEmpty()) {
@@ -72,7 +72,7 @@ final class NodeDemand {
     // Many engines share the memory: it may be full long before any of their memtables is.
     double shared =
         EngineDemand.flushNeed(
-            (double) total.unflushed, (double) total.writeRate, (double) memoryRoom);
+            (double) total.unflushed, (double) total.writeRate, (double) freeMemory);
     return new BandwidthController.Needs(
         Math.max((double) total.flushNeed, shared),
         (double) total.l0Need,

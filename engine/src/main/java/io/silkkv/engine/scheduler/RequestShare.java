@@ -7,7 +7,7 @@ package io.silkkv.engine.scheduler;
  */
 final class RequestShare {
   /** The part of the IOPS that the logs keep, however much clients read. */
-  private static final double LEAST_FOR_LOGS = 0.1;
+  private static final double MIN_FOR_LOGS = 0.1;
 
   /**
    * The part of the IOPS that clients leave, beyond which background work makes large requests.
@@ -16,12 +16,12 @@ final class RequestShare {
   private static final double FOR_BACKGROUND = 0.5;
 
   /**
-   * Background work is taken to want this multiple of its requests. Those of clients come by
-   * chance, so it never gets all that they leave.
+   * Background work is taken to want this multiple of its requests. Those of clients arrive at
+   * random, so it never gets all that they leave.
    */
   private static final double GROWTH = 1.25;
 
-  /** The requests that meet by chance: those of two fsyncs with their metadata, and two reads. */
+  /** The requests that may coincide: those of two fsyncs with their metadata, and two reads. */
   private static final int BY_CHANCE = 8;
 
   /**
@@ -42,7 +42,7 @@ final class RequestShare {
 
   private VolumeShare volume;
 
-  private final SyncShare logs = new SyncShare(LEAST_FOR_LOGS);
+  private final SyncShare logs = new SyncShare(MIN_FOR_LOGS);
 
   /**
    * @param volume counts requests in place of bytes
@@ -56,7 +56,7 @@ final class RequestShare {
     volume = next;
   }
 
-  /** Takes a look, so many nanoseconds after the last one. */
+  /** Takes a sample, so many nanoseconds after the last one. */
   void follow(Totals before, Totals now, VolumeShare.Verdict verdict, double elapsed) {
     double ofLogs = BandwidthController.progress(before.logs(), now.logs());
     double ofOthers = BandwidthController.progress(before.others(), now.others());
@@ -64,8 +64,8 @@ final class RequestShare {
     volume.follow(ofLogs + ofOthers, ofBackground, elapsed);
     volume.judge(verdict, elapsed);
     double syncs = BandwidthController.progress(before.logSyncs(), now.logSyncs());
-    // Lost trust slows only background work, which must not lose its claim by that.
-    double lost = (volume.most() - volume.trusted()) * elapsed / 1e9;
+    // A lowered capacity slows only background work, which must not lose its claim by that.
+    double lost = (volume.max() - volume.capacity()) * elapsed / 1e9;
     logs.follow(syncs, ofLogs, ofLogs + ofOthers, GROWTH * ofBackground + lost, elapsed);
   }
 
@@ -81,11 +81,11 @@ final class RequestShare {
   /**
    * The size of the requests in which background work should move so many bytes a second.
    *
-   * @param least a power of two
+   * @param min a power of two
    */
-  int sizeFor(double bytes, int least) {
-    double spare = FOR_BACKGROUND * Math.max(0, volume.trusted() - logs.clients());
-    int size = least;
+  int sizeFor(double bytes, int min) {
+    double spare = FOR_BACKGROUND * Math.max(0, volume.capacity() - logs.clients());
+    int size = min;
     while (size < IoRequest.MAX_BYTES && bytes / size > spare) {
       size *= 2;
     }
@@ -94,15 +94,16 @@ final class RequestShare {
 
   /**
    * @param floorBytes per second, of flushes and L0 compactions
-   * @param claimable the most bytes per second for which the logs give way to background work
+   * @param claimable the most bytes per second for which the logs yield to background work
    * @param size of its requests
    */
-  Allotment.Requests allot(double floorBytes, double claimable, int size) {
+  Allotment.Requests allocate(double floorBytes, double claimable, int size) {
     double floor = floorBytes / size;
     return new Allotment.Requests(
         Math.round(logs.clients()),
         (long) Math.max(1, Math.max(floor, volume.left(BY_CHANCE))),
-        // Not the trust: its loss may be a false alarm, which must not delay writes at once.
-        logs.syncs(volume.most(), new SyncShare.Claim(0, floor, claimable / size)));
+        // Not the estimated capacity: its fall may be a false alarm, which must not delay writes at
+        // once.
+        logs.syncs(volume.max(), new SyncShare.Claim(0, floor, claimable / size)));
   }
 }

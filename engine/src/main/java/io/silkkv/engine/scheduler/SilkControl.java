@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the load once in a period and sets the limiter's rates by what {@link
- * BandwidthController} makes of it. One thread looks; it waits for nothing but its period and the
- * limiter's lock, and rests for longer while no internal work runs or is due. Other methods may be
- * called by any thread.
+ * The control loop of SILK. Once per period it samples the load, and sets the limiter's rates to
+ * what {@link BandwidthController} computes. Its thread waits only for the period and the limiter's
+ * lock, and sleeps longer while no internal work runs or is due. Any thread may call the other
+ * methods.
  */
 final class SilkControl implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SilkControl.class);
@@ -32,15 +32,15 @@ final class SilkControl implements AutoCloseable {
    * Background work other than flushes and compactions: each has this part of T for itself, or it
    * might never end.
    */
-  private static final List<IoClass> TRICKLING =
+  private static final List<IoClass> RESERVED_CLASSES =
       List.of(IoClass.EXPIRY, IoClass.TRANSFER, IoClass.SCRUB, IoClass.DELETE);
 
-  private static final int TRICKLE_PART = 100;
+  private static final int RESERVED_PART = 100;
 
   /** Changes of floors and of processor shares below this part are not worth waking anybody. */
   private static final double WORTHWHILE = 0.05;
 
-  /** Periods between two looks while no internal work runs or is due. */
+  /** Periods between two samples while no internal work runs or is due. */
   private static final int RESTING_PERIODS = 10;
 
   private final SilkSettings settings;
@@ -49,11 +49,11 @@ final class SilkControl implements AutoCloseable {
   private final CpuClock cpu;
   private final CpuShare cpuShare;
   private final int processors;
-  private final IoLimiter<PriorityLedger> limiter;
+  private final IoLimiter<PriorityTokenPolicy> limiter;
   private final LongSupplier nanoTime;
-  private final DeviceWatch watch = new DeviceWatch();
-  private final RequestTimes times = new RequestTimes();
-  private final ProcessorWaits processorWaits;
+  private final CongestionDetector watch = new CongestionDetector();
+  private final RequestLatencies times = new RequestLatencies();
+  private final RunQueueDelay processorWaits;
 
   /** Log fsyncs and client reads. They show that clients are active, also on a follower. */
   private final LongAdder clientRequests = new LongAdder();
@@ -67,7 +67,7 @@ final class SilkControl implements AutoCloseable {
   /** Whether the thread takes a long pause; who ends that clears it. */
   private final AtomicBoolean resting = new AtomicBoolean();
 
-  /** Internal I/O as of the last look. Confined to the thread. */
+  /** Internal I/O as of the last sample. Confined to the thread. */
   private BandwidthController.Moved moved = BandwidthController.Moved.NOTHING;
 
   /** Totals that are counted elsewhere: bytes sent to followers, and calls. */
@@ -76,16 +76,16 @@ final class SilkControl implements AutoCloseable {
   private volatile LongSupplier calls = () -> 0;
 
   /** What all memtables together may still take. */
-  private volatile LongSupplier memoryRoom = () -> Long.MAX_VALUE;
+  private volatile LongSupplier freeMemory = () -> Long.MAX_VALUE;
 
   /** Written by the thread only. */
   private volatile Allotment latest;
 
-  /** What the engines needed at the last look. Written by the thread only. */
+  /** What the engines needed at the last sample. Written by the thread only. */
   private volatile BandwidthController.Needs needs = BandwidthController.Needs.NONE;
 
   /** For a further volume, the one that asks the engines. Set at the start. */
-  private volatile @Nullable SilkControl leader;
+  private volatile @Nullable SilkControl primary;
 
   private final AtomicLong pauses = new AtomicLong();
 
@@ -120,7 +120,7 @@ final class SilkControl implements AutoCloseable {
       IoCounters counters,
       CpuClock cpu,
       int processors,
-      IoLimiter<PriorityLedger> limiter,
+      IoLimiter<PriorityTokenPolicy> limiter,
       LongSupplier nanoTime) {
     this.settings = settings;
     this.counters = counters;
@@ -130,25 +130,26 @@ final class SilkControl implements AutoCloseable {
     this.processors = processors;
     this.limiter = limiter;
     this.nanoTime = nanoTime;
-    this.processorWaits = new ProcessorWaits(cpu.waited(), nanoTime);
+    this.processorWaits = new RunQueueDelay(cpu.waited(), nanoTime);
     DeviceBudget budget = settings.budget();
     this.options = settings.on(budget == null ? DeviceBudget.UNKNOWN : budget);
     this.controlled = options;
     this.controller = new BandwidthController(options, processors);
     this.latest = controller.current();
     this.applied = latest;
-    reserveTrickles();
+    reserveMinimums();
     apply(latest);
   }
 
-  private void reserveTrickles() {
+  private void reserveMinimums() {
     if (controlled.parts() != SilkOptions.Parts.BANDWIDTH_ONLY) {
-      long trickle = Math.max(1, controlled.deviceBytesPerSecond() / TRICKLE_PART);
-      limiter.update((ledger, now) -> TRICKLING.forEach(why -> ledger.reserve(why, trickle, now)));
+      long reserved = Math.max(1, controlled.deviceBytesPerSecond() / RESERVED_PART);
+      limiter.update(
+          (policy, now) -> RESERVED_CLASSES.forEach(why -> policy.reserve(why, reserved, now)));
     }
   }
 
-  /** The volume can do this, as was found out just now; holds from the next look on. */
+  /** The volume can do this, as was found out just now; holds from the next sample on. */
   void calibrate(DeviceBudget budget) {
     options = settings.on(budget);
   }
@@ -200,7 +201,7 @@ final class SilkControl implements AutoCloseable {
   }
 
   void follow(SilkControl first) {
-    leader = first;
+    primary = first;
   }
 
   void start() {
@@ -226,8 +227,8 @@ final class SilkControl implements AutoCloseable {
     calls = total;
   }
 
-  void watchMemory(LongSupplier room) {
-    memoryRoom = room;
+  void watchMemory(LongSupplier freeMemory) {
+    this.freeMemory = freeMemory;
   }
 
   long threadCpu() {
@@ -240,7 +241,7 @@ final class SilkControl implements AutoCloseable {
    */
   long cpuOf(@Nullable IoJob job, IoClass why, int bytes) {
     long used = job == null ? (long) bytes * CpuShare.NANOS_PER_BYTE : job.cpuSince(threadCpu());
-    SilkControl first = leader;
+    SilkControl first = primary;
     if (CpuShare.CLASSES.contains(why)) {
       (first == null ? this : first).cpuShare.charge(used);
     }
@@ -283,13 +284,13 @@ final class SilkControl implements AutoCloseable {
       controller = new BandwidthController(wanted, processors);
       estimate = null;
       estimatedIops = 0;
-      reserveTrickles();
+      reserveMinimums();
     }
     if (estimatesIops()) {
       followEstimate(nanoTime.getAsLong());
     }
     Allotment before = latest;
-    Allotment next = controller.look(sample());
+    Allotment next = controller.look(measure());
     if (next.deepPaused() && !before.deepPaused()) {
       pauses.incrementAndGet();
     }
@@ -300,7 +301,7 @@ final class SilkControl implements AutoCloseable {
   }
 
   private boolean estimatesIops() {
-    SilkControl first = leader;
+    SilkControl first = primary;
     return (first == null ? this : first).correctsIops
         && settings.given().find(SilkSettings.BUDGET).isEmpty()
         && controlled.learns()
@@ -329,11 +330,11 @@ final class SilkControl implements AutoCloseable {
     }
   }
 
-  private BandwidthController.Sample sample() {
+  private BandwidthController.Sample measure() {
     long now = nanoTime.getAsLong();
 
-    SilkControl first = leader;
-    needs = first == null ? demand.look(now, memoryRoom.getAsLong()) : first.needs;
+    SilkControl first = primary;
+    needs = first == null ? demand.look(now, freeMemory.getAsLong()) : first.needs;
     double cores =
         first == null
             ? cpuShare.look(now, clientRequests.sum() + calls.getAsLong())
@@ -373,18 +374,18 @@ final class SilkControl implements AutoCloseable {
   private void apply(Allotment next) {
     applied = next;
     limiter.update(
-        (ledger, now) -> {
-          ledger.setRates(next.internal(), now);
-          ledger.limitRequests(next.requests().internal(), now);
-          ledger.sizeRequests(next.requestBytes(), now);
+        (policy, now) -> {
+          policy.setRates(next.internal(), now);
+          policy.limitRequests(next.requests().internal(), now);
+          policy.sizeRequests(next.requestBytes(), now);
 
           if (controlled.parts() != SilkOptions.Parts.BANDWIDTH_ONLY) {
-            ledger.reserve(IoClass.FLUSH, next.flushFloor(), now);
-            ledger.reserve(IoClass.L0, next.l0Floor(), now);
-            ledger.setPaused(IoClass.DEEP, next.deepPaused());
+            policy.reserve(IoClass.FLUSH, next.flushFloor(), now);
+            policy.reserve(IoClass.L0, next.l0Floor(), now);
+            policy.setPaused(IoClass.DEEP, next.deepPaused());
           }
           if (controlled.parts() == SilkOptions.Parts.ALL) {
-            ledger.limitCpu(next.cores(), now);
+            policy.limitCpu(next.cores(), now);
           }
         });
   }
@@ -424,16 +425,6 @@ final class SilkControl implements AutoCloseable {
   public void close() {
     closed = true;
     LockSupport.unpark(thread);
-    boolean interrupted = false;
-    while (thread.isAlive() && thread != Thread.currentThread()) {
-      try {
-        thread.join();
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    BackgroundJobs.join(thread);
   }
 }

@@ -6,7 +6,7 @@ package io.silkkv.engine.scheduler;
  */
 final class TokenBucket {
   private final double burstNanos;
-  private double leastCapacity;
+  private double minCapacity;
 
   private double perNano;
   private double capacity;
@@ -17,12 +17,12 @@ final class TokenBucket {
    * An empty bucket that is not refilled.
    *
    * @param burstNanos how long an idle bucket gathers
-   * @param leastCapacity what it may gather at least, however slow it is
+   * @param minCapacity what it may gather at least, however slow it is
    */
-  TokenBucket(double burstNanos, double leastCapacity, long now) {
+  TokenBucket(double burstNanos, double minCapacity, long now) {
     this.burstNanos = burstNanos;
-    this.leastCapacity = leastCapacity;
-    this.capacity = leastCapacity;
+    this.minCapacity = minCapacity;
+    this.capacity = minCapacity;
     this.filledAt = now;
   }
 
@@ -34,13 +34,13 @@ final class TokenBucket {
   void setRate(double perSecond, long now) {
     advance(now);
     perNano = perSecond / 1e9;
-    capacity = Math.max(leastCapacity, perNano * burstNanos);
+    capacity = Math.max(minCapacity, perNano * burstNanos);
     level = Math.min(level, capacity);
   }
 
   /** Changes what it may gather at least. */
-  void setLeastCapacity(double tokens, long now) {
-    leastCapacity = tokens;
+  void setMinCapacity(double tokens, long now) {
+    minCapacity = tokens;
     setRate(ratePerSecond(), now);
   }
 

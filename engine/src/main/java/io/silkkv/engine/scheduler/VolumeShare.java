@@ -1,61 +1,60 @@
 package io.silkkv.engine.scheduler;
 
 /**
- * One bound of a volume (of its reads, of its writes, of both together, or of its requests, which
- * then stand for the bytes below), what clients use of it and what they leave.
+ * Estimates the capacity of a volume for one bound, and what clients leave of it. The bound is that
+ * of reads, of writes, of both together, or of requests, which then stand for the bytes below.
  *
- * <p>C goes up with the latest look and down with the average of the last {@value #WINDOW} looks.
- * What was moved beyond the bound meanwhile waits in the volume now, before every new request; it
- * is paid back out of what is left.
+ * <p>C rises with the latest sample and falls with the average of the last {@value #WINDOW}
+ * samples. What was moved beyond the bound meanwhile is queued in the volume, before every new
+ * request; it is paid back out of what is left.
  *
- * <p>The bound may be wrong, or the volume not what it was. So it is only where trust begins, which
- * follows what {@link DeviceWatch} sees:
+ * <p>The bound may be wrong, or the volume may have changed. So the estimate only starts there, and
+ * follows the {@link CongestionDetector}:
  *
  * <ul>
- *   <li>Requests have waited in the volume: trust falls to a little less than what it carried
- *       meanwhile, in steps. It rises again, soon to just below where it was too high, from there
- *       slowly, and faster the longer nothing happens, as CUBIC does for networks; and the more
- *       slowly the more often it was too high at the same place, which must then be what the volume
- *       can do.
- *   <li>None has waited although the volume carried more than it was trusted with (clients are not
- *       held up, and floors hold against them): trust rises to nearly that, at once.
- *   <li>None has waited and what is trusted is used up: it rises slowly, beyond the bound as well,
+ *   <li>On congestion it falls, in steps, to a little less than the observed throughput. It then
+ *       rises as in CUBIC: quickly to just below the rate of that congestion, slowly from there,
+ *       and faster the longer nothing happens. Each further congestion at the same rate slows that
+ *       rise.
+ *   <li>If the volume carried more than the estimate without congestion (clients are not throttled,
+ *       and floors hold against them), it rises to nearly that at once.
+ *   <li>If the estimate is used up without congestion, it rises slowly, also beyond the bound,
  *       where only such time counts.
  * </ul>
  *
- * Not thread-safe.
+ * <p>Not thread-safe.
  */
 final class VolumeShare {
-  /** Looks that C is averaged over. */
+  /** Samples that C is averaged over. */
   static final int WINDOW = 10;
 
-  /** C is not followed beyond this multiple of {@link #most}: a volume cannot do it. */
+  /** C is not followed beyond this multiple of {@link #max}: a volume cannot do it. */
   private static final double MAX_CLIENT = 4;
 
   /** Time in which what was moved beyond the bound is paid back, and most that is remembered. */
   private static final double PAY_BACK_NANOS = 50e6;
 
-  private static final double MOST_OWED_NANOS = 100e6;
+  private static final double MAX_OWED_NANOS = 100e6;
 
-  /** Parts of what was carried that a volume is trusted with, when it was too much or well. */
-  private static final double AFTER_COLLISION = 0.9;
+  /** The estimate as a part of the observed throughput: after congestion, and without any. */
+  private static final double AFTER_CONGESTION = 0.9;
 
   private static final double PROVEN = 0.95;
 
   /**
-   * The least part of the trust at which one collision is placed. A volume also delays requests for
-   * reasons of its own, and what it happens to carry then is not its limit.
+   * The least part of the estimate at which one congestion is placed. A volume also delays requests
+   * for reasons of its own, and what it happens to carry then is not its limit.
    */
   private static final double DEEPEST_FALL = 0.8;
 
-  /** Trust stays between these multiples of the bound. */
-  private static final double LEAST_TRUST = 0.25;
+  /** The estimate stays between these multiples of the bound. */
+  private static final double MIN_CAPACITY = 0.25;
 
-  private static final double MOST_TRUST = 16;
+  private static final double MAX_CAPACITY = 16;
 
   /**
-   * Rise per second as a part of the bound: up to near the last collision, and from there, where it
-   * doubles in a certain time.
+   * Rise per second as a part of the bound: up to near the last congestion, and from there, where
+   * it doubles in a certain time.
    */
   private static final double FAST_RISE = 0.05;
 
@@ -64,19 +63,20 @@ final class VolumeShare {
   private static final double NEAR = 0.95;
 
   /**
-   * A collision so near the one before, after such a time without, slows the rise down by a factor:
-   * that is what the volume can do. At most by the last one, or a volume that grew is never found.
+   * A congestion so near the one before, after such a time without, slows the rise down by a
+   * factor: that is what the volume can do. At most by the last one, or a volume that grew is never
+   * found.
    */
   private static final double SAME_PLACE = 0.1;
 
-  private static final double CALM_NANOS = 5e9;
-  private static final double PATIENCE_GROWTH = 4;
-  private static final double MOST_PATIENCE = 16;
+  private static final double CLEAR_NANOS = 5e9;
+  private static final double BACKOFF_GROWTH = 4;
+  private static final double MAX_BACKOFF = 16;
 
   /** No verdict stands for more time than this. */
   private static final double LONGEST_WINDOW_NANOS = 1e9;
 
-  /** Part of the trust that has to be in use before it rises beyond the bound. */
+  /** Part of the estimate that has to be in use before it rises beyond the bound. */
   private static final double USED_UP = 0.9;
 
   /** What a window of requests says about a volume. */
@@ -92,64 +92,64 @@ final class VolumeShare {
   private final double epsilon;
   private final boolean learns;
 
-  /** Client bytes between the last looks, as a ring, and the nanoseconds that they took. */
+  /** Client bytes between the last samples, as a ring, and the nanoseconds that they took. */
   private final double[] bytes = new double[WINDOW];
 
   private final double[] nanos = new double[WINDOW];
 
-  /** The same of internal work. */
+  /** The bytes of internal work in those samples. */
   private final double[] internal = new double[WINDOW];
 
-  private long looks;
+  private long samples;
   private double latest;
   private double owed;
 
-  /** What the volume is trusted with, bytes per second, and where it last was too much. */
-  private double trusted;
+  /** The estimate in bytes per second, and the rate of the last congestion. */
+  private double capacity;
 
-  private double collision;
-  private double patience = 1;
-  private double calmNanos;
+  private double congestedAt;
+  private double backoff = 1;
+  private double clearNanos;
   private double unjudgedNanos;
   private int collisions;
 
   /**
    * @param bound bytes per second
    * @param epsilon what is left free of it
-   * @param learns whether trust may leave the bound
+   * @param learns whether the estimate may leave the bound
    */
   VolumeShare(double bound, double epsilon, boolean learns) {
     this.bound = bound;
     this.epsilon = epsilon;
     this.learns = learns;
-    this.trusted = bound;
-    this.collision = bound;
+    this.capacity = bound;
+    this.congestedAt = bound;
   }
 
   /**
-   * Takes a look.
+   * Takes a sample.
    *
    * @param client bytes that clients moved since the last one, 0 or more
    * @param own bytes that internal work moved, 0 or more
    * @param elapsed nanoseconds since the last one, more than 0
    */
   void follow(double client, double own, double elapsed) {
-    double most = most() * MAX_CLIENT * elapsed / 1e9;
-    int slot = (int) (looks++ % WINDOW);
-    bytes[slot] = Math.min(client, most);
-    internal[slot] = Math.min(own, most);
+    double max = max() * MAX_CLIENT * elapsed / 1e9;
+    int slot = (int) (samples++ % WINDOW);
+    bytes[slot] = Math.min(client, max);
+    internal[slot] = Math.min(own, max);
     nanos[slot] = elapsed;
     latest = bytes[slot] / elapsed;
     // Internal work has saved up for its own bursts, in the token bucket.
-    double moved = bytes[slot] + Math.min(internal[slot], trusted * elapsed / 1e9);
-    owed += moved - trusted * elapsed / 1e9;
-    owed = Math.max(0, Math.min(owed, bound * MOST_OWED_NANOS / 1e9));
+    double moved = bytes[slot] + Math.min(internal[slot], capacity * elapsed / 1e9);
+    owed += moved - capacity * elapsed / 1e9;
+    owed = Math.max(0, Math.min(owed, bound * MAX_OWED_NANOS / 1e9));
   }
 
   /**
-   * Takes what the requests of the last {@link #WINDOW} looks say.
+   * Takes what the requests of the last {@link #WINDOW} samples say.
    *
-   * @param elapsed nanoseconds since the last look, more than 0
+   * @param elapsed nanoseconds since the last sample, more than 0
    */
   void judge(Verdict verdict, double elapsed) {
     if (!learns) {
@@ -157,43 +157,45 @@ final class VolumeShare {
     }
     unjudgedNanos += elapsed;
     double carried = carried();
-    boolean usedUp = carried > trusted * USED_UP;
+    boolean usedUp = carried > capacity * USED_UP;
     // Beyond the bound, only what was tried proves anything.
-    calmNanos += usedUp || trusted < bound ? elapsed : 0;
+    clearNanos += usedUp || capacity < bound ? elapsed : 0;
     // With so little to carry it is not the volume that is slow but the processor.
-    if (verdict == Verdict.CONGESTED && carried >= bound * LEAST_TRUST) {
-      // Waits under a load that floors or clients drove beyond the trust do not speak against it.
-      collide(Math.max(Math.min(trusted / AFTER_COLLISION, carried), trusted * DEEPEST_FALL));
-      trusted = Math.max(collision * AFTER_COLLISION, bound * LEAST_TRUST);
-    } else if (verdict == Verdict.CALM && carried * PROVEN > trusted) {
-      trusted = Math.min(carried * PROVEN, bound * MOST_TRUST);
-    } else if (trusted < bound) {
+    if (verdict == Verdict.CONGESTED && carried >= bound * MIN_CAPACITY) {
+      // Waits under a load that floors or clients drove beyond the estimate do not speak against
+      // it.
+      recordCongestion(
+          Math.max(Math.min(capacity / AFTER_CONGESTION, carried), capacity * DEEPEST_FALL));
+      capacity = Math.max(congestedAt * AFTER_CONGESTION, bound * MIN_CAPACITY);
+    } else if (verdict == Verdict.CALM && carried * PROVEN > capacity) {
+      capacity = Math.min(carried * PROVEN, bound * MAX_CAPACITY);
+    } else if (capacity < bound) {
       rise(elapsed, bound);
     } else if (verdict == Verdict.CALM && usedUp) {
-      rise(Math.min(unjudgedNanos, LONGEST_WINDOW_NANOS), bound * MOST_TRUST);
+      rise(Math.min(unjudgedNanos, LONGEST_WINDOW_NANOS), bound * MAX_CAPACITY);
     }
     if (verdict != Verdict.UNKNOWN) {
       unjudgedNanos = 0;
     }
   }
 
-  private void collide(double place) {
-    if (Math.abs(place - collision) > collision * SAME_PLACE) {
-      patience = 1;
-    } else if (calmNanos > CALM_NANOS) {
-      patience = Math.min(patience * PATIENCE_GROWTH, MOST_PATIENCE);
+  private void recordCongestion(double place) {
+    if (Math.abs(place - congestedAt) > congestedAt * SAME_PLACE) {
+      backoff = 1;
+    } else if (clearNanos > CLEAR_NANOS) {
+      backoff = Math.min(backoff * BACKOFF_GROWTH, MAX_BACKOFF);
     }
-    collision = place;
-    calmNanos = 0;
+    congestedAt = place;
+    clearNanos = 0;
     owed = 0;
     collisions++;
   }
 
-  private void rise(double nanos, double most) {
-    double doublings = calmNanos / DOUBLING_NANOS / patience;
-    double slow = Math.min(SLOW_RISE / patience * Math.pow(2, doublings), FAST_RISE);
-    double perSecond = trusted < NEAR * collision ? FAST_RISE : slow;
-    trusted = Math.min(most, trusted + bound * perSecond * Math.min(nanos / 1e9, 1));
+  private void rise(double nanos, double max) {
+    double doublings = clearNanos / DOUBLING_NANOS / backoff;
+    double slow = Math.min(SLOW_RISE / backoff * Math.pow(2, doublings), FAST_RISE);
+    double perSecond = capacity < NEAR * congestedAt ? FAST_RISE : slow;
+    capacity = Math.min(max, capacity + bound * perSecond * Math.min(nanos / 1e9, 1));
   }
 
   /** Per nanosecond, over the window. */
@@ -213,7 +215,7 @@ final class VolumeShare {
 
   /** The part of the bound that was in use during the window. */
   double used() {
-    return carried() / most();
+    return carried() / max();
   }
 
   /** C in bytes per second. */
@@ -224,13 +226,13 @@ final class VolumeShare {
   /**
    * What clients leave, in bytes per second; below 0 when they use more than there is.
    *
-   * @param chance so much in one look, or waiting in the volume, is no rise of C. A look at a slow
-   *     volume sees an fsync or none, and taking each for a rise would leave a part of it idle
+   * @param chance so much in one sample, or waiting in the volume, is no rise of C. A sample of a
+   *     slow volume sees an fsync or none, and taking each for a rise would leave a part of it idle
    */
   double left(double chance) {
-    double elapsed = nanos[(int) ((looks + WINDOW - 1) % WINDOW)];
+    double elapsed = nanos[(int) ((samples + WINDOW - 1) % WINDOW)];
     double clients = Math.max(average(bytes), elapsed > 0 ? latest - chance / elapsed : 0);
-    return trusted - epsilon - (clients + Math.max(0, owed - chance) / PAY_BACK_NANOS) * 1e9;
+    return capacity - epsilon - (clients + Math.max(0, owed - chance) / PAY_BACK_NANOS) * 1e9;
   }
 
   /** How often requests were found to wait. */
@@ -239,12 +241,12 @@ final class VolumeShare {
   }
 
   /** The bound, or more when the volume has shown more. */
-  double most() {
-    return Math.max(bound, trusted);
+  double max() {
+    return Math.max(bound, capacity);
   }
 
-  /** What the volume is trusted with now, in bytes per second. */
-  double trusted() {
-    return trusted;
+  /** The estimated capacity, in bytes per second. */
+  double capacity() {
+    return capacity;
   }
 }

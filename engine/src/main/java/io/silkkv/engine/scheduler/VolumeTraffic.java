@@ -104,10 +104,10 @@ final class VolumeTraffic {
         : counters.operations(why, Direction.WRITE);
   }
 
-  private static long sum(boolean throttled, ToLongFunction<IoClass> figure) {
+  private static long sum(boolean throttled, ToLongFunction<IoClass> value) {
     long sum = 0;
     for (IoClass why : ON_THE_VOLUME) {
-      sum += why.isThrottled() == throttled ? figure.applyAsLong(why) : 0;
+      sum += why.isThrottled() == throttled ? value.applyAsLong(why) : 0;
     }
     return sum;
   }

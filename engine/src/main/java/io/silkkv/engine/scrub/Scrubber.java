@@ -13,9 +13,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies table after table, in the order of their numbers and then from the start again. Time
- * gives it credit in bytes, so that one round over all tables takes the given period, spread
- * evenly. Thread-safe; one table at a time.
+ * The background scrub: verifies table after table, in the order of their numbers and then from the
+ * start again. Time gives it credit in bytes, so that one round over all tables takes the given
+ * period, spread evenly. Thread-safe; one table at a time.
  */
 public final class Scrubber {
   private final VersionSet versions;
@@ -42,8 +42,8 @@ public final class Scrubber {
 
   /**
    * @param periodNanos time for one round as of now; 0 for never
-   * @param firstNumber where to start; by chance, so that restarts do not keep late tables from
-   *     their turn
+   * @param firstNumber where to start; random, so that restarts do not keep late tables from being
+   *     scrubbed
    * @param nowNanos reading of the clock that {@link #due} is asked with
    * @param stopped whether to give up the table at hand
    */

@@ -98,7 +98,7 @@ public final class EngineOption<T> extends Declaration<T> {
           "l0-stop-writes",
           count(2, 10_000),
           "36",
-          "Number of level 0 files at which writes stop, without those on their way down; more"
+          "Number of level 0 files at which writes stop, without those being compacted; more"
               + " than the trigger.");
   public static final EngineOption<Integer> L0_OVERLAP_PERCENT =
       live(
@@ -138,7 +138,8 @@ public final class EngineOption<T> extends Declaration<T> {
           "800MiB",
           "Input size above which a compaction adds no optional files.");
   public static final EngineOption<Integer> MAX_L0_JOBS =
-      fixed("max-l0-jobs", count(1, 8), "2", "Compactions at a time that take level 0 down.");
+      fixed(
+          "max-l0-jobs", count(1, 8), "2", "Concurrent compactions of level 0 into a lower level.");
   public static final EngineOption<Integer> MAX_SUB_JOBS =
       live(
           "max-sub-jobs",

@@ -84,7 +84,7 @@ public record SilkSettings(Values given) {
         new Declaration<>(key, type, defaultText, meaning, Declaration.Audience.CONTRIBUTORS));
   }
 
-  /** The same with one option replaced. */
+  /** These settings with one option replaced. */
   public <T> SilkSettings with(Declaration<T> option, T value) {
     return new SilkSettings(given.with(option, value));
   }

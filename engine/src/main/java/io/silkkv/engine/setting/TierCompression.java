@@ -18,7 +18,7 @@ public record TierCompression(Compression upper, Compression middle, Compression
           .list("UPPER,MIDDLE,LAST, each none, lz4 or zstd")
           .map(TierCompression::of, tiers -> List.of(tiers.upper, tiers.middle, tiers.last));
 
-  /** The same everywhere. */
+  /** One compression for all levels. */
   public static TierCompression all(Compression compression) {
     return new TierCompression(compression, compression, compression);
   }

@@ -31,12 +31,12 @@ public record ValueType<T>(
     return writer.apply(value);
   }
 
-  /** The same with another text than that of {@code toString}. */
+  /** This type with another text than that of {@code toString}. */
   public ValueType<T> writtenAs(Function<T, String> other) {
     return new ValueType<>(description, unit, parser, other);
   }
 
-  /** The same with a word that stands for a value. The word may be empty. */
+  /** This type with a word that stands for a value. The word may be empty. */
   public ValueType<T> or(String word, T meant) {
     return new ValueType<>(
         word.isEmpty() ? description : description + ", or " + word,
@@ -45,7 +45,7 @@ public record ValueType<T>(
         value -> value.equals(meant) ? word : write(value));
   }
 
-  /** The same with a word that stands for no value. */
+  /** This type with a word that stands for no value. */
   public ValueType<Optional<T>> optional(String word) {
     return this.<Optional<T>>map(Optional::of, Optional::orElseThrow).or(word, Optional.empty());
   }
@@ -59,7 +59,7 @@ public record ValueType<T>(
         values -> values.stream().map(this::write).collect(Collectors.joining(",")));
   }
 
-  /** The same text for another type. */
+  /** Another type with this text. */
   public <U> ValueType<U> map(Function<T, U> to, Function<U, T> back) {
     return new ValueType<>(description, unit, parser.andThen(to), back.andThen(writer));
   }
@@ -81,7 +81,7 @@ public record ValueType<T>(
         });
   }
 
-  /** The same for a parser whose own complaint would not help a user. */
+  /** Like {@link #scalar}, for a parser whose own complaint would not help a user. */
   public static <T> ValueType<T> form(String description, Function<String, T> parser) {
     return scalar(
         description,
@@ -119,59 +119,59 @@ public record ValueType<T>(
         .writtenAs(word);
   }
 
-  public static ValueType<Integer> count(int least) {
-    return count(least, Integer.MAX_VALUE);
+  public static ValueType<Integer> count(int min) {
+    return count(min, Integer.MAX_VALUE);
   }
 
-  public static ValueType<Integer> count(int least, int most) {
-    return narrow(range("number", "", ValueType::whole, Long::toString, least, most));
+  public static ValueType<Integer> count(int min, int max) {
+    return narrow(range("number", "", ValueType::whole, Long::toString, min, max));
   }
 
-  public static ValueType<Integer> percent(int most) {
-    return narrow(range("number", "%", ValueType::whole, Long::toString, 0, most));
+  public static ValueType<Integer> percent(int max) {
+    return narrow(range("number", "%", ValueType::whole, Long::toString, 0, max));
   }
 
   /** A number from 0 on that may have a fraction. */
-  public static ValueType<Double> decimal(int most) {
+  public static ValueType<Double> decimal(int max) {
     return form(
-        "a decimal number from 0 to " + most,
+        "a decimal number from 0 to " + max,
         text -> {
           double value = Double.parseDouble(text);
           // Written so that NaN does not pass.
-          if (!(value >= 0 && value <= most)) {
+          if (!(value >= 0 && value <= max)) {
             throw new IllegalArgumentException(text);
           }
           return value;
         });
   }
 
-  public static ValueType<Long> size(long least) {
-    return range("size", "bytes", Quantities::bytes, ValueType::sizeText, least, Long.MAX_VALUE);
+  public static ValueType<Long> size(long min) {
+    return range("size", "bytes", Quantities::bytes, ValueType::sizeText, min, Long.MAX_VALUE);
   }
 
-  public static ValueType<Integer> size(int least, int most) {
-    return narrow(range("size", "bytes", Quantities::bytes, ValueType::sizeText, least, most));
+  public static ValueType<Integer> size(int min, int max) {
+    return narrow(range("size", "bytes", Quantities::bytes, ValueType::sizeText, min, max));
   }
 
-  public static ValueType<Long> rate(long least) {
+  public static ValueType<Long> rate(long min) {
     LongFunction<String> show = rate -> sizeText(rate) + "/s";
-    return range("rate", "bytes/s", Quantities::bytesPerSecond, show, least, Long.MAX_VALUE);
+    return range("rate", "bytes/s", Quantities::bytesPerSecond, show, min, Long.MAX_VALUE);
   }
 
-  public static ValueType<Long> seconds(long most) {
-    return duration(TimeUnit.SECONDS, "s", 0, most);
+  public static ValueType<Long> seconds(long max) {
+    return duration(TimeUnit.SECONDS, "s", 0, max);
   }
 
-  public static ValueType<Integer> millis(int least) {
-    return millis(least, Integer.MAX_VALUE);
+  public static ValueType<Integer> millis(int min) {
+    return millis(min, Integer.MAX_VALUE);
   }
 
-  public static ValueType<Integer> millis(int least, int most) {
-    return narrow(duration(TimeUnit.MILLISECONDS, "ms", least, most));
+  public static ValueType<Integer> millis(int min, int max) {
+    return narrow(duration(TimeUnit.MILLISECONDS, "ms", min, max));
   }
 
-  public static ValueType<Integer> micros(int least, int most) {
-    return narrow(duration(TimeUnit.MICROSECONDS, "us", least, most));
+  public static ValueType<Integer> micros(int min, int max) {
+    return narrow(duration(TimeUnit.MICROSECONDS, "us", min, max));
   }
 
   /** A size as a user would write it, rounded down. */
@@ -203,9 +203,9 @@ public record ValueType<T>(
     return form("a whole number", Long::valueOf).parse(text.strip());
   }
 
-  private static ValueType<Long> duration(TimeUnit unit, String symbol, long least, long most) {
+  private static ValueType<Long> duration(TimeUnit unit, String symbol, long min, long max) {
     ToLongFunction<String> parser = text -> Quantities.duration(text, unit);
-    return range("duration", symbol, parser, time -> time + symbol, least, most);
+    return range("duration", symbol, parser, time -> time + symbol, min, max);
   }
 
   private static ValueType<Long> range(
@@ -213,22 +213,22 @@ public record ValueType<T>(
       String unit,
       ToLongFunction<String> parser,
       LongFunction<String> show,
-      long least,
-      long most) {
+      long min,
+      long max) {
     String description = name;
-    if (most < Integer.MAX_VALUE) {
-      description += ", " + show.apply(least) + " to " + show.apply(most);
-    } else if (least > 1) {
-      description += ", at least " + show.apply(least);
+    if (max < Integer.MAX_VALUE) {
+      description += ", " + show.apply(min) + " to " + show.apply(max);
+    } else if (min > 1) {
+      description += ", at least " + show.apply(min);
     }
     Function<String, Long> checked =
         text -> {
           long value = parser.applyAsLong(text);
-          if (value < least) {
-            throw mustBe(text, "at least " + show.apply(least));
+          if (value < min) {
+            throw mustBe(text, "at least " + show.apply(min));
           }
-          if (value > most) {
-            throw mustBe(text, "at most " + show.apply(most));
+          if (value > max) {
+            throw mustBe(text, "at most " + show.apply(max));
           }
           return value;
         };

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  * @param offset of the block in that file
  * @param blockBytes length of the block, without its trailer
  * @param valueBytes length of the user's value
- * @param expiresAt as in {@link ExpiringValue}; 0 without a lifetime
+ * @param expiresAt as in {@link ExpiringValue}; 0 without a TTL
  */
 public record BlobReference(
     long file, long offset, int blockBytes, int valueBytes, long expiresAt) {

@@ -68,7 +68,9 @@ final class BlobWindow {
     return true;
   }
 
-  /** The checked and unpacked contents of the block that it moved to, for the caller to keep. */
+  /**
+   * The checked and decompressed contents of the block that it moved to, for the caller to keep.
+   */
   Slice contents(BlockHandle block) {
     byte[] stored =
         Arrays.copyOfRange(bytes, (int) (block.offset() - offset), (int) (block.end() - offset));

@@ -6,8 +6,8 @@ import io.silkkv.engine.base.Varint;
 import java.util.Arrays;
 
 /**
- * Packs entries into a block of the {@code entries} kind of {@link SSTableFormat}. The caller adds
- * them in internal order. Reused block after block. Not thread-safe.
+ * Encodes entries into a block of the {@code entries} kind of {@link SSTableFormat}. The caller
+ * adds them in internal order. Reused block after block. Not thread-safe.
  */
 final class BlockBuilder {
   private final int restartInterval;

@@ -37,7 +37,7 @@ final class BlockFile {
     this.name = name;
   }
 
-  /** Unpacks blocks with the dictionary of the table from now on. */
+  /** Decompresses blocks with the dictionary of the table from now on. */
   void useDictionary(Function<IoClass, ZstdDictDecompress> source) {
     dictionary = source;
   }
@@ -46,7 +46,7 @@ final class BlockFile {
     return name;
   }
 
-  /** The same file for reads near its end, which it makes in advance. Not to be closed. */
+  /** This file with its tail prefetched. Not to be closed. */
   BlockFile withTailInMemory(IoClass why) {
     try {
       return new BlockFile(tail(why), name);
@@ -55,18 +55,18 @@ final class BlockFile {
     } catch (ClosedChannelException e) {
       throw new EngineIoException("read the end of " + name, e);
     } catch (IOException e) {
-      throw unreadable(Math.max(0, file.size() - TailInMemory.BYTES), TailInMemory.BYTES, e);
+      throw unreadable(Math.max(0, file.size() - PrefetchedTail.BYTES), PrefetchedTail.BYTES, e);
     }
   }
 
   private ReadableFile tail(IoClass why) throws IOException {
     try {
-      return TailInMemory.of(file, why);
+      return PrefetchedTail.of(file, why);
     } catch (EOFException | ClosedChannelException e) {
       throw e;
     } catch (IOException e) {
       LOG.warn("the end of {} could not be read, trying again", name, e);
-      return TailInMemory.of(file, why);
+      return PrefetchedTail.of(file, why);
     }
   }
 
@@ -108,22 +108,22 @@ final class BlockFile {
     return damage;
   }
 
-  /** Reads a block into an array of its own, checks and unpacks it. */
+  /** Reads a block into an array of its own, checks and decompresses it. */
   Slice readBlock(BlockHandle handle, IoClass why) {
     byte[] stored = new byte[handle.length() + SSTableFormat.TRAILER_BYTES];
     read(handle.offset(), stored, 0, stored.length, why);
     return contents(stored, handle, why);
   }
 
-  /** Checks and unpacks a block that fills an array. The result may share the array. */
+  /** Checks and decompresses a block that fills an array. The result may share the array. */
   Slice contents(byte[] stored, BlockHandle handle, IoClass why) {
     byte code = check(stored, 0, handle);
     if (code == SSTableFormat.RAW) {
       return Slice.wrap(stored, 0, handle.length());
     }
-    byte[] unpacked = new byte[rawLength(code, stored, 0, handle)];
-    unpack(code, stored, 0, handle, ByteBuffer.wrap(unpacked), why);
-    return Slice.wrap(unpacked);
+    byte[] decompressed = new byte[rawLength(code, stored, 0, handle)];
+    decompress(code, stored, 0, handle, ByteBuffer.wrap(decompressed), why);
+    return Slice.wrap(decompressed);
   }
 
   /**
@@ -146,25 +146,26 @@ final class BlockFile {
     return bytes[codeAt];
   }
 
-  /** {@link BlockUnpacker#rawLength} of a checked block. */
+  /** {@link BlockDecompressor#rawLength} of a checked block. */
   int rawLength(byte code, byte[] bytes, int start, BlockHandle handle) {
     try {
-      return BlockUnpacker.rawLength(code, bytes, start, handle.length());
+      return BlockDecompressor.rawLength(code, bytes, start, handle.length());
     } catch (IllegalArgumentException e) {
       throw corruptBlock(handle, e);
     }
   }
 
   /**
-   * {@link BlockUnpacker#unpack} of a checked block.
+   * {@link BlockDecompressor#decompress} of a checked block.
    *
    * @param target array and part of it to fill
    * @param why class of the read, if the dictionary is not in memory
    */
-  void unpack(
+  void decompress(
       byte code, byte[] bytes, int start, BlockHandle handle, ByteBuffer target, IoClass why) {
     try {
-      BlockUnpacker.unpack(code, bytes, start, handle.length(), target, dictionaryFor(code, why));
+      BlockDecompressor.decompress(
+          code, bytes, start, handle.length(), target, dictionaryFor(code, why));
     } catch (IllegalArgumentException e) {
       throw corruptBlock(handle, e);
     }
@@ -176,7 +177,7 @@ final class BlockFile {
     }
     Function<IoClass, ZstdDictDecompress> source = dictionary;
     if (source == null) {
-      throw new IllegalArgumentException("packed with a dictionary, but the SST file has none");
+      throw new IllegalArgumentException("compressed with a dictionary, but the SST file has none");
     }
     return source.apply(why);
   }

@@ -15,12 +15,12 @@ record BlockHandle(long offset, int length) {
   /** So that block and trailer fit an array. */
   static final int MAX_LENGTH = Integer.MAX_VALUE - 64;
 
-  /** First byte behind the block and its trailer. */
+  /** First byte after the block and its trailer. */
   long end() {
     return offset + length + SSTableFormat.TRAILER_BYTES;
   }
 
-  /** The same block in a file in which everything lies further behind. */
+  /** This block in a file in which everything lies further on. */
   BlockHandle shifted(long by) {
     return new BlockHandle(offset + by, length);
   }
@@ -51,14 +51,14 @@ record BlockHandle(long offset, int length) {
       next = bytes[at++];
       offset |= (next & 0x7fL) << shift;
     }
-    boolean whole = next >= 0;
+    boolean complete = next >= 0;
     next = -1;
     shift = 0;
     for (; at < end && next < 0 && shift < Long.SIZE; shift += 7) {
       next = bytes[at++];
       length |= (next & 0x7fL) << shift;
     }
-    if (!whole || next < 0 || at != end) {
+    if (!complete || next < 0 || at != end) {
       throw new IllegalArgumentException("not a block handle: " + (end - from) + " bytes");
     }
     return checked(offset, length);

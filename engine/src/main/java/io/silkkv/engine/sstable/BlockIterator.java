@@ -100,7 +100,7 @@ final class BlockIterator {
     open(block.array(), block.offset(), block.length(), offset);
   }
 
-  /** {@link #open(byte[], int, int, long)} of a cached block, whose pin goes over. */
+  /** {@link #open(byte[], int, int, long)} of a cached block, whose pin it takes over. */
   void open(Block block, long offset) {
     leave();
     pinned = block;
@@ -199,7 +199,7 @@ final class BlockIterator {
     entryAt = NOWHERE;
   }
 
-  /** Leading bytes that the suffix has in common with the sought key behind what is shared. */
+  /** Leading bytes that the suffix has in common with the sought key after what is shared. */
   private int commonWith(Slice key) {
     int length = Math.min(suffixLength, key.length() - shared);
     int from = key.offset() + shared;
@@ -333,7 +333,7 @@ final class BlockIterator {
     int at = entriesEnd + restart * Integer.BYTES;
     int offset = LittleEndian.getInt(array, at);
     if (offset < entriesStart - start || offset >= entriesEnd - start) {
-      throw corrupt(at, "restart " + restart + " leaves the block: " + offset);
+      throw corrupt(at, "restart " + restart + " points outside of the block: " + offset);
     }
     return start + offset;
   }

@@ -6,12 +6,12 @@ import io.silkkv.engine.base.ValueKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the data blocks of a table and all that leads to them. The caller has checked the entries
- * and their order. Not thread-safe.
+ * Writes the data blocks of a table and their indexes and filters. The caller has checked the
+ * entries and their order. Not thread-safe.
  */
 final class BodyWriter {
   /**
-   * Where the parts behind the data begin.
+   * Where the parts after the data begin.
    *
    * @param written their bytes
    */
@@ -21,13 +21,13 @@ final class BodyWriter {
    * A block ends when the values that it refers to would fill so many blocks. Otherwise the index,
    * which splits are planned by, could not tell where the bytes of a range are.
    */
-  private static final int MOST_REFERRED_BLOCKS = 256;
+  private static final int MAX_REFERRED_BLOCKS = 256;
 
   /** A data block is at least about so many times as large as its key in the index. */
   private static final int SEPARATORS_PER_BLOCK = 16;
 
   private final ChunkedOutput output;
-  private final BlockPacker packer;
+  private final BlockCompressor compressor;
   private final int blockBytes;
   private final BlockBuilder data;
   private final PartitionWriter partitions;
@@ -39,12 +39,12 @@ final class BodyWriter {
   private long pendingSequence;
   private long referredBytes;
 
-  BodyWriter(ChunkedOutput output, BlockPacker packer, SSTableOptions options) {
+  BodyWriter(ChunkedOutput output, BlockCompressor compressor, SSTableOptions options) {
     this.output = output;
-    this.packer = packer;
+    this.compressor = compressor;
     this.blockBytes = options.blockBytes();
     this.data = new BlockBuilder(options.restartInterval(), blockBytes + (1 << 10));
-    this.partitions = new PartitionWriter(packer, options);
+    this.partitions = new PartitionWriter(compressor, options);
   }
 
   /**
@@ -63,7 +63,7 @@ final class BodyWriter {
     data.add(key, sequence, kind, value);
     if (kind == ValueKind.REFERENCE) {
       referredBytes += BlobReference.decode(value).blockBytes();
-      if (referredBytes >= (long) MOST_REFERRED_BLOCKS * blockBytes) {
+      if (referredBytes >= (long) MAX_REFERRED_BLOCKS * blockBytes) {
         endBlock();
       }
     }
@@ -102,7 +102,7 @@ final class BodyWriter {
       addIndexEntry(pendingBlock, null);
     }
     long dictionaryAt = output.size();
-    byte[] dictionary = packer.dictionary();
+    byte[] dictionary = compressor.dictionary();
     ByteSink copy =
         new ByteSink(
             Math.toIntExact(partitions.sizeBytes() + (dictionary == null ? 0 : dictionary.length)));
@@ -110,8 +110,8 @@ final class BodyWriter {
     if (dictionary != null) {
       ByteSink sink = new ByteSink(dictionary.length + SSTableFormat.TRAILER_BYTES);
       sink.put(dictionary, 0, dictionary.length);
-      packer.keep(sink);
-      packer.writeTo(output);
+      compressor.keep(sink);
+      compressor.writeTo(output);
     }
     PartitionWriter.Parts parts = partitions.finish(output);
     output.copyTo(null);
@@ -124,8 +124,8 @@ final class BodyWriter {
   BlockHandle endBlock() {
     pendingKey = data.lastKey().copy();
     pendingSequence = data.lastSequence();
-    packer.pack(data.finish());
-    BlockHandle written = packer.writeTo(output);
+    compressor.compressBlock(data.finish());
+    BlockHandle written = compressor.writeTo(output);
     pendingBlock = written;
     referredBytes = 0;
     data.reset();

@@ -65,7 +65,7 @@ final class ByteSink {
 
   /** Appends bytes that the caller fills at once. */
   ByteBuffer extend(int length) {
-    // With room for the trailer of the block, which would otherwise double a large array.
+    // With space for the trailer of the block, which would otherwise double a large array.
     reserve(Math.addExact(length, SSTableFormat.TRAILER_BYTES));
     size += length;
     return ByteBuffer.wrap(bytes, size - length, length);

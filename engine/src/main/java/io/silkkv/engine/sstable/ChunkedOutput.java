@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers what a table consists of and writes it in chunks: few system calls, and each small enough
- * to be one grant of the I/O scheduler. Not thread-safe.
+ * Buffers the bytes of a table and writes them in chunks: few system calls, each small enough to be
+ * one grant of the I/O scheduler. Not thread-safe.
  */
 final class ChunkedOutput {
   /** The largest request that the scheduler grants at once. */

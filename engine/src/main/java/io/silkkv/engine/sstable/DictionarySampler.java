@@ -20,7 +20,7 @@ final class DictionarySampler {
   private static final int SAMPLES_PER_DICTIONARY = 100;
 
   /** With fewer samples the dictionary would be about them only. */
-  private static final int LEAST_SAMPLES = 16;
+  private static final int MIN_SAMPLES = 16;
 
   private static final int NEW_KEY = 1 << SSTableFormat.KIND_BITS;
 
@@ -54,7 +54,7 @@ final class DictionarySampler {
   /** A dictionary for the entries so far; null when they are too few or too much alike. */
   byte @Nullable [] train() {
     List<byte[]> samples = samples();
-    if (samples.size() < LEAST_SAMPLES) {
+    if (samples.size() < MIN_SAMPLES) {
       return null;
     }
     long bytes = samples.stream().mapToLong(sample -> sample.length).sum();

@@ -18,10 +18,10 @@ import java.util.List;
  */
 final class HiddenSpans {
   /** Beyond this, the shortest span is forgotten. */
-  private static final int MOST_SPANS = 16;
+  private static final int MAX_SPANS = 16;
 
   /** The most steps of one skip, so that a halting cursor still returns soon. */
-  private static final int MOST_STEPS = 16;
+  private static final int MAX_STEPS = 16;
 
   /** No two have an entry in common. */
   @GuardedBy("this")
@@ -45,7 +45,7 @@ final class HiddenSpans {
    * @param steps what it took to find them
    */
   private record Span(Position first, Position last, long newest, long steps) {
-    boolean meets(Position from, Position to) {
+    boolean overlaps(Position from, Position to) {
       return !last.isBefore(from) && !to.isBefore(first);
     }
 
@@ -74,7 +74,7 @@ final class HiddenSpans {
   /** How far from a position all entries are known to be older than a sequence. */
   private synchronized Position edge(Position from, long sequence, boolean ascending) {
     for (Span span : spans) {
-      if (span.newest < sequence && span.meets(from, from)) {
+      if (span.newest < sequence && span.overlaps(from, from)) {
         return ascending ? span.last : span.first;
       }
     }
@@ -85,7 +85,7 @@ final class HiddenSpans {
   private void explore(
       InternalIterator entries, Position from, RangeDeletion tombstone, boolean ascending) {
     long newest = from.sequence;
-    for (int steps = 0; steps < MOST_STEPS; steps++) {
+    for (int steps = 0; steps < MAX_STEPS; steps++) {
       entries.step(ascending);
       if (!entries.valid() || !tombstone.hides(entries.key(), entries.sequence())) {
         return;
@@ -93,17 +93,17 @@ final class HiddenSpans {
       newest = Math.max(newest, entries.sequence());
     }
     Position to = Position.of(entries);
-    add(new Span(ascending ? from : to, ascending ? to : from, newest, MOST_STEPS));
+    add(new Span(ascending ? from : to, ascending ? to : from, newest, MAX_STEPS));
   }
 
   private synchronized void add(Span found) {
     Span joined = found;
     for (int i = spans.size() - 1; i >= 0; i--) {
-      if (spans.get(i).meets(found.first, found.last)) {
+      if (spans.get(i).overlaps(found.first, found.last)) {
         joined = joined.join(spans.remove(i));
       }
     }
-    if (spans.size() == MOST_SPANS) {
+    if (spans.size() == MAX_SPANS) {
       spans.remove(Collections.min(spans, Comparator.comparingLong(Span::steps)));
     }
     spans.add(joined);

@@ -36,7 +36,7 @@ final class IndexIterator {
     return table.handleAt(entries);
   }
 
-  /** At or behind the last key of the data block. Requires {@link #valid}. */
+  /** At or after the last key of the data block. Requires {@link #valid}. */
   Slice key() {
     return entries.key();
   }

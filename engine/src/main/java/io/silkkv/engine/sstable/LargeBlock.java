@@ -8,7 +8,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Reads an uncompressed block piece by piece. The range tombstones in the properties of a table may
- * be a large part of the heap, which has no room for a second copy. Nothing that was read may be
+ * be a large part of the heap, which has no space for a second copy. Nothing that was read may be
  * used before {@link #finish} has checked it. Not thread-safe.
  */
 final class LargeBlock implements ByteSource {
@@ -34,8 +34,8 @@ final class LargeBlock implements ByteSource {
   }
 
   @Override
-  public ByteBuffer next(int least) {
-    int wanted = Math.min(least, remaining());
+  public ByteBuffer next(int min) {
+    int wanted = Math.min(min, remaining());
     if (window.remaining() < wanted) {
       window =
           wanted > window.capacity() ? ByteBuffer.allocate(wanted).put(window) : window.compact();

@@ -22,13 +22,13 @@ final class PartitionWriter {
   /**
    * Most bytes of the filter of a partition, so that no filter pushes all others out of a cache.
    */
-  private static final long MOST_FILTER_BYTES = 64 << 10;
+  private static final long MAX_FILTER_BYTES = 64 << 10;
 
   /** An index partition is at least about so many times as large as its key in the top index. */
   private static final int SEPARATORS_PER_PARTITION = 64;
 
-  private final BlockPacker packer;
-  private final int mostIndexBytes;
+  private final BlockCompressor compressor;
+  private final int maxIndexBytes;
   private final PrefixRule prefixes;
   private final BlockBuilder index = new BlockBuilder(1, 4 << 10);
   private final BloomFilter.@Nullable Builder filter;
@@ -41,9 +41,9 @@ final class PartitionWriter {
   /** The last prefix that the filter took. */
   private Slice prefix = Slice.EMPTY;
 
-  PartitionWriter(BlockPacker packer, SSTableOptions options) {
-    this.packer = packer;
-    this.mostIndexBytes = options.blockBytes();
+  PartitionWriter(BlockCompressor compressor, SSTableOptions options) {
+    this.compressor = compressor;
+    this.maxIndexBytes = options.blockBytes();
     this.prefixes = options.prefixes();
     this.filter =
         options.bloomBitsPerKey() > 0 ? new BloomFilter.Builder(options.bloomBitsPerKey()) : null;
@@ -70,13 +70,13 @@ final class PartitionWriter {
   /**
    * Takes a data block, after all its keys.
    *
-   * @param key together with the sequence at or behind its last entry, and before the next block
+   * @param key together with the sequence at or after its last entry, and before the next block
    */
   void addBlock(Slice key, long sequence, BlockHandle block) {
     index.add(key, sequence, ValueKind.PUT, block.encode());
     if (index.sizeBytes()
-            >= Separator.blockBytes(mostIndexBytes, key.length(), SEPARATORS_PER_PARTITION)
-        || (filter != null && filter.sizeBytes() >= MOST_FILTER_BYTES)) {
+            >= Separator.blockBytes(maxIndexBytes, key.length(), SEPARATORS_PER_PARTITION)
+        || (filter != null && filter.sizeBytes() >= MAX_FILTER_BYTES)) {
       closePartition();
     }
   }
@@ -88,11 +88,11 @@ final class PartitionWriter {
     if (filter != null) {
       scratch.clear();
       filter.finish(scratch);
-      packer.keep(scratch);
-      filterBlock = packer.appendTo(filters);
+      compressor.keep(scratch);
+      filterBlock = compressor.appendTo(filters);
     }
-    packer.pack(index.finish());
-    partitions.add(new Partition(lastKey, lastSequence, packer.appendTo(indexes), filterBlock));
+    compressor.compressBlock(index.finish());
+    partitions.add(new Partition(lastKey, lastSequence, compressor.appendTo(indexes), filterBlock));
     topKeyBytes += lastKey.length();
     index.reset();
   }
@@ -107,7 +107,7 @@ final class PartitionWriter {
         + (partitions.size() + 1L) * 4 * SSTableFormat.FOOTER_BYTES;
   }
 
-  /** Writes all parts behind the data. */
+  /** Writes all parts after the data. */
   Parts finish(ChunkedOutput output) {
     if (!index.isEmpty()) {
       closePartition();
@@ -125,8 +125,8 @@ final class PartitionWriter {
           ValueKind.PUT,
           TopIndex.encode(each.index.shifted(indexesAt), filterBlock));
     }
-    packer.keep(index.finish());
-    packer.writeTo(output);
+    compressor.keep(index.finish());
+    compressor.writeTo(output);
     return new Parts(filtersAt, indexesAt, topAt);
   }
 }

@@ -21,7 +21,7 @@ final class ReadAheadBlocks implements BlockSource {
   private final int firstWindowBytes;
   private final IoClass why;
 
-  private byte[] unpacked = {};
+  private byte[] decompressed = {};
   private byte[] window = {};
   private long windowOffset;
   private int windowLength;
@@ -53,11 +53,11 @@ final class ReadAheadBlocks implements BlockSource {
       return;
     }
     int rawLength = file.rawLength(code, window, start, handle);
-    if (unpacked.length < rawLength) {
-      unpacked = new byte[rawLength];
+    if (decompressed.length < rawLength) {
+      decompressed = new byte[rawLength];
     }
-    file.unpack(code, window, start, handle, ByteBuffer.wrap(unpacked, 0, rawLength), why);
-    target.open(unpacked, 0, rawLength, handle.offset());
+    file.decompress(code, window, start, handle, ByteBuffer.wrap(decompressed, 0, rawLength), why);
+    target.open(decompressed, 0, rawLength, handle.offset());
   }
 
   /** A data block, with a pin, which is in the cache from now on. */
@@ -65,7 +65,7 @@ final class ReadAheadBlocks implements BlockSource {
     return keep(handle, Kind.DATA, blocks);
   }
 
-  /** The same for any kind. */
+  /** A block of any kind, with a pin, which is in the cache from now on. */
   Block keep(BlockHandle handle, Kind kind, TableBlocks blocks) {
     int start = provide(handle);
     return blocks.take(handle, kind, window, start, why);
@@ -83,7 +83,7 @@ final class ReadAheadBlocks implements BlockSource {
 
   /**
    * Takes over what the window has of the block and reads on from the window's end, which for
-   * whoever reads in order is a whole number of requests behind the last read's end.
+   * whoever reads in order is a whole number of requests after the last read's end.
    */
   private void fill(BlockHandle handle) {
     long windowEnd = windowOffset + windowLength;

@@ -33,7 +33,7 @@ import io.silkkv.engine.api.Compression;
  *               ; shared: leading bytes of the key taken over from the entry before, as many as
  * ;         both have in common; 0 at a restart
  *               ; tag: zigzag(sequence - base) << 3 | kind; kind: 0 = deletion, 1 = put,
- *               ;      2 = put with a lifetime, whose value is an ExpiringValue,
+ *               ;      2 = put with a TTL, whose value is an ExpiringValue,
  *               ;      3 = put whose value is a reference
  *               ; of data:  suffix completes the user key, value is the user's
  *               ; of index: the key, with its sequence, is at or after the last entry of the data
@@ -45,7 +45,7 @@ import io.silkkv.engine.api.Compression;
  * handle      = offset:varint length:varint    ; of stored(x); the 5 bytes behind it not counted
  * reference   = slot:varint handle value_len:varint expires_at:varint
  *               ; slot: index in the blob files that the manifest lists for this table;
- *               ; handle: of a data block of that file; expires_at: 0 without a lifetime
+ *               ; handle: of a data block of that file; expires_at: 0 without a TTL
  *
  * dictionary  = u8{1..}                        ; of Zstandard, trained on blocks of this table
  * filter      = line{64 bytes}{1..} probes:u8  ; see BloomFilter; of all user keys of a partition
@@ -77,7 +77,7 @@ import io.silkkv.engine.api.Compression;
  *
  * <p>Version 4 is version 2 with at least one entry of kind 2.
  *
- * <p>Version 5 has at least one entry of kind 3. Version 6 has that and a lifetime, in either kind.
+ * <p>Version 5 has at least one entry of kind 3. Version 6 has that and a TTL, in either kind.
  *
  * <p>A <em>blob file</em> is a table of version 2 that is on no level. Each of its data blocks
  * holds one put, with the key of the entry that refers to it.
@@ -109,31 +109,31 @@ final class SSTableFormat {
 
   static final int FOOTER_BYTES = 64;
 
-  /** Code and checksum behind each block. */
+  /** Code and checksum after each block. */
   static final int TRAILER_BYTES = 5;
 
   /** Code of contents stored as they are. */
   static final byte RAW = 0;
 
-  /** Code of contents packed by LZ4. */
+  /** Code of contents compressed by LZ4. */
   static final byte LZ4 = 1;
 
-  /** Code of contents packed by Zstandard. */
+  /** Code of contents compressed by Zstandard. */
   static final byte ZSTD = 2;
 
-  /** Code of contents packed by Zstandard with the dictionary of the table. */
+  /** Code of contents compressed by Zstandard with the dictionary of the table. */
   static final byte ZSTD_DICTIONARY = 3;
 
-  /** Bytes before packed contents that say how long they are unpacked. */
+  /** Bytes before compressed contents that say how long they are decompressed. */
   static final int RAW_LENGTH_BYTES = 4;
 
-  /** Contents are unpacked at most so many times as long as packed. */
-  static final int MOST_RATIO = 1024;
+  /** Contents are decompressed at most so many times as long as compressed. */
+  static final int MAX_RATIO = 1024;
 
   /** Bits of an entry's tag that hold the kind. */
   static final int KIND_BITS = 3;
 
-  /** Sequences are below this, so that a tag fits 64 bits with room to spare. */
+  /** Sequences are below this, so that a tag fits 64 bits with bits to spare. */
   static final long SEQUENCE_LIMIT = 1L << 56;
 
   /** Most bytes of key and value together; keeps every block within an array. */
@@ -144,7 +144,7 @@ final class SSTableFormat {
 
   private SSTableFormat() {}
 
-  /** How a block is marked that is packed so, without a dictionary. */
+  /** How a block is marked that is compressed so, without a dictionary. */
   static byte codeOf(Compression compression) {
     return switch (compression) {
       case NONE -> RAW;

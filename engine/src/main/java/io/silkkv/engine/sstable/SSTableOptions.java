@@ -16,8 +16,8 @@ import java.util.List;
  * @param bloomBitsPerKey size of the filter; 10 lets about 1 % of the absent keys pass. 0 leaves
  *     the filter out; at most 64
  * @param compression of data and index
- * @param dictionaryBytes size of a dictionary for blocks packed by Zstandard, trained on the first
- *     entries of the table, a hundred times as many bytes; 0 for none, at most 1 MiB
+ * @param dictionaryBytes size of a dictionary for blocks compressed by Zstandard, trained on the
+ *     first entries of the table, a hundred times as many bytes; 0 for none, at most 1 MiB
  * @param prefixes which prefixes of keys the filter holds too
  */
 public record SSTableOptions(

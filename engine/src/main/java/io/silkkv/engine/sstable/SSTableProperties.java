@@ -47,7 +47,7 @@ public record SSTableProperties(
   private static final int NUMBERS = 8;
   private static final int RANGES = 32;
 
-  /** The same with a number added to the sequences of the entries. */
+  /** These properties with a number added to the sequences of the entries. */
   SSTableProperties shifted(long by) {
     return new SSTableProperties(
         smallest,

@@ -7,6 +7,7 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.ByteSource;
+import io.silkkv.engine.base.LookupResult;
 import io.silkkv.engine.cache.Block;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.cache.BlockCache.Kind;
@@ -38,7 +39,7 @@ public final class SSTableReader implements AutoCloseable {
   private static final int BASE_BYTES = 600;
 
   /** More prefix-filter partitions than this are not asked: the range is large anyway. */
-  private static final int MOST_PREFIX_PARTITIONS = 4;
+  private static final int MAX_PREFIX_PARTITIONS = 4;
 
   private final BlockFile file;
   private final long cacheId;
@@ -80,13 +81,8 @@ public final class SSTableReader implements AutoCloseable {
     this.properties =
         cache.sharedByLinks(cacheId, SSTableProperties.class, stored).shifted(sequenceShift);
     this.top = TopIndex.decode(opening.readBlock(footer.topHandle(), why), footer, file.name());
-    boolean packs = properties.compression() != Compression.NONE;
-    this.blocks = new TableBlocks(file, cache, cacheId, top, packs);
-  }
-
-  /** {@link #open(ReadableFile, String, long, BlockCache, IoClass)} as class RECOVERY. */
-  public static SSTableReader open(ReadableFile file, String name, long cacheId, BlockCache cache) {
-    return open(file, name, cacheId, cache, IoClass.RECOVERY);
+    boolean compresses = properties.compression() != Compression.NONE;
+    this.blocks = new TableBlocks(file, cache, cacheId, top, compresses);
   }
 
   /**
@@ -133,7 +129,7 @@ public final class SSTableReader implements AutoCloseable {
     return file.name();
   }
 
-  /** Whether an entry has a lifetime. */
+  /** Whether an entry has a TTL. */
   public boolean hasExpiring() {
     return footer.version() == SSTableFormat.EXPIRING_VERSION
         || footer.version() == SSTableFormat.EXPIRING_REFERRING_VERSION;
@@ -197,19 +193,19 @@ public final class SSTableReader implements AutoCloseable {
    * Offers the filters and indexes of a table that was just written to the cache.
    *
    * @param written see {@link SSTableWriter#indexes}
-   * @param why class of the read, if the cache has no room for the dictionary
+   * @param why class of the read, if the cache has no space for the dictionary
    */
   public void keepIndexes(Slice written, IoClass why) {
     indexesOffered = true;
     for (BlockHandle handle : indexBlocks()) {
       int start = written.offset() + (int) (handle.offset() - footer.dataEnd());
-      blocks.take(handle, Kind.META_AHEAD, written.array(), start, why).release();
+      blocks.take(handle, Kind.PRELOADED_META, written.array(), start, why).release();
     }
   }
 
   /**
    * Reads the filters and indexes that the cache lacks, many per request and as class WARM, while
-   * it has room for them. Ends at the first damage, which a reader or the scrub will report.
+   * it has space for them. Ends at the first damage, which a reader or the scrub will report.
    *
    * @param stopped asked for every block
    */
@@ -219,11 +215,11 @@ public final class SSTableReader implements AutoCloseable {
         new ReadAheadBlocks(file, footer.top(), ReadAheadBlocks.WINDOW_BYTES, IoClass.WARM);
     try {
       for (BlockHandle handle : indexBlocks()) {
-        if (stopped.getAsBoolean() || !cache.hasRoomForIndexes()) {
+        if (stopped.getAsBoolean() || !cache.hasSpaceForIndexes()) {
           return;
         }
         if (!blocks.has(handle)) {
-          window.keep(handle, Kind.META_AHEAD, blocks).release();
+          window.keep(handle, Kind.PRELOADED_META, blocks).release();
         }
       }
     } catch (CorruptionException e) {
@@ -260,14 +256,14 @@ public final class SSTableReader implements AutoCloseable {
    *
    * @param why class of the reads, if any are needed
    */
-  public @Nullable Found get(Slice key, long sequence, IoClass why) {
+  public @Nullable LookupResult get(Slice key, long sequence, IoClass why) {
     try (TableLookup lookup = lookup(why)) {
       return lookup.find(key, sequence);
     }
   }
 
-  /** {@link #get} that reads no file; {@link Found#UNKNOWN} when it would have to. */
-  public @Nullable Found probe(Slice key, long sequence) {
+  /** {@link #get} that reads no file; {@link LookupResult#UNKNOWN} when it would have to. */
+  public @Nullable LookupResult probe(Slice key, long sequence) {
     try (TableLookup lookup = new TableLookup(this, IoClass.CLIENT_READ, true)) {
       return lookup.find(key, sequence);
     }
@@ -283,7 +279,7 @@ public final class SSTableReader implements AutoCloseable {
     return blob(key, reference, access, why, null);
   }
 
-  /** The same through a window of this file, if there is one. */
+  /** Reads a value through a window of this file, if there is one. */
   @Nullable Slice blob(
       Slice key,
       BlobReference reference,
@@ -345,7 +341,7 @@ public final class SSTableReader implements AutoCloseable {
     int first = top.find(lower, Long.MAX_VALUE);
     for (int at = first; at < top.size(); at++) {
       BlockHandle filter = top.get(at).filter();
-      if (filter == null || at - first >= MOST_PREFIX_PARTITIONS || passes(at, filter, hash, why)) {
+      if (filter == null || at - first >= MAX_PREFIX_PARTITIONS || passes(at, filter, hash, why)) {
         return true;
       }
       if (top.get(at).lastKey().compareTo(upper) >= 0) {
@@ -407,14 +403,9 @@ public final class SSTableReader implements AutoCloseable {
     return true;
   }
 
-  /** {@link #verify()} that also shows each key and value, valid during the call. */
+  /** {@link #verify(BooleanSupplier)} that also shows each key and value, valid during the call. */
   public void verify(IoClass why, BiConsumer<Slice, Slice> entries) {
     boolean unused = new TableVerifier(this, why, () -> false, entries).run();
-  }
-
-  /** {@link #verify(BooleanSupplier)} that nobody stops. */
-  public void verify() {
-    boolean unused = verify(() -> false);
   }
 
   /**
@@ -447,7 +438,7 @@ public final class SSTableReader implements AutoCloseable {
       }
       if (footer.hasDictionary()) {
         blocks.remove(footer.dictionaryHandle());
-        cache.forgetMade(cacheId);
+        cache.forgetDerived(cacheId);
       }
     } finally {
       entries.leave();
@@ -538,7 +529,7 @@ public final class SSTableReader implements AutoCloseable {
 
   /** The dictionary, ready for use. It is read as an index is, and few are kept ready. */
   private ZstdDictDecompress dictionary(IoClass why) {
-    return cache.made(
+    return cache.derived(
         cacheId,
         ZstdDictDecompress.class,
         () -> {

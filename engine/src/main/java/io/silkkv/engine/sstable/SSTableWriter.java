@@ -20,7 +20,7 @@ public final class SSTableWriter {
   }
 
   private final ChunkedOutput output;
-  private final BlockPacker packer;
+  private final BlockCompressor compressor;
   private final SSTableOptions options;
   private final BodyWriter body;
   private final int plainVersion;
@@ -56,9 +56,9 @@ public final class SSTableWriter {
   private SSTableWriter(WritableFile file, String name, SSTableOptions options, int version) {
     this.plainVersion = version;
     this.output = new ChunkedOutput(file, name);
-    this.packer = new BlockPacker(options.compression());
+    this.compressor = new BlockCompressor(options.compression());
     this.options = options;
-    this.body = new BodyWriter(output, packer, options);
+    this.body = new BodyWriter(output, compressor, options);
     this.sampler =
         options.compression() == Compression.ZSTD && options.dictionaryBytes() > 0
             ? new DictionarySampler(options)
@@ -114,7 +114,7 @@ public final class SSTableWriter {
   private void endSampling(DictionarySampler ended) {
     byte[] dictionary = ended.train();
     if (dictionary != null) {
-      packer.useDictionary(dictionary);
+      compressor.useDictionary(dictionary);
     }
     sampler = null;
     ended.forEach(body::append);
@@ -162,8 +162,8 @@ public final class SSTableWriter {
     long propertiesAt = output.size();
     ByteSink sink = new ByteSink(1 << 10);
     properties(largest, 0, ranges).encode(sink);
-    packer.keep(sink);
-    packer.writeTo(output);
+    compressor.keep(sink);
+    compressor.writeTo(output);
     sink.clear();
     new Footer(
             parts.dictionary(),
@@ -175,13 +175,13 @@ public final class SSTableWriter {
             version())
         .encode(sink);
     output.write(sink.array(), sink.size());
-    packer.close();
+    compressor.close();
     output.syncAndClose();
     state = State.CLOSED;
     return properties(largest, output.size(), ranges);
   }
 
-  /** After {@link #finish}: the bytes behind the data, for {@link SSTableReader#keepIndexes}. */
+  /** After {@link #finish}: the bytes after the data, for {@link SSTableReader#keepIndexes}. */
   public Slice indexes() {
     return indexes;
   }
@@ -193,7 +193,7 @@ public final class SSTableWriter {
   public void abandon() {
     if (state != State.CLOSED) {
       state = State.CLOSED;
-      packer.close();
+      compressor.close();
       output.close();
     }
   }

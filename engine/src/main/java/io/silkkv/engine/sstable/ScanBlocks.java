@@ -21,7 +21,7 @@ final class ScanBlocks implements BlockSource {
   private final IoClass why;
   private final ReadAheadBlocks ahead;
 
-  /** Where the block behind the last one begins. */
+  /** Where the block after the last one begins. */
   private long next = -1;
 
   /** Bytes of the blocks in order since the last jump. */

@@ -12,28 +12,27 @@ import org.jspecify.annotations.Nullable;
  * The blocks of an open table: from the cache, or from the file and then in the cache. All of them
  * come with a pin, which the caller gives back. Filters and indexes of partitions are remembered
  * where they were last found, so that a lookup need not search the cache for them. What {@link
- * IoClass#WARM} asks for comes ahead of its readers, and counts as neither hit nor miss.
- * Thread-safe.
+ * IoClass#WARM} asks for is preloaded, and counts as neither hit nor miss. Thread-safe.
  */
 final class TableBlocks {
   private final BlockFile file;
   private final BlockCache cache;
   private final long cacheId;
   private final TopIndex top;
-  private final boolean packs;
+  private final boolean compresses;
 
   /** The filter of each partition, then the index of each; may have left the cache since. */
   private final AtomicReferenceArray<@Nullable Block> remembered;
 
   /**
-   * @param packs whether data and indexes are compressed, most of them at least
+   * @param compresses whether data and indexes are compressed, most of them at least
    */
-  TableBlocks(BlockFile file, BlockCache cache, long cacheId, TopIndex top, boolean packs) {
+  TableBlocks(BlockFile file, BlockCache cache, long cacheId, TopIndex top, boolean compresses) {
     this.file = file;
     this.cache = cache;
     this.cacheId = cacheId;
     this.top = top;
-    this.packs = packs;
+    this.compresses = compresses;
     this.remembered = new AtomicReferenceArray<>(2 * top.size());
   }
 
@@ -53,7 +52,7 @@ final class TableBlocks {
       return last;
     }
     Block found =
-        memoryOnly ? cached(handle) : load(handle, Kind.META, why, packs && at >= top.size());
+        memoryOnly ? cached(handle) : load(handle, Kind.META, why, compresses && at >= top.size());
     // Released after the contents were written: who sees the block sees them.
     remembered.setRelease(at, found);
     return found;
@@ -61,7 +60,7 @@ final class TableBlocks {
 
   /** A block. */
   Block get(BlockHandle handle, Kind kind, IoClass why) {
-    return load(handle, kind, why, packs);
+    return load(handle, kind, why, compresses);
   }
 
   /** A block if it is in the cache. */
@@ -71,7 +70,7 @@ final class TableBlocks {
 
   /** Whether a block is in the cache. That is no reader's use of it. */
   boolean has(BlockHandle handle) {
-    Block block = cache.peekAhead(cacheId, handle.offset());
+    Block block = cache.peekForPreload(cacheId, handle.offset());
     if (block != null) {
       block.release();
     }
@@ -95,7 +94,7 @@ final class TableBlocks {
         System.arraycopy(bytes, start, block.array(), block.offset(), length);
       } else {
         ByteBuffer target = ByteBuffer.wrap(block.array(), block.offset(), length);
-        file.unpack(code, bytes, start, handle, target, why);
+        file.decompress(code, bytes, start, handle, target, why);
       }
       done = true;
     } finally {
@@ -106,29 +105,31 @@ final class TableBlocks {
     return cache.publish(block);
   }
 
-  private Block load(BlockHandle handle, Kind kind, IoClass why, boolean packed) {
-    boolean ahead = why == IoClass.WARM;
+  private Block load(BlockHandle handle, Kind kind, IoClass why, boolean compressed) {
+    boolean preloaded = why == IoClass.WARM;
     Block block =
-        ahead ? cache.peekAhead(cacheId, handle.offset()) : cache.get(cacheId, handle.offset());
+        preloaded
+            ? cache.peekForPreload(cacheId, handle.offset())
+            : cache.get(cacheId, handle.offset());
     if (block != null) {
       return block;
     }
-    Kind kept = ahead ? kind.ahead() : kind;
-    return packed ? readPacked(handle, kept, why) : readRaw(handle, kept, why);
+    Kind kept = preloaded ? kind.preloaded() : kind;
+    return compressed ? readCompressed(handle, kept, why) : readRaw(handle, kept, why);
   }
 
-  private Block readPacked(BlockHandle handle, Kind kind, IoClass why) {
+  private Block readCompressed(BlockHandle handle, Kind kind, IoClass why) {
     int length = handle.length() + SSTableFormat.TRAILER_BYTES;
-    byte[] stored = StoredBytes.take(length);
+    byte[] stored = ReadBuffers.take(length);
     try {
       file.read(handle.offset(), stored, 0, length, why);
       return take(handle, kind, stored, 0, why);
     } finally {
-      StoredBytes.give(stored);
+      ReadBuffers.give(stored);
     }
   }
 
-  /** Reads a block that is probably not packed to where it stays. */
+  /** Reads a block that is probably not compressed to where it stays. */
   private Block readRaw(BlockHandle handle, Kind kind, IoClass why) {
     int length = handle.length() + SSTableFormat.TRAILER_BYTES;
     Block block = cache.reserve(cacheId, handle.offset(), kind, length);

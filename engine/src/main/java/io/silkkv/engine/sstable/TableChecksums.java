@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Checks the checksum of each block of a table. It unpacks no data block, so it costs a fraction of
- * {@link SSTableReader#verify}.
+ * Checks the checksum of each block of a table. It decompresses no data block, so it costs a
+ * fraction of {@link SSTableReader#verify}.
  */
 public final class TableChecksums {
   private TableChecksums() {}

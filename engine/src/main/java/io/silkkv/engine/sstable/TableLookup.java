@@ -1,6 +1,7 @@
 package io.silkkv.engine.sstable;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.LookupResult;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.cache.Block;
 import io.silkkv.engine.cache.BlockCache.Kind;
@@ -39,9 +40,9 @@ public final class TableLookup implements AutoCloseable {
 
   /**
    * The newest entry of a key that is not newer than {@code sequence}; null when there is none;
-   * {@link Found#UNKNOWN} when only the file can tell and must not be read.
+   * {@link LookupResult#UNKNOWN} when only the file can tell and must not be read.
    */
-  public @Nullable Found find(Slice key, long sequence) {
+  public @Nullable LookupResult find(Slice key, long sequence) {
     long stored = sequence - table.sequenceShift();
     int at = top.find(key, stored);
     if (at == top.size()) {
@@ -51,7 +52,7 @@ public final class TableLookup implements AutoCloseable {
     if (partition.filter() != null) {
       Block bits = filter(at, partition.filter());
       if (bits == null) {
-        return Found.UNKNOWN;
+        return LookupResult.UNKNOWN;
       }
       if (!table.passes(bits, partition.filter(), BloomFilter.hash(key))) {
         return null;
@@ -59,7 +60,7 @@ public final class TableLookup implements AutoCloseable {
     }
     BlockIterator entries = index(at, partition);
     if (entries == null) {
-      return Found.UNKNOWN;
+      return LookupResult.UNKNOWN;
     }
     entries.seek(key, stored);
     if (!entries.valid()) {
@@ -67,7 +68,7 @@ public final class TableLookup implements AutoCloseable {
     }
     BlockIterator block = data(table.handleAt(entries));
     if (block == null) {
-      return Found.UNKNOWN;
+      return LookupResult.UNKNOWN;
     }
     block.seek(key, stored);
     if (!block.valid() || !block.keyEquals(key)) {
@@ -75,7 +76,7 @@ public final class TableLookup implements AutoCloseable {
     }
     Slice value =
         block.kind() == ValueKind.REFERENCE ? table.referenceAt(block) : block.valueCopy();
-    return new Found(block.kind(), block.sequence() + table.sequenceShift(), value);
+    return new LookupResult(block.kind(), block.sequence() + table.sequenceShift(), value);
   }
 
   private @Nullable Block filter(int at, BlockHandle handle) {

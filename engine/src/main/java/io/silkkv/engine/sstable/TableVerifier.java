@@ -89,7 +89,7 @@ final class TableVerifier {
       expectedOffset = handle.end();
       end = index.key().copy();
       if (index.compareTo(partition.lastKey(), partition.lastSequence()) > 0) {
-        throw index.corruptEntry("is behind the end of its partition");
+        throw index.corruptEntry("is past the end of its partition");
       }
     }
     if (!end.equals(partition.lastKey())) {

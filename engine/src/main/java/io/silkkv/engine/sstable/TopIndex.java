@@ -20,7 +20,7 @@ final class TopIndex {
    * A run of data blocks with an index and a filter of its own.
    *
    * @param lastKey key of the last entry of its index, together with {@code lastSequence} at or
-   *     behind all entries of its data
+   *     after all entries of its data
    * @param index where its index is
    * @param filter where its filter is, or null
    */
@@ -84,7 +84,7 @@ final class TopIndex {
       BlockHandle index = BlockHandle.read(value);
       BlockHandle filter = hasFilter ? BlockHandle.read(value) : null;
       if (value.hasRemaining()) {
-        throw new IllegalArgumentException("bytes behind the handles");
+        throw new IllegalArgumentException("bytes after the handles");
       }
       return new Partition(entry.key().copy(), entry.sequence(), index, filter);
     } catch (IllegalArgumentException e) {

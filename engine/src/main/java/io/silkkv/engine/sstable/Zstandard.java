@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Native contexts that decompress Zstandard blocks. One costs some 160 KiB outside of the heap and
- * is not cheap to make, so up to {@value #MOST_IDLE} wait for their next use; there are never more
+ * is not cheap to make, so up to {@value #MAX_IDLE} wait for their next use; there are never more
  * than these and one for each thread that decompresses now. Thread-safe.
  */
 final class Zstandard {
-  private static final int MOST_IDLE = 16;
+  private static final int MAX_IDLE = 16;
 
   private static final ArrayBlockingQueue<ZstdDecompressCtx> IDLE =
-      new ArrayBlockingQueue<>(MOST_IDLE);
+      new ArrayBlockingQueue<>(MAX_IDLE);
 
   private Zstandard() {}
 

@@ -6,16 +6,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The blob files of a tree. A file lives as long as a table lists it. A pure value.
+ * The live blob files of a tree. A file lives as long as a table lists it. A pure value.
  *
  * @param files by number, each with what all tables together refer to
  */
-public record BlobCensus(Map<Long, BlobShare> files) {
+public record BlobCensus(Map<Long, BlobFileUsage> files) {
   public static BlobCensus of(Levels levels) {
-    Map<Long, BlobShare> files = new TreeMap<>();
+    Map<Long, BlobFileUsage> files = new TreeMap<>();
     for (List<TableMetadata> level : levels.byLevel()) {
       for (TableMetadata table : level) {
-        for (BlobShare share : table.blobs()) {
+        for (BlobFileUsage share : table.blobs()) {
           files.merge(
               share.number(),
               share,
@@ -27,24 +27,24 @@ public record BlobCensus(Map<Long, BlobShare> files) {
   }
 
   public long fileBytes() {
-    return files.values().stream().mapToLong(BlobShare::fileBytes).sum();
+    return files.values().stream().mapToLong(BlobFileUsage::fileBytes).sum();
   }
 
   /** What all tables together refer to in one file. */
   public long liveBytes(long number) {
-    BlobShare file = files.get(number);
+    BlobFileUsage file = files.get(number);
     return file == null ? 0 : file.liveBytes();
   }
 
   /** Values that no table refers to. Those that newer entries hide are not known yet. */
   public long garbageBytes() {
-    return files.values().stream().mapToLong(BlobShare::garbageBytes).sum();
+    return files.values().stream().mapToLong(BlobFileUsage::garbageBytes).sum();
   }
 
   /** The size of a table with its part of each blob file, garbage included. */
   public long diskBytes(TableMetadata table) {
     double bytes = table.fileBytes();
-    for (BlobShare share : table.blobs()) {
+    for (BlobFileUsage share : table.blobs()) {
       long all = files.getOrDefault(share.number(), share).liveBytes();
       bytes += (double) share.fileBytes() * share.liveBytes() / all;
     }

@@ -39,8 +39,8 @@ public final class BlobSlots {
    *
    * @param files any share of the file of a number
    */
-  public TableMetadata listIn(TableMetadata table, LongFunction<BlobShare> files) {
-    List<BlobShare> shares = new ArrayList<>();
+  public TableMetadata listIn(TableMetadata table, LongFunction<BlobFileUsage> files) {
+    List<BlobFileUsage> shares = new ArrayList<>();
     slots.forEach((number, slot) -> shares.add(files.apply(number).withLiveBytes(slot.liveBytes)));
     return table.with(table.number(), table.rawBytes() + rawBytes, shares);
   }

@@ -7,9 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Tables of which a part cannot be read. They stay where they are: whoever reads the damaged part
- * gets the error, all else can be read, and no compaction takes them, because it could only fail or
- * lose data. They are known until the engine is closed; the next one finds them again. Thread-safe.
+ * The tables of an engine that have a corrupt or unreadable block. They stay in the tree: a read of
+ * that block fails, all other reads work, and no compaction takes them, because it could only fail
+ * or lose data. The set is not stored; after a restart they are found again. Thread-safe.
  */
 public final class DamagedTables {
   private final Map<Long, CorruptionException> causes = new ConcurrentHashMap<>();

@@ -9,7 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of a new directory that an engine can be opened from.
+ * The tables and log position of a new engine directory, such as a checkpoint, and how it is
+ * written.
  *
  * @param manifestNumber greater than the number of every table
  */

@@ -9,11 +9,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * Edits on their way to the manifest. One of the threads that wait is the writer: it takes all
- * edits that wait then, writes them with one sync and without a lock, and tells their threads. Who
- * comes meanwhile waits for the next writer, which is one of them. Each job has one edit at a time,
- * so the queue is bounded by the jobs of an engine, and a manifest that syncs slowly takes several
- * edits a sync. Thread-safe; its lock is a leaf and never held over anything that waits.
+ * Group commit of manifest edits. One waiting thread becomes the writer: it takes all waiting
+ * edits, writes them with one fsync and without a lock, and wakes their threads. Threads that
+ * arrive meanwhile wait, and one of them writes next. Each job has one edit at a time, so the jobs
+ * of an engine bound the queue. Thread-safe; its lock is a leaf and never held over anything that
+ * waits.
  */
 final class EditQueue {
   private final String name;
@@ -41,7 +41,7 @@ final class EditQueue {
    *
    * @param write writes and installs edits in their order; notes the failure of each, and does not
    *     fail itself. Called by one thread at a time, with no lock held
-   * @throws EngineClosedException when the queue is closed before the edit's turn
+   * @throws EngineClosedException when the queue is closed before the edit is written
    */
   void run(PendingEdit edit, Consumer<List<PendingEdit>> write) {
     List<PendingEdit> batch = waitForTurn(edit);

@@ -116,7 +116,7 @@ public record Levels(List<List<TableMetadata>> byLevel) {
     return byLevel.stream().mapToInt(List::size).sum();
   }
 
-  /** Tables of a level whose range meets {@code [from, to]}, in the order of that level. */
+  /** Tables of a level whose range overlaps {@code [from, to]}, in the order of that level. */
   public List<TableMetadata> overlapping(int level, Slice from, Slice to) {
     List<TableMetadata> tables = tables(level);
     if (level == 0) {
@@ -160,7 +160,7 @@ public record Levels(List<List<TableMetadata>> byLevel) {
   }
 
   /**
-   * Index of the first table of a deep level that ends at or behind a key; size if there is none.
+   * Index of the first table of a deep level that ends at or after a key; size if there is none.
    */
   public static int firstEndingAtOrAfter(List<TableMetadata> tables, Slice key) {
     int low = 0;
@@ -245,7 +245,7 @@ public record Levels(List<List<TableMetadata>> byLevel) {
   }
 
   /**
-   * Adds the edits of a manifest up. Order and overlap are looked at once, at the end: doing so for
+   * Adds the edits of a manifest up. Order and overlap are checked once, at the end: doing so for
    * each of thousands of edits would make a start slow. Not thread-safe.
    */
   static final class Builder {

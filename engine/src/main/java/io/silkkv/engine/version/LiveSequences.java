@@ -3,8 +3,8 @@ package io.silkkv.engine.version;
 import java.util.Arrays;
 
 /**
- * The sequences at which open views read. They cut the versions of a key into stripes; within a
- * stripe only the newest version can be seen by anyone. Immutable.
+ * The sequences of the open read views, like RocksDB's snapshot list. They cut the versions of a
+ * key into stripes; within a stripe only the newest version is visible to anyone. Immutable.
  */
 public final class LiveSequences {
   /** Nobody but readers of the newest state. */
@@ -39,12 +39,6 @@ public final class LiveSequences {
 
   private int firstAtOrAfter(long sequence) {
     int at = Arrays.binarySearch(ascending, sequence);
-    if (at < 0) {
-      return -at - 1;
-    }
-    while (at > 0 && ascending[at - 1] == sequence) {
-      at--;
-    }
-    return at;
+    return at < 0 ? -at - 1 : at;
   }
 }

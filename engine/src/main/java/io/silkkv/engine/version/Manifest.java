@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * run is never appended to: its end may be torn.
  */
 final class Manifest implements AutoCloseable {
-  static final RecordFormat FORMAT = new RecordFormat("SILKVMAN", 1, 2);
+  private static final RecordFormat FORMAT = new RecordFormat("SILKVMAN", 1, 2);
 
   private static final Logger LOG = LoggerFactory.getLogger(Manifest.class);
 
@@ -85,7 +85,7 @@ final class Manifest implements AutoCloseable {
   }
 
   /** Whether the next edits go here and not to a new manifest. */
-  boolean hasRoom(long rollBytes) {
+  boolean hasSpace(long rollBytes) {
     // A large state must not fill a new manifest alone, or every edit would write it again.
     return writer != null && size() < Math.max(rollBytes, 2 * stateBytes);
   }
@@ -105,14 +105,10 @@ final class Manifest implements AutoCloseable {
    * @throws FormatTooOldException when an older release wrote it
    */
   static State read(FileSystem files, Path path) throws IOException {
-    try (ReadableFile file = files.open(path)) {
-      RecordReader reader = new RecordReader(file, path.toString(), FORMAT, IoClass.RECOVERY);
+    try {
       Sum sum = new Sum();
+      RecordReader reader = scan(files, path, (at, edit) -> sum.add(edit));
       long offset = reader.offset();
-      for (byte[] record = reader.next(); record != null; record = reader.next()) {
-        sum.add(record, path, offset);
-        offset = reader.offset();
-      }
       if (reader.endedTorn()) {
         LOG.info("{} ends with an edit that was never made durable, at offset {}", path, offset);
       }
@@ -126,6 +122,24 @@ final class Manifest implements AutoCloseable {
     }
   }
 
+  /** Passes on each edit, and returns the reader at the end of the file. */
+  static RecordReader scan(FileSystem files, Path path, StoredState.EditConsumer edits)
+      throws IOException {
+    try (ReadableFile file = files.open(path)) {
+      RecordReader reader = new RecordReader(file, path.toString(), FORMAT, IoClass.RECOVERY);
+      long offset = reader.offset();
+      for (byte[] record = reader.next(); record != null; record = reader.next()) {
+        try {
+          edits.accept(offset, VersionEdit.decode(record));
+        } catch (IllegalArgumentException e) {
+          throw new CorruptionException(path.toString(), offset, String.valueOf(e.getMessage()));
+        }
+        offset = reader.offset();
+      }
+      return reader;
+    }
+  }
+
   /** Adds edits up, in the order of the manifest. */
   private static final class Sum {
     private final Levels.Builder levels = new Levels.Builder();
@@ -133,17 +147,12 @@ final class Manifest implements AutoCloseable {
     private long nextFileNumber;
     private long records;
 
-    void add(byte[] record, Path path, long offset) {
-      try {
-        VersionEdit edit = VersionEdit.decode(record);
-        levels.apply(edit);
-        nextFileNumber = Math.max(nextFileNumber, edit.nextFileNumber());
-        VersionEdit.Flushed moved = edit.flushed();
-        flushed = moved == null ? flushed : moved;
-        records++;
-      } catch (IllegalArgumentException e) {
-        throw new CorruptionException(path.toString(), offset, String.valueOf(e.getMessage()));
-      }
+    void add(VersionEdit edit) {
+      levels.apply(edit);
+      nextFileNumber = Math.max(nextFileNumber, edit.nextFileNumber());
+      VersionEdit.Flushed moved = edit.flushed();
+      flushed = moved == null ? flushed : moved;
+      records++;
     }
 
     State state(Path path, long end) {

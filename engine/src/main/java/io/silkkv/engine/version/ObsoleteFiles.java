@@ -15,20 +15,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files that no version names any more. They are deleted by a background job and never by the
- * thread that lets go of them, because removing a large file can take long. Many at once keep a
- * disk busy with freeing space, so deletions are paced: so many bytes a second, and more when there
- * is so much that it would take longer than {@value #HORIZON_SECONDS} seconds. There is no pace
- * while they hold more than a quarter of what is free on the volume: new data must never find a
- * disk full of garbage. What is not deleted when the engine closes is an orphan that the next start
- * removes. Thread-safe; its lock is a leaf.
+ * Deletes the files that no version names any more. A background job does that, never the thread
+ * that releases them, because removing a large file can take long. Many at once keep a disk busy
+ * with freeing space, so deletions are paced: so many bytes a second, and more when there is so
+ * much that it would take longer than {@value #HORIZON_SECONDS} seconds. There is no pace while
+ * they hold more than a quarter of what is free on the volume: new data must never find a disk full
+ * of garbage. What is not deleted when the engine closes is an orphan that the next start removes.
+ * Thread-safe; its lock is a leaf.
  */
 public final class ObsoleteFiles {
   private static final Logger LOG = LoggerFactory.getLogger(ObsoleteFiles.class);
 
   private static final int HORIZON_SECONDS = 30;
 
-  /** Free bytes of the volume per byte that waits; a quarter leaves room for engines beside it. */
+  /** Free bytes of the volume per byte that waits; a quarter leaves space for engines beside it. */
   private static final int FREE_PER_DEAD = 4;
 
   private record Dead(Path file, long bytes, Runnable closer) {}

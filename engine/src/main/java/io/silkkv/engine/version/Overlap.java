@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables that a get of a new table's keys would meet too, each with the share of those keys
- * that it stands for. Every table of level 0 and every deeper level adds up to 1 at most. Only
- * looks at what open tables keep on the heap.
+ * The tables that a get of a new table's keys would also consult, each with the share of those keys
+ * that it stands for. Every table of level 0 and every deeper level adds up to 1 at most. Uses only
+ * what open tables keep on the heap.
  */
 public final class Overlap {
   private record Part(Slice end, long bytes) {}
@@ -67,14 +67,14 @@ public final class Overlap {
   private static Map<Path, Double> of(Version tree, Set<Path> leaving, Slice first, Slice last) {
     Map<Path, Double> shares = new HashMap<>();
     for (int level = 0; level < Levels.COUNT; level++) {
-      Map<Path, Long> met = new HashMap<>();
+      Map<Path, Long> overlapping = new HashMap<>();
       for (TableFile table : tree.tables(level)) {
         if (table.metadata().overlaps(first, last)) {
-          met.put(table.path(), bytesWithin(table, first, last));
+          overlapping.put(table.path(), bytesWithin(table, first, last));
         }
       }
-      double all = met.values().stream().mapToLong(Long::longValue).sum();
-      for (Map.Entry<Path, Long> table : met.entrySet()) {
+      double all = overlapping.values().stream().mapToLong(Long::longValue).sum();
+      for (Map.Entry<Path, Long> table : overlapping.entrySet()) {
         shares.put(table.getKey(), level == 0 ? 1 : table.getValue() / all);
       }
     }

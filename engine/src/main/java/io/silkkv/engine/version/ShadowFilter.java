@@ -6,9 +6,9 @@ import io.silkkv.engine.range.RangeUnion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides, for entries that come in internal order, which versions nobody can see any more: those
- * that a newer version of the key hides from every reader, or a deletion of a range that the key is
- * in. Used by flushes and compactions alike. Not thread-safe.
+ * Finds the shadowed versions among entries that come in internal order: those that a newer version
+ * of the key hides from every reader, or a deletion of a range that the key is in. Used by flushes
+ * and compactions alike. Not thread-safe.
  */
 public final class ShadowFilter {
   private final LiveSequences live;

@@ -2,14 +2,11 @@ package io.silkkv.engine.version;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.engine.io.IoClass;
-import io.silkkv.engine.io.ReadableFile;
-import io.silkkv.engine.record.RecordReader;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * What the files of an engine directory say, for tools that look at it while no engine has it open.
+ * The durable state of an engine directory, for tools that read it while no engine has it open.
  * Changes nothing.
  *
  * @param manifest name of the manifest in use
@@ -51,20 +48,6 @@ public record StoredState(String manifest, VersionEdit.Flushed flushed, Levels l
    */
   public static boolean readEdits(FileSystem files, Path manifest, EditConsumer edits)
       throws IOException {
-    try (ReadableFile file = files.open(manifest)) {
-      RecordReader reader =
-          new RecordReader(file, manifest.toString(), Manifest.FORMAT, IoClass.RECOVERY);
-      long offset = reader.offset();
-      for (byte[] record = reader.next(); record != null; record = reader.next()) {
-        try {
-          edits.accept(offset, VersionEdit.decode(record));
-        } catch (IllegalArgumentException e) {
-          throw new CorruptionException(
-              manifest.toString(), offset, String.valueOf(e.getMessage()));
-        }
-        offset = reader.offset();
-      }
-      return reader.endedTorn();
-    }
+    return Manifest.scan(files, manifest, edits).endedTorn();
   }
 }

@@ -1,19 +1,19 @@
 package io.silkkv.engine.version;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.LookupResult;
+import io.silkkv.engine.base.RefCounted;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.sstable.BlobAccess;
 import io.silkkv.engine.sstable.BlobReference;
-import io.silkkv.engine.sstable.Found;
 import io.silkkv.engine.sstable.KeySketch;
 import io.silkkv.engine.sstable.SSTableReader;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * does not pay for it. A blob file is one of these too, held by the tables that refer to it.
  * Thread-safe.
  */
-public final class TableFile {
+public final class TableFile extends RefCounted {
   private final TableMetadata metadata;
   private final Path path;
   private final SSTableReader reader;
@@ -42,9 +42,6 @@ public final class TableFile {
 
   /** What this is a later part of, and holds a reference to; null for what opened the file. */
   private final @Nullable TableFile opened;
-
-  /** Starts with the reference of the opener. */
-  private final AtomicInteger references = new AtomicInteger(1);
 
   private volatile boolean obsolete;
 
@@ -121,7 +118,7 @@ public final class TableFile {
    */
   public InternalIterator iterator(IoClass why, boolean fillCache) {
     InternalIterator all = reader.iterator(why, fillCache);
-    return first == null ? all : new PartOfTable(all, first);
+    return first == null ? all : new TableSuffixIterator(all, first);
   }
 
   /** Its distinct keys; null unless it was written to level 0 since the engine opened. */
@@ -160,9 +157,9 @@ public final class TableFile {
    * @param found what its entries say; null for nothing
    * @param sequence newest visible sequence
    */
-  @Nullable Found answer(
-      @Nullable Found found, Slice key, long sequence, BlobAccess access, IoClass why) {
-    Found newest = orDeleted(found, key, sequence);
+  @Nullable LookupResult answer(
+      @Nullable LookupResult found, Slice key, long sequence, BlobAccess access, IoClass why) {
+    LookupResult newest = orDeleted(found, key, sequence);
     if (newest == null || newest.kind() != ValueKind.REFERENCE) {
       return newest;
     }
@@ -170,43 +167,26 @@ public final class TableFile {
     SSTableReader file = Objects.requireNonNull(blobs.get(reference.file())).reader;
     Slice value = file.blob(key, reference, access, why);
     return value == null
-        ? Found.UNKNOWN
-        : Found.put(newest.sequence(), value, reference.expiresAt());
+        ? LookupResult.UNKNOWN
+        : LookupResult.put(newest.sequence(), value, reference.expiresAt());
   }
 
   /** Like {@link #answer}, but looks the key up itself, and does not follow a reference. */
-  @Nullable Found entry(Slice key, long sequence, IoClass why) {
+  @Nullable LookupResult entry(Slice key, long sequence, IoClass why) {
     return orDeleted(reader.get(key, sequence, why), key, sequence);
   }
 
-  private @Nullable Found orDeleted(@Nullable Found found, Slice key, long sequence) {
+  private @Nullable LookupResult orDeleted(@Nullable LookupResult found, Slice key, long sequence) {
     if (ranges.isEmpty()) {
       return found;
     }
     long deleted = ranges.newestOf(key, sequence);
     boolean older = found == null || (!found.isUnknown() && found.sequence() < deleted);
-    return deleted > 0 && older ? new Found(ValueKind.DELETE, deleted, Slice.EMPTY) : found;
+    return deleted > 0 && older ? new LookupResult(ValueKind.DELETE, deleted, Slice.EMPTY) : found;
   }
 
-  /** Takes a reference; the caller knows that somebody holds one. */
-  public void retain() {
-    if (references.getAndIncrement() <= 0) {
-      throw new IllegalStateException(path + " is retained after its last release");
-    }
-  }
-
-  /** Gives a reference back. */
-  public void release() {
-    int left = references.decrementAndGet();
-    if (left < 0) {
-      throw new IllegalStateException(path + " is released more often than retained");
-    }
-    if (left == 0) {
-      end();
-    }
-  }
-
-  private void end() {
+  @Override
+  protected void free() {
     if (opened != null) {
       opened.release();
       return;
@@ -232,5 +212,16 @@ public final class TableFile {
     } else {
       opened.markObsolete();
     }
+  }
+
+  /** Whether the current version has dropped its file, or one of its blob files. */
+  boolean isObsolete() {
+    return (opened == null ? obsolete : opened.obsolete)
+        || blobs.values().stream().anyMatch(TableFile::isObsolete);
+  }
+
+  @Override
+  public String toString() {
+    return path.toString();
   }
 }

@@ -37,7 +37,7 @@ public record TableMetadata(
     long createdSeconds,
     long rawBytes,
     Ranges ranges,
-    List<BlobShare> blobs) {
+    List<BlobFileUsage> blobs) {
 
   /**
    * What the range deletions of a table mean to the tree. First and last key of the table include
@@ -55,7 +55,7 @@ public record TableMetadata(
   public TableMetadata {
     blobs = List.copyOf(blobs);
     if (smallest.compareTo(largest) > 0) {
-      throw new IllegalArgumentException("SST file " + number + " starts behind its end");
+      throw new IllegalArgumentException("SST file " + number + " starts after its end");
     }
   }
 
@@ -98,7 +98,7 @@ public record TableMetadata(
   }
 
   /**
-   * The same file when what lies before a key is not part of the table any more. Its figures stay
+   * This file when what lies before a key is not part of the table any more. Its statistics stay
    * those of the whole file.
    */
   TableMetadata from(Slice key) {
@@ -117,7 +117,7 @@ public record TableMetadata(
         blobs);
   }
 
-  /** The same table under another name, with its blob files under other names. */
+  /** This table under another name, with its blob files under other names. */
   public TableMetadata renumbered(long other, LongUnaryOperator blobNumbers) {
     return with(
         other,
@@ -127,7 +127,7 @@ public record TableMetadata(
             .toList());
   }
 
-  TableMetadata with(long other, long raw, List<BlobShare> shares) {
+  TableMetadata with(long other, long raw, List<BlobFileUsage> shares) {
     return new TableMetadata(
         other,
         fileBytes,
@@ -144,20 +144,20 @@ public record TableMetadata(
   }
 
   /** Its share of a blob file that it refers to. */
-  public BlobShare share(long blobFile) {
+  public BlobFileUsage share(long blobFile) {
     return blobs.stream().filter(share -> share.number() == blobFile).findFirst().orElseThrow();
   }
 
   /** What a reader of the file has to be told. */
   public SSTableReader.Listing listing() {
     return new SSTableReader.Listing(
-        largestSequence, blobs.stream().map(BlobShare::number).toList());
+        largestSequence, blobs.stream().map(BlobFileUsage::number).toList());
   }
 
   /** Size of the file and of the values that it refers to. */
   public long dataBytes() {
     long bytes = fileBytes;
-    for (BlobShare share : blobs) {
+    for (BlobFileUsage share : blobs) {
       bytes += share.liveBytes();
     }
     return bytes;
@@ -175,13 +175,13 @@ public record TableMetadata(
   }
 
   /** Of a table that was just written: its own blob file, which alone is younger than it. */
-  Optional<BlobShare> ownBlobs() {
+  Optional<BlobFileUsage> ownBlobs() {
     return blobs.stream().filter(share -> share.number() > number).findFirst();
   }
 
   /** Of a table that was just written: the size of its file and of its own blob file. */
   public long writtenBytes() {
-    return fileBytes + ownBlobs().map(BlobShare::fileBytes).orElse(0L);
+    return fileBytes + ownBlobs().map(BlobFileUsage::fileBytes).orElse(0L);
   }
 
   /** Whether the table deletes anything. */
@@ -205,7 +205,7 @@ public record TableMetadata(
     return order < 0 || (order == 0 && ranges.behindEnd);
   }
 
-  /** Whether the key range of this table meets {@code [from, to]}. */
+  /** Whether the key range of this table overlaps {@code [from, to]}. */
   public boolean overlaps(Slice from, Slice to) {
     return smallest.compareTo(to) <= 0 && !endsBefore(from);
   }

@@ -31,7 +31,7 @@ public final class TableOutput {
   /** The blob files that it refers to, and a share of each. Whoever adds to it holds them. */
   private final Map<Long, TableFile> files = new HashMap<>();
 
-  private final Map<Long, BlobShare> shares = new HashMap<>();
+  private final Map<Long, BlobFileUsage> shares = new HashMap<>();
   private long inheritedBytes;
 
   /** From the first large value until the file is finished. */
@@ -78,7 +78,7 @@ public final class TableOutput {
 
   /** Adds an entry whose value stays in a blob file, which the caller holds until the end. */
   public void refer(
-      Slice key, long sequence, BlobReference reference, TableFile file, BlobShare share) {
+      Slice key, long sequence, BlobReference reference, TableFile file, BlobFileUsage share) {
     files.put(reference.file(), file);
     shares.put(reference.file(), share);
     inheritedBytes += reference.storedBytes();
@@ -116,7 +116,7 @@ public final class TableOutput {
   public TableFile finish(RangeDeletions ranges, long coveredBytes, long createdSeconds) {
     var plain = TableMetadata.of(number, table.finish(ranges), createdSeconds, coveredBytes);
     if (blobs != null) {
-      var own = new BlobShare(blobNumber, blobs.finish().fileBytes(), blobBytes, blobBytes);
+      var own = new BlobFileUsage(blobNumber, blobs.finish().fileBytes(), blobBytes, blobBytes);
       shares.put(blobNumber, own);
       files.put(blobNumber, store.openBlobs(own, why));
     }

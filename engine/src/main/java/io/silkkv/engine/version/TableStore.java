@@ -11,7 +11,7 @@ import io.silkkv.engine.io.WritableFile;
 import io.silkkv.engine.sstable.SSTableOptions;
 import io.silkkv.engine.sstable.SSTableReader;
 import io.silkkv.engine.sstable.SSTableWriter;
-import io.silkkv.engine.volume.SpreadFileSystem;
+import io.silkkv.engine.volume.MultiVolumeFileSystem;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -58,13 +58,13 @@ public final class TableStore {
   /** Whether a table is laid out as one that would be written to a place now. */
   public boolean fits(TableFile table, Tier tier) {
     SSTableOptions wanted = layout(tier).table();
-    boolean packedAlike = table.reader().properties().compression() == wanted.compression();
+    boolean sameCompression = table.reader().properties().compression() == wanted.compression();
     if (table.reader().isForIngest()) {
       // It is compressed for the last level, and passes the others as it is.
-      return tier != Tier.LAST || packedAlike;
+      return tier != Tier.LAST || sameCompression;
     }
     // The last level may have a dictionary, and filters of its own size.
-    return packedAlike
+    return sameCompression
         && wanted.dictionaryBytes() == 0
         && wanted.bloomBitsPerKey() == layout(Tier.UPPER).table().bloomBitsPerKey();
   }
@@ -84,7 +84,7 @@ public final class TableStore {
     Path path = path(number);
     try {
       WritableFile file =
-          files instanceof SpreadFileSystem spread
+          files instanceof MultiVolumeFileSystem spread
               ? spread.createTable(path, why, overlap)
               : files.createUncached(path, why);
       return new SSTableWriter(file, path.toString(), layout);
@@ -151,7 +151,7 @@ public final class TableStore {
 
   /** Reports a table that went with a dead volume, so that the repair waits for no read of it. */
   public void findLoss(Version tree, DamagedTables damaged) {
-    if (!(files instanceof SpreadFileSystem spread)
+    if (!(files instanceof MultiVolumeFileSystem spread)
         || !spread.hasDeadVolume()
         || damaged.count() > 0) {
       return;
@@ -190,7 +190,7 @@ public final class TableStore {
    */
   TableFile open(TableMetadata table, Map<Long, TableFile> blobFiles, IoClass why) {
     Map<Long, TableFile> blobs = new HashMap<>();
-    for (BlobShare share : table.blobs()) {
+    for (BlobFileUsage share : table.blobs()) {
       blobs.put(share.number(), Objects.requireNonNull(blobFiles.get(share.number())));
     }
     Path path = path(table.number());
@@ -199,7 +199,7 @@ public final class TableStore {
   }
 
   /** As {@link #open}, for a blob file. */
-  TableFile openBlobs(BlobShare file, IoClass why) {
+  TableFile openBlobs(BlobFileUsage file, IoClass why) {
     Path path = path(file.number());
     SSTableReader reader = read(path, file.fileBytes(), SSTableReader.Listing.NONE, why);
     TableMetadata table = TableMetadata.of(file.number(), reader.properties(), 0, 0);

@@ -1,6 +1,8 @@
 package io.silkkv.engine.version;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.LookupResult;
+import io.silkkv.engine.base.RefCounted;
 import io.silkkv.engine.base.SortedKeys;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
@@ -8,7 +10,6 @@ import io.silkkv.engine.range.RangeUnion;
 import io.silkkv.engine.sstable.BlobAccess;
 import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
-import io.silkkv.engine.sstable.Found;
 import io.silkkv.engine.sstable.SSTableReader;
 import io.silkkv.engine.sstable.TableLookup;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -24,13 +24,12 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tree at one moment: its shape and the open tables. Immutable but for its reference count,
- * which starts with one reference of the maker; the last release lets go of the tables.
- * Thread-safe.
+ * The set of tables at one moment, as in LevelDB: their levels and their open files. Immutable and
+ * reference-counted; it retains its tables. Thread-safe.
  */
-public final class Version {
+public final class Version extends RefCounted {
   /** Filters of more tables than this are not asked about a range: it is large anyway. */
-  private static final int MOST_FILTERED_TABLES = 64;
+  private static final int MAX_FILTERED_TABLES = 64;
 
   private final Levels levels;
   private final List<List<TableFile>> tables;
@@ -42,7 +41,7 @@ public final class Version {
   private final Map<Long, TableFile> blobs = new HashMap<>();
 
   private final long cursorBytes;
-  private final AtomicInteger references = new AtomicInteger(1);
+
   private final List<TableFile> withRanges;
   private final RangeUnion ranges;
   private final long rangeBytes;
@@ -131,7 +130,7 @@ public final class Version {
    *
    * @param sources told where it was
    */
-  public @Nullable Found get(Slice key, long sequence, IoClass why, ReadSources sources) {
+  public @Nullable LookupResult get(Slice key, long sequence, IoClass why, ReadStatistics sources) {
     return find(
         key,
         table ->
@@ -141,12 +140,13 @@ public final class Version {
   }
 
   /** {@link #get} that does not follow a reference to a blob file. */
-  public @Nullable Found entry(Slice key, long sequence, IoClass why, ReadSources sources) {
+  public @Nullable LookupResult entry(
+      Slice key, long sequence, IoClass why, ReadStatistics sources) {
     return find(key, table -> table.entry(key, sequence, why), sources);
   }
 
-  /** {@link #get} that reads no file; {@link Found#UNKNOWN} when it would have to. */
-  public @Nullable Found probe(Slice key, long sequence, ReadSources sources) {
+  /** {@link #get} that reads no file; {@link LookupResult#UNKNOWN} when it would have to. */
+  public @Nullable LookupResult probe(Slice key, long sequence, ReadStatistics sources) {
     return find(
         key,
         table ->
@@ -160,11 +160,11 @@ public final class Version {
   }
 
   /** Asks the tables that may hold a key, newest first, until one of them answers. */
-  private @Nullable Found find(
-      Slice key, Function<TableFile, @Nullable Found> ask, ReadSources sources) {
+  private @Nullable LookupResult find(
+      Slice key, Function<TableFile, @Nullable LookupResult> ask, ReadStatistics sources) {
     for (TableFile file : tables.get(0)) {
       if (file.metadata().covers(key)) {
-        Found found = ask.apply(file);
+        LookupResult found = ask.apply(file);
         if (found != null) {
           sources.tables(found, 0);
           return found;
@@ -173,7 +173,7 @@ public final class Version {
     }
     for (int level = 1; level < Levels.COUNT; level++) {
       TableFile file = covering(level, key);
-      Found found = file == null ? null : ask.apply(file);
+      LookupResult found = file == null ? null : ask.apply(file);
       if (found != null) {
         sources.tables(found, level);
         return found;
@@ -219,10 +219,10 @@ public final class Version {
    */
   public void getAll(
       List<Slice> keys,
-      @Nullable Found[] found,
+      @Nullable LookupResult[] found,
       long sequence,
       IoClass why,
-      ReadSources sources,
+      ReadStatistics sources,
       IntConsumer loaded) {
     boolean[] known = new boolean[found.length];
     for (int i = 0; i < found.length; i++) {
@@ -233,7 +233,7 @@ public final class Version {
         for (int i = 0; i < found.length; i++) {
           if (found[i] == null && file.metadata().covers(keys.get(i))) {
             found[i] = lookUp(file, lookup, keys.get(i), sequence, why);
-            Found.report(found[i], loaded);
+            LookupResult.report(found[i], loaded);
           }
         }
       }
@@ -254,14 +254,14 @@ public final class Version {
     }
   }
 
-  private static @Nullable Found lookUp(
+  private static @Nullable LookupResult lookUp(
       TableFile file, TableLookup lookup, Slice key, long sequence, IoClass why) {
     return file.answer(lookup.find(key, sequence), key, sequence, BlobAccess.CACHING, why);
   }
 
   /** Counts what a level has answered, and takes note of it. */
   private static void countNew(
-      @Nullable Found[] found, boolean[] known, int level, ReadSources sources) {
+      @Nullable LookupResult[] found, boolean[] known, int level, ReadStatistics sources) {
     for (int i = 0; i < found.length; i++) {
       if (found[i] != null && !known[i]) {
         sources.tables(found[i], level);
@@ -270,11 +270,11 @@ public final class Version {
     }
   }
 
-  /** The keys from one on that a table of a deep level covers; returns the first one behind. */
+  /** The keys from one on that a table of a deep level covers; returns the first one after. */
   private static int getAll(
       TableFile file,
       List<Slice> keys,
-      @Nullable Found[] found,
+      @Nullable LookupResult[] found,
       int first,
       long sequence,
       IoClass why,
@@ -284,7 +284,7 @@ public final class Version {
       for (; at < found.length && file.metadata().covers(keys.get(at)); at++) {
         if (found[at] == null) {
           found[at] = lookUp(file, lookup, keys.get(at), sequence, why);
-          Found.report(found[at], loaded);
+          LookupResult.report(found[at], loaded);
         }
       }
       return at;
@@ -303,40 +303,45 @@ public final class Version {
   public List<InternalIterator> iterators(
       @Nullable Slice lower, @Nullable Slice upper, IoClass why, boolean fillCache) {
     List<InternalIterator> all = new ArrayList<>();
-    for (TableFile file : meeting(0, lower, upper, why)) {
+    for (TableFile file : overlapping(0, lower, upper, why)) {
       all.add(file.iterator(why, fillCache));
     }
     for (int level = 1; level < Levels.COUNT; level++) {
-      List<TableFile> met = meeting(level, lower, upper, why);
-      if (!met.isEmpty()) {
-        List<TableMetadata> shape = met.stream().map(TableFile::metadata).toList();
-        all.add(new LevelIterator(shape, met, why, fillCache));
+      List<TableFile> overlapping = overlapping(level, lower, upper, why);
+      if (!overlapping.isEmpty()) {
+        List<TableMetadata> shape = overlapping.stream().map(TableFile::metadata).toList();
+        all.add(new LevelIterator(shape, overlapping, why, fillCache));
       }
     }
     return all;
   }
 
-  /** Iterators over the tables from a key on that hold entries with a lifetime. */
+  /** Iterators over the tables from a key on that hold entries with a TTL. */
   public List<InternalIterator> expiringIterators(@Nullable Slice lower, IoClass why) {
     return iterators(
-        file -> meets(file.metadata(), lower, null) && file.reader().hasExpiring(), why);
+        file -> overlaps(file.metadata(), lower, null) && file.reader().hasExpiring(), why);
   }
 
-  /** Iterators over the tables that meet {@code [lower, upper)} and are newer than a sequence. */
+  /**
+   * Iterators over the tables that overlap {@code [lower, upper)} and are newer than a sequence.
+   */
   public List<InternalIterator> newerIterators(Slice lower, Slice upper, long after, IoClass why) {
     return iterators(
-        file -> file.metadata().largestSequence() > after && meets(file.metadata(), lower, upper),
+        file ->
+            file.metadata().largestSequence() > after && overlaps(file.metadata(), lower, upper),
         why);
   }
 
   private List<InternalIterator> iterators(Predicate<TableFile> wanted, IoClass why) {
     List<InternalIterator> all = new ArrayList<>();
     for (int level = 0; level < Levels.COUNT; level++) {
-      List<TableFile> met = tables.get(level).stream().filter(wanted).toList();
+      List<TableFile> overlapping = tables.get(level).stream().filter(wanted).toList();
       if (level == 0) {
-        met.forEach(file -> all.add(file.iterator(why, true)));
-      } else if (!met.isEmpty()) {
-        all.add(new LevelIterator(met.stream().map(TableFile::metadata).toList(), met, why, true));
+        overlapping.forEach(file -> all.add(file.iterator(why, true)));
+      } else if (!overlapping.isEmpty()) {
+        all.add(
+            new LevelIterator(
+                overlapping.stream().map(TableFile::metadata).toList(), overlapping, why, true));
       }
     }
     return all;
@@ -350,7 +355,7 @@ public final class Version {
               !file.reader().hasExpiring()
                   && file.metadata().largestSequence() > after
                   && file.metadata().covers(key);
-          Found found = may ? file.entry(key, sequence, why) : null;
+          LookupResult found = may ? file.entry(key, sequence, why) : null;
           return found != null && found.sequence() > after;
         };
     for (int level = 1; level < Levels.COUNT; level++) {
@@ -362,55 +367,32 @@ public final class Version {
     return tables.get(0).stream().anyMatch(changed);
   }
 
-  private List<TableFile> meeting(
+  private List<TableFile> overlapping(
       int level, @Nullable Slice lower, @Nullable Slice upper, IoClass why) {
-    List<TableFile> met = tables.get(level);
+    List<TableFile> overlapping = tables.get(level);
     if (lower != null || upper != null) {
-      met = met.stream().filter(file -> meets(file.metadata(), lower, upper)).toList();
+      overlapping =
+          overlapping.stream().filter(file -> overlaps(file.metadata(), lower, upper)).toList();
     }
-    return lower != null && upper != null && met.size() <= MOST_FILTERED_TABLES
-        ? withPrefix(met, lower, upper, why)
-        : met;
+    return lower != null && upper != null && overlapping.size() <= MAX_FILTERED_TABLES
+        ? withPrefix(overlapping, lower, upper, why)
+        : overlapping;
   }
 
-  private static boolean meets(TableMetadata table, @Nullable Slice lower, @Nullable Slice upper) {
+  private static boolean overlaps(
+      TableMetadata table, @Nullable Slice lower, @Nullable Slice upper) {
     return (lower == null || table.largest().compareTo(lower) >= 0)
         && (upper == null || table.smallest().compareTo(upper) < 0);
   }
 
-  /** Those whose filter does not say that they have no key of the range. */
+  /** The tables whose filter does not say that they have no key of the range. */
   private static List<TableFile> withPrefix(
       List<TableFile> files, Slice lower, Slice upper, IoClass why) {
     return files.stream().filter(file -> file.reader().mayHoldRange(lower, upper, why)).toList();
   }
 
-  /** Takes a reference unless the last one is gone already. */
-  public boolean tryRetain() {
-    int seen = references.get();
-    while (seen > 0) {
-      if (references.compareAndSet(seen, seen + 1)) {
-        return true;
-      }
-      seen = references.get();
-    }
-    return false;
-  }
-
-  /** Takes a reference; the caller knows that somebody holds one. */
-  public void retain() {
-    if (!tryRetain()) {
-      throw new IllegalStateException("a version is retained after its last release");
-    }
-  }
-
-  /** Gives a reference back. */
-  public void release() {
-    int left = references.decrementAndGet();
-    if (left < 0) {
-      throw new IllegalStateException("a version is released more often than retained");
-    }
-    if (left == 0) {
-      tables.forEach(level -> level.forEach(TableFile::release));
-    }
+  @Override
+  protected void free() {
+    tables.forEach(level -> level.forEach(TableFile::release));
   }
 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *           | 0x05 level:u8 table attributes         a table is added
  *           | 0x06 count:u32 blobs*                  the blob files of the table that was added last
  * blobs    := number:u64 fileBytes:u64 valueBytes:u64 liveBytes:u64
- *                                                    one for each slot; see BlobShare
+ *                                                    one for each slot; see BlobFileUsage
  * table    := number:u64 fileBytes:u64 entries:u64 deletions:u64
  *             smallestSequence:u64 largestSequence:u64 bytes bytes
  *                                                    smallest and largest user key
@@ -165,7 +165,7 @@ public record VersionEdit(
         }
       }
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("the edit ends within a field", e);
+      throw new IllegalArgumentException("truncated manifest record", e);
     }
     return new VersionEdit(nextFileNumber, flushed, added, removed);
   }
@@ -191,13 +191,13 @@ public record VersionEdit(
   }
 
   /** A field of its own: a release that would skip an attribute must not open such a table. */
-  private static void write(DataOutputStream out, List<BlobShare> blobs) throws IOException {
+  private static void write(DataOutputStream out, List<BlobFileUsage> blobs) throws IOException {
     if (blobs.isEmpty()) {
       return;
     }
     out.writeByte(BLOBS);
     out.writeInt(blobs.size());
-    for (BlobShare share : blobs) {
+    for (BlobFileUsage share : blobs) {
       out.writeLong(share.number());
       out.writeLong(share.fileBytes());
       out.writeLong(share.valueBytes());
@@ -209,9 +209,9 @@ public record VersionEdit(
     if (added.isEmpty()) {
       throw new IllegalArgumentException("blob files are listed before any SST file");
     }
-    List<BlobShare> blobs = new ArrayList<>();
+    List<BlobFileUsage> blobs = new ArrayList<>();
     for (int left = in.getInt(); left > 0; left--) {
-      blobs.add(new BlobShare(in.getLong(), in.getLong(), in.getLong(), in.getLong()));
+      blobs.add(new BlobFileUsage(in.getLong(), in.getLong(), in.getLong(), in.getLong()));
     }
     Added last = added.remove(added.size() - 1);
     added.add(
@@ -274,7 +274,9 @@ public record VersionEdit(
     int length = in.getInt();
     if (length < 0 || length > in.remaining()) {
       throw new IllegalArgumentException(
-          "a byte string of length " + Integer.toUnsignedString(length) + " leaves the edit");
+          "a byte string of length "
+              + Integer.toUnsignedString(length)
+              + " exceeds the manifest record");
     }
     byte[] bytes = new byte[length];
     in.get(bytes);

@@ -20,10 +20,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current version and its record on disk. An edit is durable before anybody sees the version
- * that it leads to. After one failed write the set takes no more edits: what is on disk is unknown
- * until the next start reads it. Thread-safe; edits wait for each other ({@link EditQueue}), reads
- * never wait, and no lock is held while a file is touched.
+ * The current version of the tree, and the manifest that makes it durable. Flushes and compactions
+ * commit their results here as edits.
+ *
+ * <p>Invariants:
+ *
+ * <ol>
+ *   <li><b>An edit is durable before it is visible.</b> Its record is fsynced before its version is
+ *       installed, and versions are installed in the order of their records.
+ *   <li><b>The manifest describes a valid tree.</b> Each edit is checked against the result of
+ *       those before it. One that does not fit is not written, and fails alone.
+ *   <li><b>The manifest names only files that survive a crash.</b> The caller fsyncs new tables and
+ *       their directory before the edit. A new manifest is fsynced before CURRENT names it.
+ *   <li><b>A file of the tree is deleted only after a durable edit has dropped it</b>, and the last
+ *       version, job and cursor have released it. No later edit names it again. An old manifest is
+ *       deleted only after CURRENT names its successor.
+ *   <li><b>No new file gets a number that the manifest or the directory has.</b> Each record stores
+ *       the next free one, and recovery also skips those of the files that it finds.
+ *   <li><b>No edit moves the flushed log position back.</b>
+ *   <li><b>After a failed write, no edit is taken.</b> The record may or may not be on disk, so the
+ *       files of both outcomes stay until the next start reads the manifest.
+ * </ol>
+ *
+ * <p>A log of edits makes a commit one append and one fsync, whatever the size of the tree, and
+ * {@link EditQueue} shares that fsync among concurrent jobs. Files are reference-counted, and not
+ * found by listing the directory as in LevelDB, so a deletion cannot race with a job that has just
+ * created a file. A failed fsync is never retried, because the kernel may have dropped the pages
+ * and would report success the second time.
+ *
+ * <p>Thread-safe. Reads never wait, and no lock is held during file I/O.
  */
 public final class VersionSet implements AutoCloseable {
   /**
@@ -119,6 +144,9 @@ public final class VersionSet implements AutoCloseable {
    *     because nobody knows which of them the manifest names
    */
   public void apply(VersionEdit edit, List<TableFile> opened, Consumer<Version> install) {
+    assert opened.stream().noneMatch(TableFile::isObsolete) : "invariant 4: " + opened;
+    assert edit.added().stream().allMatch(added -> added.table().number() < nextFileNumber())
+        : "invariant 5: " + edit.added();
     edits.run(new PendingEdit(edit, opened, install), this::write);
   }
 
@@ -156,6 +184,7 @@ public final class VersionSet implements AutoCloseable {
         continue;
       }
       VersionEdit.Flushed moved = pending.edit().flushed();
+      assert moved == null || !flushed.position().isAfter(moved.position()) : "invariant 6";
       flushed = moved == null ? flushed : moved;
       steps.add(new Step(pending, levels, flushed));
     }
@@ -200,7 +229,7 @@ public final class VersionSet implements AutoCloseable {
   private @Nullable Manifest record(List<Step> steps) {
     Path path = manifest.path();
     try {
-      if (manifest.hasRoom(rollBytes.getAsLong())) {
+      if (manifest.hasSpace(rollBytes.getAsLong())) {
         long next = nextFileNumber.get();
         manifest.append(
             steps.stream().map(step -> step.edit.edit().withNextFileNumber(next)).toList());
@@ -216,7 +245,7 @@ public final class VersionSet implements AutoCloseable {
     }
   }
 
-  /** Goes over to a new manifest that starts with the whole state; returns the one before. */
+  /** Switches to a new manifest that starts with the whole state; returns the one before. */
   private Manifest roll(Path path, VersionEdit state) throws IOException {
     Manifest full = manifest;
     Manifest next = Manifest.create(files, path, state, IoClass.METADATA);
@@ -256,7 +285,7 @@ public final class VersionSet implements AutoCloseable {
     left.values().forEach(TableFile::markObsolete);
   }
 
-  /** Lets go of the manifest and of the current version; takes no more edits. Idempotent. */
+  /** Closes the manifest and releases the current version; takes no more edits. Idempotent. */
   @Override
   public void close() {
     if (!edits.close()) {

@@ -50,8 +50,8 @@ public final class Conversion {
     }
     for (String name : names) {
       Path path = directory.resolve(name);
-      if (Reference.mayBe(path)) {
-        found.put(path, Optional.ofNullable(Reference.read(files, path)));
+      if (TableReference.mayBe(path)) {
+        found.put(path, Optional.ofNullable(TableReference.read(files, path)));
       } else if (!path.equals(pool.directory()) && !name.matches("lost\\+found|\\..*")) {
         scan(path, found);
       }
@@ -70,7 +70,7 @@ public final class Conversion {
     for (Map.Entry<Path, UUID> table : plain.entrySet()) {
       Path draft = pool.draft(table.getValue());
       try (WritableFile reference = files.create(draft, IoClass.METADATA)) {
-        reference.write(ByteBuffer.wrap(Reference.bytes(table.getValue())));
+        reference.write(ByteBuffer.wrap(TableReference.bytes(table.getValue())));
         reference.sync();
       }
       files.rename(draft, table.getKey());

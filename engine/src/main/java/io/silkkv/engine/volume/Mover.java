@@ -4,7 +4,10 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out {@link MoveRules}, one at a time and piece by piece. For one thread. */
+/**
+ * Carries out the copies that {@link MovePolicy} chooses, one at a time and piece by piece. For one
+ * thread.
+ */
 final class Mover implements AutoCloseable {
   /** Copies for reads take one part in so many of T. */
   private static final int RATE_PART = 10;
@@ -14,17 +17,17 @@ final class Mover implements AutoCloseable {
 
   private static final long REST_NANOS = 1_000_000_000;
 
-  private final MoveRules moves;
+  private final MovePolicy moves;
   private final boolean hotCopies;
   private final LongSupplier nanoTime;
-  private @Nullable Copying copying;
+  private @Nullable TableCopy copying;
 
   /** Time that a piece of the copy under way must take. */
   private long pieceNanos;
 
   private long nextAt;
 
-  Mover(MoveRules moves, boolean hotCopies, LongSupplier nanoTime) {
+  Mover(MovePolicy moves, boolean hotCopies, LongSupplier nanoTime) {
     this.moves = moves;
     this.hotCopies = hotCopies;
     this.nanoTime = nanoTime;
@@ -41,19 +44,19 @@ final class Mover implements AutoCloseable {
   }
 
   private long begin() {
-    MoveRules.Move move = moves.relief();
+    MovePolicy.Move move = moves.evacuate();
     if (move == null && hotCopies) {
       move = moves.balance();
     }
     if (move == null || !move.table().use()) {
       return REST_NANOS;
     }
-    copying = new Copying(move.table(), move.target());
-    pieceNanos = move.forReads() ? Copying.PIECE_BYTES * 1_000_000_000L / rate(move) : 0;
+    copying = new TableCopy(move.table(), move.target());
+    pieceNanos = move.forReads() ? TableCopy.PIECE_BYTES * 1_000_000_000L / rate(move) : 0;
     return 0;
   }
 
-  private static long rate(MoveRules.Move move) {
+  private static long rate(MovePolicy.Move move) {
     return Stream.concat(
             Stream.of(move.target()), move.table().copies().stream().map(PoolFile::volume))
         .mapToLong(volume -> volume.deviceRate() / RATE_PART)
@@ -62,7 +65,7 @@ final class Mover implements AutoCloseable {
         .orElse(DEFAULT_RATE);
   }
 
-  private long advance(Copying current) {
+  private long advance(TableCopy current) {
     if (current.advance()) {
       return pieceNanos;
     }
@@ -74,7 +77,7 @@ final class Mover implements AutoCloseable {
   /** Gives up the copy under way. */
   @Override
   public void close() {
-    Copying current = copying;
+    TableCopy current = copying;
     copying = null;
     if (current != null) {
       current.close();

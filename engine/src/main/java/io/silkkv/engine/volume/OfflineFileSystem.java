@@ -12,7 +12,7 @@ import java.util.UUID;
 
 /**
  * The files of a stopped node, whatever volumes its tables are on. It follows references and
- * changes no pool: new tables are plain files, and the node's next start tidies up. Thread-safe.
+ * changes no pool: new tables are plain files, and the node's next start cleans up. Thread-safe.
  */
 public final class OfflineFileSystem extends ForwardingFileSystem {
   private final FileSystem files;
@@ -38,7 +38,7 @@ public final class OfflineFileSystem extends ForwardingFileSystem {
   }
 
   private Path follow(Path file) throws IOException {
-    UUID id = Reference.read(files, file);
+    UUID id = TableReference.read(files, file);
     if (id == null) {
       return file;
     }

@@ -23,7 +23,7 @@ public record Pool(Path directory) {
   private static final String DRAFT = ".tmp";
   private static final Pattern ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
-  /** That of a volume. The first volume's is in the directory that holds the engines. */
+  /** The pool of a volume. The first volume's is in the directory that holds the engines. */
   public static Pool of(Path volume) {
     return new Pool(volume.resolve(NAME));
   }

@@ -21,7 +21,7 @@ final class PoolFile {
 
   private final TableVolume volume;
   private final Path path;
-  private final Meter reads = new Meter();
+  private final RateMeter reads = new RateMeter();
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
   // Both guarded by the lock.
@@ -38,7 +38,7 @@ final class PoolFile {
   }
 
   /** Counts the reads of clients. */
-  Meter reads() {
+  RateMeter reads() {
     return reads;
   }
 

@@ -113,7 +113,7 @@ final class PooledTable {
   /** One reference less names it. Returns what deletes it if that was all that kept it. */
   synchronized Runnable unname() {
     names--;
-    return tidy();
+    return cleanUp();
   }
 
   /** Somebody opens it; false when it is gone. */
@@ -127,13 +127,13 @@ final class PooledTable {
     Runnable work;
     synchronized (this) {
       users--;
-      work = tidy();
+      work = cleanUp();
     }
     work.run();
   }
 
   @GuardedBy("this")
-  private Runnable tidy() {
+  private Runnable cleanUp() {
     List<PoolFile> all = copies;
     if (users > 0 || gone) {
       return () -> {};

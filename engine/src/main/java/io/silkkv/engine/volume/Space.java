@@ -1,7 +1,7 @@
 package io.silkkv.engine.volume;
 
 /**
- * What the owner's watch knows of a volume.
+ * The size and free space of a volume, as the owner's disk monitor reports them.
  *
  * @param reserveBytes what must stay free
  * @param slow whether small writes have taken too long lately
@@ -15,13 +15,13 @@ public record Space(
   }
 
   /** Free bytes beyond the reserve; may be negative. */
-  long room() {
+  long usableBytes() {
     return freeBytes - reserveBytes;
   }
 
   /** Whether tables should go elsewhere, well before the owner has to refuse writes. */
   boolean isTight() {
-    return room() < reserveBytes;
+    return usableBytes() < reserveBytes;
   }
 
   double fill() {

@@ -6,13 +6,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Shares out the free space of a node's volumes. Memtables come first, because their flush lets the
- * log go. A compaction leases what is left before it starts, and is stopped when the space turns
- * out not to be there. Thread-safe; the monitor is a leaf.
+ * Accounts for the free disk space of a node's volumes. Memtables come first, because their flush
+ * lets the Raft log shrink. A compaction reserves from the rest before it starts, and is stopped if
+ * that space turns out not to be there. Thread-safe; the monitor is a leaf.
  */
 public final class TableRoom {
   /** What no compaction takes, at most: logs and manifests go on beside it. */
-  private static final long MOST_FLOOR_BYTES = 32 << 20;
+  private static final long MAX_FLOOR_BYTES = 32 << 20;
 
   /** What no flush takes, at most. */
   private static final long FLUSH_FLOOR_BYTES = 1 << 20;
@@ -28,9 +28,9 @@ public final class TableRoom {
   /** Written by whoever asks for an offer. */
   private volatile boolean unblocking;
 
-  /** Leased and not written yet. */
+  /** Reserved and not written yet. */
   @GuardedBy("this")
-  private long leased;
+  private long reserved;
 
   /**
    * What a compaction may write.
@@ -40,16 +40,16 @@ public final class TableRoom {
    * @param toUnblock for jobs that free little, while writes are refused; otherwise 0. It leaves
    *     half of the reserve to deletes, because such a job frees nothing while a checkpoint links
    *     its inputs
-   * @param toFinish from the first portion of a job to its last. It leaves half of the reserve too
+   * @param toFinish from the first part of a job to its last. It leaves half of the reserve too
    */
-  public record Offer(long bytes, long atMost, long toUnblock, long toFinish) {
-    /** That of an empty disk. */
-    public static final Offer AMPLE =
-        new Offer(Long.MAX_VALUE / 4, Long.MAX_VALUE / 4, 0, Long.MAX_VALUE / 4);
+  public record Available(long bytes, long atMost, long toUnblock, long toFinish) {
+    /** The space of an empty disk. */
+    public static final Available AMPLE =
+        new Available(Long.MAX_VALUE / 4, Long.MAX_VALUE / 4, 0, Long.MAX_VALUE / 4);
 
-    /** For a job that has leased some bytes already. */
-    public Offer plus(long leased) {
-      return new Offer(bytes, atMost + leased, toUnblock, toFinish + leased);
+    /** For a job that has reserved some bytes already. */
+    public Available plus(long reserved) {
+      return new Available(bytes, atMost + reserved, toUnblock, toFinish + reserved);
     }
   }
 
@@ -71,21 +71,23 @@ public final class TableRoom {
     return now.freeBytes() - bytes >= Math.min(FLUSH_FLOOR_BYTES, floor(now));
   }
 
-  public Offer offer() {
+  public Available available() {
     Space now = space.get();
     long usable = beyondFloor(now);
     synchronized (this) {
-      usable -= leased;
+      usable -= reserved;
     }
     long free = usable + floor(now);
     long toFinish = free - now.reserveBytes() / 2;
     long toUnblock = now.full() ? Math.max(0, toFinish) : 0;
     unblocking = toUnblock > 0;
-    return new Offer(
+    return new Available(
         Math.min(usable, (free - now.reserveBytes()) / 2), usable, toUnblock, toFinish);
   }
 
-  /** Whether the last offer had room {@link Offer#toUnblock}. Does not ask the file system. */
+  /**
+   * Whether the last answer had space {@link Available#toUnblock}. Does not ask the file system.
+   */
   public boolean isUnblocking() {
     return unblocking;
   }
@@ -95,7 +97,7 @@ public final class TableRoom {
   }
 
   private static long floor(Space now) {
-    return Math.min(MOST_FLOOR_BYTES, now.reserveBytes() / 4);
+    return Math.min(MAX_FLOOR_BYTES, now.reserveBytes() / 4);
   }
 
   /**
@@ -118,36 +120,36 @@ public final class TableRoom {
         || message.contains("There is not enough space on the disk");
   }
 
-  /** Keeps bytes from further offers until they are written, or the lease is closed. */
-  public synchronized Lease lease(long bytes) {
-    leased += bytes;
-    return new Lease(bytes);
+  /** Sets bytes aside until they are written, or the reservation is closed. */
+  public synchronized Reservation reserve(long bytes) {
+    reserved += bytes;
+    return new Reservation(bytes);
   }
 
-  /** The room of one job. */
-  public final class Lease implements AutoCloseable {
-    /** Guarded by the room. */
+  /** The disk space of one job. */
+  public final class Reservation implements AutoCloseable {
+    /** Guarded by the monitor of the enclosing instance. */
     private long left;
 
-    /** Guarded by the room. */
+    /** Guarded by the monitor of the enclosing instance. */
     private long written;
 
     /** Never false again. */
     private volatile boolean exhausted;
 
-    private Lease(long bytes) {
+    private Reservation(long bytes) {
       this.left = bytes;
     }
 
-    /** Takes note of written bytes. More than was leased is fine while nobody else needs it. */
+    /** Takes note of written bytes. More than was reserved is fine while nobody else needs it. */
     public void wrote(long bytes) {
       long usable = beyondFloor(space.get());
       synchronized (TableRoom.this) {
         long own = Math.min(left, bytes);
         written += bytes;
         left -= own;
-        leased -= own;
-        if (usable < (own == bytes ? 0 : leased)) {
+        reserved -= own;
+        if (usable < (own == bytes ? 0 : reserved)) {
           exhausted = true;
         }
       }
@@ -167,7 +169,7 @@ public final class TableRoom {
     @Override
     public void close() {
       synchronized (TableRoom.this) {
-        leased -= left;
+        reserved -= left;
         left = 0;
       }
     }

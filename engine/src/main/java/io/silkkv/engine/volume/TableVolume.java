@@ -37,11 +37,11 @@ public final class TableVolume {
   private final AtomicLong tables = new AtomicLong();
   private final AtomicLong tableBytes = new AtomicLong();
   private final AtomicInteger reading = new AtomicInteger();
-  private final Meter read = new Meter();
-  private final Meter written = new Meter();
+  private final RateMeter read = new RateMeter();
+  private final RateMeter written = new RateMeter();
 
   /** Nanoseconds that clients' reads took. */
-  private final Meter waited = new Meter();
+  private final RateMeter waited = new RateMeter();
 
   /** Deletions that wait while it is slow; at most one for each of its tables. */
   private final Queue<Runnable> postponed = new ConcurrentLinkedQueue<>();
@@ -50,7 +50,7 @@ public final class TableVolume {
   private volatile boolean dead;
   private volatile long penaltyEnds;
 
-  /** Written by the thread that looks. */
+  /** Written by the thread that samples. */
   private volatile long copyBytes;
 
   /** What a volume is used for. */
@@ -193,10 +193,10 @@ public final class TableVolume {
     tableBytes.addAndGet(moreBytes);
   }
 
-  void look(double seconds, long bytesOfCopies) {
-    read.look(seconds);
-    written.look(seconds);
-    waited.look(seconds);
+  void sample(double seconds, long bytesOfCopies) {
+    read.sample(seconds);
+    written.sample(seconds);
+    waited.sample(seconds);
     copyBytes = bytesOfCopies;
   }
 

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The volumes of a node that has several, with the background work that keeps their tables in the
  * right places. Without {@link #start}, as in tests, that work is done when it is asked for.
- * Thread-safe, but one thread at a time may {@link #look} and one {@link #move}.
+ * Thread-safe, but one thread at a time may {@link #sample} and one {@link #move}.
  */
 public final class Volumes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Volumes.class);
@@ -33,8 +33,8 @@ public final class Volumes implements AutoCloseable {
   private static final long PAUSE_NANOS = 1_000_000_000;
 
   private final List<TableVolume> volumes;
-  private final Catalog catalog;
-  private final SpreadFileSystem files;
+  private final TableCatalog catalog;
+  private final MultiVolumeFileSystem files;
   private final Options options;
   private final LongSupplier nanoTime;
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -44,8 +44,8 @@ public final class Volumes implements AutoCloseable {
   private final Mover mover;
   private final Set<TableVolume> toldDrained = new HashSet<>();
 
-  /** Confined to the thread that looks. */
-  private long lookedAt;
+  /** Confined to the thread that samples. */
+  private long sampledAt;
 
   /**
    * How the volumes are used.
@@ -68,12 +68,12 @@ public final class Volumes implements AutoCloseable {
     this.volumes = List.copyOf(volumes);
     this.options = options;
     this.nanoTime = nanoTime;
-    this.catalog = Catalog.open(this.volumes, random);
+    this.catalog = TableCatalog.open(this.volumes, random);
     this.files =
-        new SpreadFileSystem(
-            this.volumes, catalog, new VolumeChoice(this.volumes, options.placement()));
-    this.mover = new Mover(new MoveRules(this.volumes, catalog), options.hotCopies(), nanoTime);
-    this.lookedAt = nanoTime.getAsLong();
+        new MultiVolumeFileSystem(
+            this.volumes, catalog, new VolumeSelector(this.volumes, options.placement()));
+    this.mover = new Mover(new MovePolicy(this.volumes, catalog), options.hotCopies(), nanoTime);
+    this.sampledAt = nanoTime.getAsLong();
   }
 
   /** In the order in which they were given. */
@@ -87,24 +87,24 @@ public final class Volumes implements AutoCloseable {
   }
 
   /** Measures the loads; call it about once a second. Never waits. */
-  public void look() {
+  public void sample() {
     long now = nanoTime.getAsLong();
-    double seconds = (now - lookedAt) / 1e9;
+    double seconds = (now - sampledAt) / 1e9;
     if (seconds <= 0) {
       return;
     }
-    lookedAt = now;
+    sampledAt = now;
     Map<TableVolume, Long> copyBytes = new HashMap<>();
     for (PooledTable table : catalog.all()) {
       List<PoolFile> copies = table.copies();
       for (int i = 0; i < copies.size(); i++) {
-        copies.get(i).reads().look(seconds);
+        copies.get(i).reads().sample(seconds);
         if (i > 0) {
           copyBytes.merge(copies.get(i).volume(), table.bytes(), Long::sum);
         }
       }
     }
-    volumes.forEach(volume -> volume.look(seconds, copyBytes.getOrDefault(volume, 0L)));
+    volumes.forEach(volume -> volume.sample(seconds, copyBytes.getOrDefault(volume, 0L)));
   }
 
   /** Copies and drops tables until it has to pause; returns for how many nanoseconds. */

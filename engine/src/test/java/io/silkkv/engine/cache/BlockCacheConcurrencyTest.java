@@ -21,14 +21,14 @@ final class BlockCacheConcurrencyTest {
   private static final int THREADS = 8;
   private static final int STEPS = Rounds.of(20_000);
   private static final int BLOCKS = 300;
-  private static final int MOST_HELD = 12;
+  private static final int MAX_HELD = 12;
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
   private final BlockCache cache = new BlockCache(256 << 10);
 
   /**
-   * Small and large, so that slots of all sizes and runs of chunks take turns in the same memory.
+   * Small and large, so that slots of all sizes and runs of chunks alternate in the same memory.
    */
   private static int lengthOf(long id) {
     return switch ((int) id % 7) {
@@ -90,7 +90,7 @@ final class BlockCacheConcurrencyTest {
       } else {
         block.release();
       }
-      if (held.size() > random.nextInt(MOST_HELD)) {
+      if (held.size() > random.nextInt(MAX_HELD)) {
         held.remove(random.nextInt(held.size())).giveBack();
       }
       if (random.nextInt(50) == 0) {

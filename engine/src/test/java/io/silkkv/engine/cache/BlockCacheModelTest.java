@@ -23,7 +23,7 @@ final class BlockCacheModelTest {
   private static final int STEPS = Rounds.of(40_000);
   private static final int FILES = 4;
   private static final int BLOCKS = 120;
-  private static final int MOST_HELD = 10;
+  private static final int MAX_HELD = 10;
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
@@ -84,7 +84,7 @@ final class BlockCacheModelTest {
     }
     check(name, content, block);
     held.add(new Held(name, content, block));
-    while (held.size() > random.nextInt(MOST_HELD)) {
+    while (held.size() > random.nextInt(MAX_HELD)) {
       Held last = held.remove(random.nextInt(held.size()));
       check(last.name, last.content, last.block);
       last.block.release();

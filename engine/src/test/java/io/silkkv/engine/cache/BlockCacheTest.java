@@ -21,7 +21,7 @@ final class BlockCacheTest {
 
   private final BlockCache cache = new BlockCache(1 << 20);
 
-  /** Publishes a block full of one byte and lets go of it. */
+  /** Publishes a block full of one byte and releases it. */
   private void put(long cacheId, long offset, Kind kind, int length) {
     pinned(cacheId, offset, kind, length).release();
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * How many lookups find their block, beside a cache that is known to be good: Caffeine's W-TinyLFU,
- * with room for as many blocks.
+ * with space for as many blocks.
  */
 final class EvictionOrderTest {
   private static final int SLOT = 4 << 10;

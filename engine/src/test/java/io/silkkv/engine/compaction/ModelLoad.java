@@ -25,10 +25,10 @@ final class ModelLoad {
     /** A third of the writes are deletes. */
     DELETES,
     /** New keys, anywhere, that are deleted in the order of their writing. */
-    LIFETIMES,
+    TTLS,
     /** New keys at one end of a range, and deletes at the other. */
     QUEUE,
-    /** A lock is taken and released before all other keys, and a counter is behind them. */
+    /** A lock is taken and released before all other keys, and a counter is after them. */
     LOCKS,
     /** A third of the data is in large values, and only those are overwritten. */
     MIXED_VALUES,
@@ -70,7 +70,7 @@ final class ModelLoad {
       case GROWING -> put(scattered(turn));
       case DELETES ->
           turn % 3 == 0 ? delete(old(random.nextInt(count)).key()) : old(random.nextInt(count));
-      case LIFETIMES ->
+      case TTLS ->
           turn % 2 == 0 || turn < count
               ? put(scattered(turn / 2))
               : delete(scattered((turn - count) / 2));

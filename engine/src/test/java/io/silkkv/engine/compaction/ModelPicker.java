@@ -13,24 +13,24 @@ import java.util.function.Supplier;
 final class ModelPicker {
   private final ModelTree tree;
   private final CompactionOptions options;
-  private final TableRoom room;
+  private final TableRoom diskSpace;
   private final SpaceBudget.Share share = new SpaceBudget.Share();
-  private final Economy economy;
+  private final CompactionCredit economy;
   private final Agenda agenda;
   private final Arrears arrears;
   private boolean wasBehind;
 
-  ModelPicker(ModelTree tree, CompactionOptions options, TableRoom room) {
+  ModelPicker(ModelTree tree, CompactionOptions options, TableRoom diskSpace) {
     this.tree = tree;
     this.options = options;
-    this.room = room;
-    this.economy = new Economy(tree.levels(), 0);
-    this.agenda = new Agenda(room);
+    this.diskSpace = diskSpace;
+    this.economy = new CompactionCredit(tree.levels(), 0);
+    this.agenda = new Agenda(diskSpace);
     this.arrears = new Arrears(agenda, share);
   }
 
-  /** Returns whether to look for work. */
-  boolean beat(long written, NodeWrites node, SpaceBudget budget, long now) {
+  /** Returns whether to pick a job. */
+  boolean beat(long written, NodeWriteLoad node, SpaceBudget budget, long now) {
     budget.report(share, tree.levels(), options);
     boolean fellBehind = share.isBehind() && !wasBehind;
     wasBehind = share.isBehind();
@@ -55,18 +55,18 @@ final class ModelPicker {
   }
 
   Agenda.Step next(Lane lane, long now) {
-    var situation =
-        new Situation(
+    var context =
+        new CompactionContext(
             tree.levels(),
             List.of(),
             Set.of(),
-            new Situation.Marks(Set.of(), tree.begun(), Set.of(), Set.of(), Set.of(), Map.of()),
-            economy.terms(options, share, false, now),
-            room.offer(),
+            new CompactionContext.TableFlags(
+                Set.of(), tree.begun(), Set.of(), Set.of(), Set.of(), Map.of()),
+            economy.thresholds(options, share, false, now),
+            diskSpace.available(),
             LiveSequences.NONE,
             now);
-    return agenda.next(
-        lane, situation, options, (level, table, end) -> tree.bytesBefore(table, end));
+    return agenda.next(lane, context, options, (level, table, end) -> tree.bytesBefore(table, end));
   }
 
   /**
@@ -74,7 +74,7 @@ final class ModelPicker {
    */
   void finish(Agenda.Start job, double done, Written origins) {
     if (done > 0 && job.candidate().goesDown()) {
-      share.wentDown(origins);
+      share.compactedLevelZero(origins);
     }
     economy.charge(job.candidate().job(), done);
     arrears.ended(job.candidate(), done > 0, tree.levels());

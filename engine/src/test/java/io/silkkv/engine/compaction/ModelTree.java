@@ -4,7 +4,7 @@ import io.silkkv.engine.api.EngineStats.Written;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.BlobCensus;
-import io.silkkv.engine.version.BlobShare;
+import io.silkkv.engine.version.BlobFileUsage;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
 import io.silkkv.engine.version.VersionEdit;
@@ -95,7 +95,7 @@ final class ModelTree {
     apply(List.of(), added(0, write(cells, Long.MAX_VALUE, lastNumber + 1)));
   }
 
-  /** See {@link Portion.Sizes}. */
+  /** See {@link PartialCompaction.Sizes}. */
   long bytesBefore(TableMetadata table, @Nullable Slice end) {
     return cells(table, end).stream().mapToLong(Cell::tableBytes).sum();
   }
@@ -109,7 +109,7 @@ final class ModelTree {
   }
 
   boolean isMove(Compaction job) {
-    return job.isFree() || job.isMove(OutputCuts.maxGrandparentBytes(options));
+    return job.isFree() || job.isMove(OutputSplitter.maxGrandparentBytes(options));
   }
 
   /** Works out a job, up to a key. The tree stays as it is. */
@@ -134,7 +134,7 @@ final class ModelTree {
     }
     List<Cell> kept = new ArrayList<>();
     for (Cell cell : newest.values()) {
-      if (job.drained().contains(cell.blob)) {
+      if (job.collectedBlobs().contains(cell.blob)) {
         read += cell.bytes;
         kept.add(new Cell(cell.key, cell.kind, cell.bytes, 0));
       } else if (cell.kind != Kind.DELETE
@@ -226,10 +226,10 @@ final class ModelTree {
     if (referred.containsKey(ownBlob)) {
       blobBytes.put(ownBlob, referred.get(ownBlob));
     }
-    List<BlobShare> shares = new ArrayList<>();
+    List<BlobFileUsage> shares = new ArrayList<>();
     referred.forEach(
         (blob, live) ->
-            shares.add(new BlobShare(blob, blobBytes.get(blob), blobBytes.get(blob), live)));
+            shares.add(new BlobFileUsage(blob, blobBytes.get(blob), blobBytes.get(blob), live)));
     return new TableMetadata(
         number,
         cells.stream().mapToLong(Cell::tableBytes).sum(),
@@ -245,7 +245,7 @@ final class ModelTree {
         shares);
   }
 
-  /** Its figures stay those of the whole file. */
+  /** Its statistics stay those of the whole file. */
   private static TableMetadata from(TableMetadata table, Slice key) {
     return new TableMetadata(
         table.number(),

@@ -36,15 +36,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node under the real compaction policy, space budget, write rates and I/O scheduler, in virtual
- * time: shards that share memtable memory, a volume and two threads for each lane. It leaves out
- * compression, IOPS, reads and the surveys of garbage.
+ * time: shards that share memtable memory, a volume and two threads for each pool. It leaves out
+ * compression, IOPS, reads and the estimates of garbage.
  */
 final class NodeModel {
   private static final long SECOND = 1_000_000_000;
-  private static final int LOOKS_PER_SECOND = 10;
+  private static final int SAMPLES_PER_SECOND = 10;
   private static final int THREADS = 2;
   private static final int WRITE_BYTES = 1 << 10;
-  private static final List<Lane> LANES = List.of(Lane.L0, Lane.BACKLOG, Lane.DEEP);
+  private static final List<Lane> POOLS = List.of(Lane.L0, Lane.BACKLOG, Lane.DEEP);
 
   /**
    * @param keysPerShard see {@link Cell}
@@ -79,7 +79,7 @@ final class NodeModel {
     /** For how long a shard with waiting writes has taken none at most, in seconds. */
     double longestGap;
 
-    /** For how long writes have met the hard stop, of all shards together. */
+    /** For how long writes have hit the hard stop, of all shards together. */
     double secondsStopped;
 
     /** For how long a rate has held writes back, of all shards together. */
@@ -111,8 +111,8 @@ final class NodeModel {
   private final RandomGenerator random;
   private final VirtualVolume volume;
   private final SpaceBudget budget = new SpaceBudget();
-  private final NodeWrites writes = new NodeWrites();
-  private final TableRoom room;
+  private final NodeWriteLoad writes = new NodeWriteLoad();
+  private final TableRoom diskSpace;
   private final WriteRates rates;
   private final List<Shard> shards = new ArrayList<>();
   private final Map<Lane, Set<Shard>> queues = new EnumMap<>(Lane.class);
@@ -157,10 +157,10 @@ final class NodeModel {
     this.options = setup.options;
     this.random = random;
     this.volume = new VirtualVolume(setup.volumeBytesPerSecond);
-    this.room = new TableRoom(() -> memoryUsed);
+    this.diskSpace = new TableRoom(() -> memoryUsed);
     this.rates = new WriteRates(setup.memoryBytes, () -> memoryUsed, budget, volume::now);
-    room.watch(() -> new Space(diskBytes, freeBytes(), reserveBytes, false));
-    LANES.forEach(lane -> queues.put(lane, new LinkedHashSet<>()));
+    diskSpace.watch(() -> new Space(diskBytes, freeBytes(), reserveBytes, false));
+    POOLS.forEach(lane -> queues.put(lane, new LinkedHashSet<>()));
     for (int i = 0; i < setup.shards; i++) {
       shards.add(new Shard(i));
     }
@@ -172,9 +172,9 @@ final class NodeModel {
     reserveBytes = reserve;
   }
 
-  /** The room that jobs keep from each other. */
+  /** The disk space that jobs keep from each other. */
   long leasedBytes() {
-    return freeBytes() - memoryUsed - reserveBytes / 2 - room.offer().toFinish();
+    return freeBytes() - memoryUsed - reserveBytes / 2 - diskSpace.available().toFinish();
   }
 
   void heatOneShard(double share) {
@@ -203,7 +203,7 @@ final class NodeModel {
     for (long second = 0; second < seconds; second++) {
       boolean busy =
           !running.isEmpty() || !flushing.isEmpty() || bytesPerSecond > setup.memoryBytes / 100.0;
-      int looks = busy ? LOOKS_PER_SECOND : 1;
+      int looks = busy ? SAMPLES_PER_SECOND : 1;
       long before = result.putBytes;
       for (int look = 0; look < looks; look++) {
         write(bytesPerSecond, 1.0 / looks);
@@ -268,7 +268,7 @@ final class NodeModel {
       flushing.stream().filter(shard -> shard.flush.isDone()).toList().forEach(Shard::endFlush);
       for (Work work : List.copyOf(running)) {
         boolean heldUp =
-            work.lane() == Lane.DEEP && work.bytes.nanosHeldUp() >= RunningJob.HELD_UP_NANOS;
+            work.lane() == Lane.DEEP && work.bytes.nanosDelayed() >= RunningJob.STALL_NANOS;
         if (work.bytes.isDone() || (heldUp && !work.finished().isEmpty())) {
           end(work);
         }
@@ -277,9 +277,9 @@ final class NodeModel {
     startJobs();
   }
 
-  /** As {@code MemoryBudget} does, but by size alone. */
+  /** As {@code MemTableBudget} does, but by size alone. */
   private void freeMemory() {
-    double limit = (writes.isInValley() ? 0.25 : 0.8) * setup.memoryBytes;
+    double limit = (writes.isInIdlePeriod() ? 0.25 : 0.8) * setup.memoryBytes;
     while (memoryUsed >= limit
         && shards.stream().mapToLong(shard -> shard.activeBytes).sum() >= limit) {
       Shard largest = Collections.max(shards, Comparator.comparingLong(shard -> shard.activeBytes));
@@ -296,7 +296,7 @@ final class NodeModel {
         shard.beginFlush();
       }
     }
-    for (Lane lane : LANES) {
+    for (Lane lane : POOLS) {
       Set<Shard> queue = queues.get(lane);
       while (!queue.isEmpty()
           && running.stream().filter(work -> work.lane() == lane).count() < THREADS) {
@@ -317,12 +317,12 @@ final class NodeModel {
 
   private void start(Shard shard, Agenda.Step step) {
     running.stream()
-        .filter(work -> step.inTheWay().contains(work.start.candidate()))
+        .filter(work -> step.conflicts().contains(work.start.candidate()))
         .toList()
         .forEach(this::end);
     Agenda.Start start = step.start();
     if (start != null) {
-      ModelTree.Merged merged = shard.tree.merge(start.candidate().job(), start.portion().end());
+      ModelTree.Merged merged = shard.tree.merge(start.candidate().job(), start.partial().end());
       IoClass why = start.candidate().isUrgent() ? IoClass.L0 : IoClass.DEEP;
       Arrears arrears = shard.picker.arrears();
       Lane lane = start.candidate().lane();
@@ -346,7 +346,7 @@ final class NodeModel {
     Compaction job = work.start.candidate().job();
     Shard shard = work.shard;
     List<TableMetadata> outputs = work.bytes.isDone() ? work.merged.outputs() : work.finished();
-    @Nullable Slice end = work.start.portion().end();
+    @Nullable Slice end = work.start.partial().end();
     if (!work.bytes.isDone() && !outputs.isEmpty()) {
       end = work.merged.outputs().get(outputs.size()).smallest();
     }
@@ -379,7 +379,7 @@ final class NodeModel {
       }
       result.runs.accept(shard.runs());
     }
-    budget.allot(room.offer(), writes.isInValley());
+    budget.allocate(diskSpace.available(), writes.isInIdlePeriod());
     rates.look();
     result.space.accept(space());
   }
@@ -420,7 +420,7 @@ final class NodeModel {
       this.number = number;
       this.load = new ModelLoad(setup.keys, setup.keysPerShard, setup.shardBytes, random);
       this.tree = new ModelTree(options, load.data());
-      this.picker = new ModelPicker(tree, options, room);
+      this.picker = new ModelPicker(tree, options, diskSpace);
       this.account = picker.account(rates, this::memtables);
       account.open();
       this.next = load.next();

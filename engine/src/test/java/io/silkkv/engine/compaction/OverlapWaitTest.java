@@ -90,9 +90,13 @@ class OverlapWaitTest {
   }
 
   private List<Compaction> dueWhileWaiting() {
-    Situation now =
-        Tree.situation(
-            tree.levels(), Situation.Load.PEAK_WITHOUT_OVERLAP, Set.of(), LiveSequences.NONE, 0);
+    CompactionContext now =
+        Tree.context(
+            tree.levels(),
+            CompactionContext.Load.PEAK_WITHOUT_OVERLAP,
+            Set.of(),
+            LiveSequences.NONE,
+            0);
     return Tree.due(now, Tree.options(40, 0));
   }
 }

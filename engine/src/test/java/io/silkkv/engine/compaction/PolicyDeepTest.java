@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 class PolicyDeepTest {
   private final Tree tree = new Tree();
 
-  private Situation now() {
+  private CompactionContext now() {
     return Tree.rest(tree.levels());
   }
 
-  private Compaction pick(Situation now) {
+  private Compaction pick(CompactionContext now) {
     return Tree.first(now).orElseThrow();
   }
 
@@ -68,7 +68,7 @@ class PolicyDeepTest {
   }
 
   @Test
-  void unnecessaryLevelIsDrainedWhenNothingElseIsDue() {
+  void unnecessaryLevelIsEmptiedWhenNothingElseIsDue() {
     Tree shrunk = new Tree().filled(3, 2).filled(5, 12).filled(6, 90);
     assertThat(pick(Tree.rest(shrunk.levels())).level()).isEqualTo(5);
     Tree settled = new Tree().filled(3, 2).filled(5, 9).filled(6, 90);
@@ -80,12 +80,12 @@ class PolicyDeepTest {
   @Test
   void jobsRunSideBySideOnDisjointRanges() {
     tree.filled(5, 30).filled(6, 90);
-    Situation now = now();
+    CompactionContext now = now();
     List<Compaction> jobs = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       Compaction next = pick(now);
       for (Compaction other : jobs) {
-        assertThat(next.outputsMayMeet(other)).isFalse();
+        assertThat(next.outputsMayOverlap(other)).isFalse();
         assertThat(next.tables()).doesNotContainAnyElementsOf(other.tables());
       }
       jobs.add(next);
@@ -94,7 +94,7 @@ class PolicyDeepTest {
   }
 
   @Test
-  void baseLevelThatIsFarTooLargeIsRelievedInTurnsWithLevelZeroAndThenBeforeIt() {
+  void baseLevelThatIsFarTooLargeIsCompactedAlternatelyWithLevelZeroAndThenBeforeIt() {
     tree.filled(5, 20).filled(6, 90);
     for (int i = 0; i < 4; i++) {
       tree.table(0, "0", "9", 300);
@@ -136,7 +136,7 @@ class PolicyDeepTest {
   }
 
   @Test
-  void neighboursThatMeetNothingMoreComeAlongWhileTheJobIsBounded() {
+  void neighboursThatOverlapNothingMoreComeAlongWhileTheJobIsBounded() {
     tree.table(5, "b", "c", 500);
     tree.table(5, "d", "e", 500);
     tree.table(5, "f", "g", 500);
@@ -175,7 +175,8 @@ class PolicyDeepTest {
   void deletionsOnTheLastLevelGoWhenNoViewNeedsThem() {
     long table = tree.table(6, "a", "z", 100, 1, 0);
     Levels levels = tree.levels();
-    Situation held = Tree.situation(levels, Situation.Load.LOW, Set.of(), LiveSequences.of(5), 0);
+    CompactionContext held =
+        Tree.context(levels, CompactionContext.Load.LOW, Set.of(), LiveSequences.of(5), 0);
     assertThat(Tree.first(held)).isEmpty();
     Compaction picked = pick(now());
     assertThat(Tree.numbers(picked.inputs())).containsExactly(table);
@@ -195,7 +196,7 @@ class PolicyDeepTest {
   }
 
   @Test
-  void moveIsRefusedWhereItWouldMeetTooMuchBelowOrKeepDeadDeletions() {
+  void moveIsRefusedWhereItWouldOverlapTooMuchBelowOrKeepDeadDeletions() {
     tree.filled(6, 30);
     tree.table(4, "0000", "9999", 100);
     Levels levels = tree.levels();
@@ -212,12 +213,12 @@ class PolicyDeepTest {
   }
 
   @Test
-  void outputsEndWhereTheyWouldMeetTooMuchOfTheLevelBelow() {
+  void outputsEndWhereTheyWouldOverlapTooMuchOfTheLevelBelow() {
     tree.filled(6, 30);
     tree.table(4, "0000", "9999", 100);
     Levels levels = tree.levels();
     Compaction compaction = new Compaction(levels, 4, 5, levels.tables(4), List.of(), Reason.SIZE);
-    OutputCuts cuts = new OutputCuts(compaction, null, Tree.OPTIONS);
+    OutputSplitter cuts = new OutputSplitter(compaction, null, Tree.OPTIONS);
     int outputs = 1;
     int keys = 0;
     // A small table over the whole range: by size alone it would be one.

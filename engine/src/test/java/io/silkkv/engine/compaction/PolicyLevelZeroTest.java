@@ -23,15 +23,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PolicyLevelZeroTest {
   private final Tree tree = new Tree();
 
-  private Compaction pick(Situation now) {
+  private Compaction pick(CompactionContext now) {
     return next(now).orElseThrow();
   }
 
-  private static Optional<Compaction> next(Situation now) {
+  private static Optional<Compaction> next(CompactionContext now) {
     return Tree.due(now, Tree.OPTIONS).stream().filter(job -> job.level() == 0).findFirst();
   }
 
-  private Situation now() {
+  private CompactionContext now() {
     return Tree.rest(tree.levels());
   }
 
@@ -44,7 +44,7 @@ class PolicyLevelZeroTest {
   }
 
   @Test
-  void oldestGoesWithAllThatItMeetsThroughOthers() {
+  void oldestGoesWithAllThatItOverlapsThroughOthers() {
     long oldest = tree.table(0, "a", "c", 100);
     long apart = tree.table(0, "x", "z", 100);
     long second = tree.table(0, "c", "e", 100);
@@ -141,12 +141,12 @@ class PolicyLevelZeroTest {
     Compaction first = pick(now());
     Compaction second = pick(Tree.running(now(), first));
     assertThat(first.tables()).doesNotContainAnyElementsOf(second.tables());
-    assertThat(first.outputsMayMeet(second)).isFalse();
+    assertThat(first.outputsMayOverlap(second)).isFalse();
     assertThat(next(Tree.running(now(), first, second))).isEmpty();
   }
 
   @Test
-  void newerTableNeverPassesAnOlderOneThatItMeets() {
+  void newerTableNeverPassesAnOlderOneThatItOverlaps() {
     for (int i = 0; i < 4; i++) {
       tree.table(0, "a", "m", 250);
     }
@@ -182,7 +182,7 @@ class PolicyLevelZeroTest {
     Compaction urgent = pick(Tree.running(now(), deep));
 
     assertThat(urgent.outputLevel()).isEqualTo(5);
-    assertThat(urgent.meets(deep)).isTrue();
+    assertThat(urgent.conflictsWith(deep)).isTrue();
     assertThat(Tree.due(now(), Tree.OPTIONS)).containsExactly(urgent);
   }
 
@@ -193,7 +193,7 @@ class PolicyLevelZeroTest {
       tree.table(0, "a", "z", 300);
     }
     tree.table(1, "a", "z", 6000);
-    Situation now = now();
+    CompactionContext now = now();
     Compaction toBase = pick(now);
     Compaction merge = pick(Tree.running(now, toBase));
     assertThat(merge.outputLevel()).isZero();
@@ -207,7 +207,7 @@ class PolicyLevelZeroTest {
     for (int i = 0; i < 20; i++) {
       tree.table(0, "a", "z", 50);
     }
-    Situation now = now();
+    CompactionContext now = now();
     Compaction first = pick(now);
     assertThat(first.inputs()).hasSize(20);
     for (int i = 0; i < 12; i++) {
@@ -227,7 +227,7 @@ class PolicyLevelZeroTest {
       rest.table(0, "a", "z", 50);
     }
     assertThat(gone).hasSize(20);
-    Situation later = Tree.running(Tree.rest(rest.levels()), merge);
+    CompactionContext later = Tree.running(Tree.rest(rest.levels()), merge);
     Compaction next = pick(later);
     assertThat(next.outputLevel()).isEqualTo(6);
     assertThat(next.inputs()).doesNotContainAnyElementsOf(merge.inputs()).hasSize(4);
@@ -266,13 +266,22 @@ class PolicyLevelZeroTest {
   }
 
   @Test
-  void loneRunGoesDownOnceItsBytesSlowTheNode() {
+  void loneRunIsCompactedOnceItsBytesSlowTheNode() {
     tree.table(0, "a", "z", 60 << 20);
-    Situation rest = now();
-    var terms = new Situation.Terms(Situation.Load.LOW, 0.8, Double.POSITIVE_INFINITY, true, 0);
+    CompactionContext rest = now();
+    var thresholds =
+        new CompactionContext.Thresholds(
+            CompactionContext.Load.LOW, 0.8, Double.POSITIVE_INFINITY, true, 0);
     var behind =
-        new Situation(
-            rest.levels(), List.of(), Set.of(), rest.marks(), terms, rest.room(), rest.live(), 0);
+        new CompactionContext(
+            rest.levels(),
+            List.of(),
+            Set.of(),
+            rest.flags(),
+            thresholds,
+            rest.diskSpace(),
+            rest.live(),
+            0);
 
     assertThat(Tree.due(rest, EngineOptions.DEFAULTS)).isEmpty();
     assertThat(Tree.due(behind, EngineOptions.DEFAULTS))
@@ -316,7 +325,7 @@ class PolicyLevelZeroTest {
   }
 
   @Test
-  void brakedWritesGetTheShortMergeBeforeTheLongOneThatIsDueToo() {
+  void throttledWritesGetTheShortMergeBeforeTheLongOneThatIsDueToo() {
     CompactionOptions tiered = EngineOptions.DEFAULTS;
     tree.table(6, "a", "z", 500L << 20);
     for (int i = 0; i < 25; i++) {
@@ -330,7 +339,7 @@ class PolicyLevelZeroTest {
   }
 
   @Test
-  void runsOfTheBaseLevelsSizeGoDownInASmallTreeOnceThatIsEarned() {
+  void runsOfTheBaseLevelsSizeAreCompactedInASmallTreeOnceThatIsEarned() {
     tree.table(6, "a", "z", 1000L << 20);
     tree.table(0, "a", "z", 130 << 20);
     tree.table(0, "a", "z", 130 << 20);
@@ -342,7 +351,7 @@ class PolicyLevelZeroTest {
   }
 
   @Test
-  void smallRunsThatDeleteMostOfTheDataGoDownOnceThatIsEarned() {
+  void smallRunsThatDeleteMostOfTheDataAreCompactedOnceThatIsEarned() {
     tree.table(6, "a", "z", 100 << 20);
     for (int i = 0; i < 4; i++) {
       tree.table(0, "a", "z", 1 << 20, 2, 0);
@@ -362,7 +371,7 @@ class PolicyLevelZeroTest {
     tree.table(0, "a", "z", 1_000, 6, 0);
     EngineOptions set =
         EngineOptions.DEFAULTS.toBuilder().set(EngineOption.TOMBSTONE_PERCENT, 50).build();
-    Situation now = withCredit(0);
+    CompactionContext now = withCredit(0);
 
     assertThat(Tree.due(now, EngineOptions.DEFAULTS)).isEmpty();
     assertThat(Tree.due(now, set)).hasSize(1);
@@ -391,39 +400,41 @@ class PolicyLevelZeroTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"PEAK, DEEP", "VALLEY, L0"})
-  void runsThatTheNextPeakWouldMergeWaitForNoDeepThreadInAValley(Situation.Load load, Lane lane) {
+  @CsvSource({"PEAK, DEEP", "IDLE_PERIOD, L0"})
+  void runsThatTheNextPeakWouldMergeWaitForNoDeepThreadInAValley(
+      CompactionContext.Load load, Lane lane) {
     tree.table(6, "a", "z", 500L << 20);
     for (int i = 0; i < 8; i++) {
       tree.table(0, "a", "z", 2 << 20);
     }
-    Situation now = Tree.situation(tree.levels(), load, Set.of(), LiveSequences.NONE, 0);
+    CompactionContext now = Tree.context(tree.levels(), load, Set.of(), LiveSequences.NONE, 0);
 
     assertThat(CompactionPolicy.rank(now, EngineOptions.DEFAULTS))
         .singleElement()
         .returns(lane, Candidate::lane);
   }
 
-  /** A node whose budget has room for all runs. */
-  private Situation withCredit(long bytes) {
-    var terms = new Situation.Terms(Situation.Load.LOW, 0.8, 1, false, (double) bytes);
-    return new Situation(
+  /** A node whose budget has space for all runs. */
+  private CompactionContext withCredit(long bytes) {
+    var thresholds =
+        new CompactionContext.Thresholds(CompactionContext.Load.LOW, 0.8, 1, false, (double) bytes);
+    return new CompactionContext(
         tree.levels(),
         List.of(),
         Set.of(),
-        Situation.Marks.NONE,
-        terms,
-        TableRoom.Offer.AMPLE,
+        CompactionContext.TableFlags.NONE,
+        thresholds,
+        TableRoom.Available.AMPLE,
         LiveSequences.NONE,
         0);
   }
 
-  private Situation with(Set<Long> damaged) {
-    return Tree.situation(tree.levels(), Situation.Load.LOW, damaged, LiveSequences.NONE, 0);
+  private CompactionContext with(Set<Long> damaged) {
+    return Tree.context(tree.levels(), CompactionContext.Load.LOW, damaged, LiveSequences.NONE, 0);
   }
 
   @Test
-  void damagedTableIsPassedByOnlyWhereNothingMeetsIt() {
+  void damagedTableIsPassedByOnlyWhereNothingOverlapsIt() {
     long damaged = tree.table(0, "a", "c", 300);
     for (int i = 0; i < 4; i++) {
       tree.table(0, "b", "c", 300);

@@ -153,7 +153,7 @@ class PolicyModelTest {
   }
 
   @Test
-  void sortedKeysBetweenOthersGoDownTogether() {
+  void sortedKeysBetweenOthersAreCompactedTogether() {
     NodeModel node = node(TIERED, Keys.SORTED_BETWEEN, 1, 3 * MIB / 2, MIB / 3, FAST);
 
     node.run(30, 500_000);
@@ -235,7 +235,7 @@ class PolicyModelTest {
     assertThat(node.takeResult().leastFreeBytes).isGreaterThanOrEqualTo(16 * MIB);
   }
 
-  /** Each keeps room for its further portions, and together they keep more than is left. */
+  /** Each keeps space for its further parts, and together they keep more than is left. */
   @Test
   void mergesThatHaveBegunDoNotBlockEachOtherWhenTheDiskFills() {
     EngineOptions options =
@@ -256,7 +256,7 @@ class PolicyModelTest {
 
   /** The log and the flushes of a burst take four fifths of the volume. */
   @Test
-  void longMergesPauseInBurstsAndTheValleysKeepTheBudget() {
+  void longMergesPauseInBurstsAndTheIdlePeriodsKeepTheBudget() {
     NodeModel node = node(TIERED, Keys.UNIFORM, 5, 52 * MIB, 5 * MIB, 10_000_000);
     double space = 0;
     for (int cycle = 0; cycle < 12; cycle++) {

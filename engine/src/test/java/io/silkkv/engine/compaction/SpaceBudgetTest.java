@@ -19,7 +19,7 @@ class SpaceBudgetTest {
   private final SpaceBudget.Share share = new SpaceBudget.Share();
 
   /** The jobs that take runs of so many bytes down. */
-  private List<Candidate> goingDown(long runBytes, TableRoom.Offer room) {
+  private List<Candidate> leavingLevelZero(long runBytes, TableRoom.Available diskSpace) {
     Tree tree = new Tree().filled(Levels.LAST, 10);
     for (int run = 0; run < 4; run++) {
       tree.table(0, "0000", "9999", runBytes / 4);
@@ -27,46 +27,46 @@ class SpaceBudgetTest {
     Levels levels = tree.levels();
     SpaceBudget budget = new SpaceBudget();
     budget.report(share, levels, OPTIONS);
-    budget.allot(room, false);
-    Situation rest = Tree.rest(levels);
-    Situation now =
-        new Situation(
+    budget.allocate(diskSpace, false);
+    CompactionContext rest = Tree.rest(levels);
+    CompactionContext now =
+        new CompactionContext(
             levels,
             rest.running(),
-            rest.unfit(),
-            rest.marks(),
-            new Economy(levels, 0).terms(OPTIONS, share, false, 0),
-            room,
+            rest.noSpace(),
+            rest.flags(),
+            new CompactionCredit(levels, 0).thresholds(OPTIONS, share, false, 0),
+            diskSpace,
             rest.live(),
             0);
     return CompactionPolicy.rank(now, OPTIONS).stream().filter(Candidate::goesDown).toList();
   }
 
-  private List<Candidate> goingDown(long runBytes) {
-    return goingDown(runBytes, TableRoom.Offer.AMPLE);
+  private List<Candidate> leavingLevelZero(long runBytes) {
+    return leavingLevelZero(runBytes, TableRoom.Available.AMPLE);
   }
 
   @Test
   void runsOfNewKeysWaitUntilTheShardHasMoreThanDoubled() {
-    assertThat(goingDown(700)).hasSize(1);
+    assertThat(leavingLevelZero(700)).hasSize(1);
 
-    share.wentDown(NEW_KEYS);
-    assertThat(goingDown(1_500)).isEmpty();
-    assertThat(goingDown(1_700)).singleElement().matches(job -> !job.isUrgent());
+    share.compactedLevelZero(NEW_KEYS);
+    assertThat(leavingLevelZero(1_500)).isEmpty();
+    assertThat(leavingLevelZero(1_700)).singleElement().matches(job -> !job.isUrgent());
 
-    share.wentDown(OVERWRITES);
-    assertThat(goingDown(700)).hasSize(1);
+    share.compactedLevelZero(OVERWRITES);
+    assertThat(leavingLevelZero(700)).hasSize(1);
   }
 
   @Test
-  void aJobThatMetNoDataChangesNothing() {
-    share.wentDown(new Written(1, 100, 0, 0));
-    assertThat(goingDown(700)).hasSize(1);
+  void aJobThatOverlappedNoDataChangesNothing() {
+    share.compactedLevelZero(new Written(1, 100, 0, 0));
+    assertThat(leavingLevelZero(700)).hasSize(1);
   }
 
   @Test
   void onASmallDiskTheyDoNotWait() {
-    share.wentDown(NEW_KEYS);
-    assertThat(goingDown(700, new TableRoom.Offer(1_000, 2_000, 0, 2_000))).hasSize(1);
+    share.compactedLevelZero(NEW_KEYS);
+    assertThat(leavingLevelZero(700, new TableRoom.Available(1_000, 2_000, 0, 2_000))).hasSize(1);
   }
 }

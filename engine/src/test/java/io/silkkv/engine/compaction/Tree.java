@@ -106,43 +106,47 @@ final class Tree {
   }
 
   /** A tree at rest under the eager ratio, with all the credit of a leveled engine. */
-  static Situation rest(Levels levels) {
-    return situation(levels, Situation.Load.LOW, Set.of(), LiveSequences.NONE, 0);
+  static CompactionContext rest(Levels levels) {
+    return context(levels, CompactionContext.Load.LOW, Set.of(), LiveSequences.NONE, 0);
   }
 
-  static Situation situation(
-      Levels levels, Situation.Load load, Set<Long> damaged, LiveSequences live, long nowSeconds) {
+  static CompactionContext context(
+      Levels levels,
+      CompactionContext.Load load,
+      Set<Long> damaged,
+      LiveSequences live,
+      long nowSeconds) {
     double endless = Double.POSITIVE_INFINITY;
-    return new Situation(
+    return new CompactionContext(
         levels,
         List.of(),
         Set.of(),
-        new Situation.Marks(damaged, Set.of(), Set.of(), Set.of(), Set.of(), Map.of()),
-        new Situation.Terms(load, SpaceBudget.EAGER_RATIO, endless, false, endless),
-        TableRoom.Offer.AMPLE,
+        new CompactionContext.TableFlags(damaged, Set.of(), Set.of(), Set.of(), Set.of(), Map.of()),
+        new CompactionContext.Thresholds(load, SpaceBudget.EAGER_RATIO, endless, false, endless),
+        TableRoom.Available.AMPLE,
         live,
         nowSeconds);
   }
 
-  static Situation at(Levels levels, long nowSeconds) {
-    return situation(levels, Situation.Load.LOW, Set.of(), LiveSequences.NONE, nowSeconds);
+  static CompactionContext at(Levels levels, long nowSeconds) {
+    return context(levels, CompactionContext.Load.LOW, Set.of(), LiveSequences.NONE, nowSeconds);
   }
 
   /** The situation with more jobs under way; those of level 0 are urgent. */
-  static Situation running(Situation now, Compaction... jobs) {
+  static CompactionContext running(CompactionContext now, Compaction... jobs) {
     List<Candidate> running = new ArrayList<>(now.running());
     for (Compaction job : jobs) {
       running.add(new Candidate(job, job.level() == 0 ? Lane.L0 : Lane.DEEP, 1));
     }
-    return now.with(running, now.unfit());
+    return now.with(running, now.noSpace());
   }
 
   /** The jobs that are due, in the order of their rank. */
-  static List<Compaction> due(Situation now, CompactionOptions options) {
+  static List<Compaction> due(CompactionContext now, CompactionOptions options) {
     return CompactionPolicy.rank(now, options).stream().map(Candidate::job).toList();
   }
 
-  static Optional<Compaction> first(Situation now) {
+  static Optional<Compaction> first(CompactionContext now) {
     return due(now, OPTIONS).stream().findFirst();
   }
 }

@@ -2,6 +2,7 @@ package io.silkkv.engine.memtable;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.LittleEndian;
+import io.silkkv.engine.base.LookupResult;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
 import java.util.SplittableRandom;
@@ -85,12 +86,12 @@ public class MemTableBenchmark {
   }
 
   @Benchmark
-  public MemTable.@Nullable Entry get(Filled filled, Reader reader) {
+  public @Nullable LookupResult get(Filled filled, Reader reader) {
     return filled.table.get(key(reader.random.nextInt(ENTRIES)), Long.MAX_VALUE >>> 8);
   }
 
   @Benchmark
-  public MemTable.@Nullable Entry getAbsent(Filled filled, Reader reader) {
+  public @Nullable LookupResult getAbsent(Filled filled, Reader reader) {
     return filled.table.get(key(ENTRIES + reader.random.nextInt(ENTRIES)), Long.MAX_VALUE >>> 8);
   }
 

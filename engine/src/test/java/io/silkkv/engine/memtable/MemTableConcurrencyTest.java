@@ -3,6 +3,7 @@ package io.silkkv.engine.memtable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.LookupResult;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.testkit.Seeded;
@@ -73,11 +74,11 @@ class MemTableConcurrencyTest {
       last = published.getAcquire();
       if (last > 0) {
         long sequence = 1 + random.nextLong(last);
-        MemTable.Entry exact = table.get(keyOf(sequence), sequence);
+        LookupResult exact = table.get(keyOf(sequence), sequence);
         assertThat(exact).as("entry of sequence %d", sequence).isNotNull();
         assertThat(exact.sequence()).isEqualTo(sequence);
         checkValue(sequence, exact.value());
-        MemTable.Entry newest = table.get(keyOf(sequence), Long.MAX_VALUE);
+        LookupResult newest = table.get(keyOf(sequence), Long.MAX_VALUE);
         assertThat(newest).isNotNull();
         assertThat(newest.sequence()).isGreaterThanOrEqualTo(sequence);
         checkValue(newest.sequence(), newest.value());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.LookupResult;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.testkit.Seeded;
@@ -166,13 +167,13 @@ class MemTableTest {
   private static void checkGet(
       MemTable table, NavigableMap<ModelKey, ModelValue> model, Slice key, long sequence) {
     Map.Entry<ModelKey, ModelValue> expected = model.ceilingEntry(new ModelKey(key, sequence));
-    MemTable.Entry found = table.get(key, sequence);
+    LookupResult found = table.get(key, sequence);
     if (expected == null || !expected.getKey().key().equals(key)) {
       assertThat(found).isNull();
     } else {
       assertThat(found)
           .isEqualTo(
-              new MemTable.Entry(
+              new LookupResult(
                   expected.getValue().kind(),
                   expected.getKey().sequence(),
                   expected.getValue().value()));
@@ -250,9 +251,9 @@ class MemTableTest {
     table.add(ValueKind.PUT, Slice.utf8("small"), 1, Slice.utf8("x"));
     table.add(ValueKind.PUT, Slice.utf8("large"), 2, Slice.wrap(value));
     assertThat(table.get(Slice.utf8("large"), 2))
-        .isEqualTo(new MemTable.Entry(ValueKind.PUT, 2, Slice.wrap(value)));
+        .isEqualTo(new LookupResult(ValueKind.PUT, 2, Slice.wrap(value)));
     assertThat(table.get(Slice.utf8("small"), 2))
-        .isEqualTo(new MemTable.Entry(ValueKind.PUT, 1, Slice.utf8("x")));
+        .isEqualTo(new LookupResult(ValueKind.PUT, 1, Slice.utf8("x")));
     assertThat(table.sizeBytes()).isBetween(100L * SLAB_BYTES, 102L * SLAB_BYTES);
   }
 

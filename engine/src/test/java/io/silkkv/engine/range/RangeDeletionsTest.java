@@ -77,12 +77,12 @@ class RangeDeletionsTest {
       for (int i = 1; i <= count; i++) {
         RangeDeletion next = random(i);
         all.add(next);
-        one = one.with(next);
+        one = one.with(only(next));
         if (parts.isEmpty() || seeded.random().nextInt(3) == 0) {
           parts.add(RangeDeletions.NONE);
         }
         int at = seeded.random().nextInt(parts.size());
-        parts.set(at, parts.get(at).with(next));
+        parts.set(at, parts.get(at).with(only(next)));
       }
       assertSame(one, all);
       assertSame(RangeDeletions.merged(parts), all);
@@ -122,7 +122,7 @@ class RangeDeletionsTest {
       RangeDeletions one = RangeDeletions.NONE;
       for (int i = 1; i <= 6; i++) {
         all.add(random(i));
-        one = one.with(all.get(i - 1));
+        one = one.with(only(all.get(i - 1)));
       }
       RangeDeletion cut = random(1);
       RangeDeletions inside = one.within(cut.start(), cut.end());
@@ -155,7 +155,7 @@ class RangeDeletionsTest {
         int to = Math.min(keys.size() - 1, from + 1 + seeded.random().nextInt(4));
         all.add(new RangeDeletion(keys.get(from), keys.get(to), sequence));
         int at = seeded.random().nextInt(lists.size());
-        lists.set(at, lists.get(at).with(all.get(sequence - 1)));
+        lists.set(at, lists.get(at).with(only(all.get(sequence - 1))));
       }
       RangeUnion union = RangeUnion.of(lists);
       int from = seeded.random().nextInt(keys.size() - 1);
@@ -188,8 +188,8 @@ class RangeDeletionsTest {
     String prefix = "p".repeat(16_000);
     RangeDeletions one =
         RangeDeletions.NONE.with(
-            new RangeDeletion(Slice.utf8(prefix + "/"), Slice.utf8(prefix + "0"), 1));
-    RangeDeletions other = RangeDeletions.NONE.with(new RangeDeletion(key(1), key(2), 2));
+            only(new RangeDeletion(Slice.utf8(prefix + "/"), Slice.utf8(prefix + "0"), 1)));
+    RangeDeletions other = RangeDeletions.NONE.with(only(new RangeDeletion(key(1), key(2), 2)));
 
     assertThat(one.heapBytes()).isBetween(16_000L, 16_100L);
     assertThat(RangeDeletions.merged(List.of(one, other)).fragment(1)).isSameAs(one.fragment(0));
@@ -199,8 +199,8 @@ class RangeDeletionsTest {
   void spanIsDeletedWhenNoKeyOfItIsLeft() {
     RangeDeletions ranges =
         RangeDeletions.NONE
-            .with(new RangeDeletion(key(1), key(5), 3))
-            .with(new RangeDeletion(key(5), key(8), 7));
+            .with(only(new RangeDeletion(key(1), key(5), 3)))
+            .with(only(new RangeDeletion(key(5), key(8), 7)));
     assertThat(ranges.allDeletedAt(key(1), key(4), 0)).isEqualTo(3);
     assertThat(ranges.allDeletedAt(key(2), key(7), 0)).as("a view at 5 sees some").isEqualTo(7);
     assertThat(ranges.allDeletedAt(key(2), key(7), 5)).as("some were written after").isZero();
@@ -214,7 +214,7 @@ class RangeDeletionsTest {
   void neighboursOfTheSameTimeBecomeOneAndWhatIsNotNeededGoes() {
     RangeDeletions ranges = RangeDeletions.NONE;
     for (int i = 1; i <= 30; i++) {
-      ranges = ranges.with(new RangeDeletion(key(0), key(i), i));
+      ranges = ranges.with(only(new RangeDeletion(key(0), key(i), i)));
     }
     assertThat(ranges.size()).isEqualTo(30);
     RangeDeletions left =
@@ -233,8 +233,8 @@ class RangeDeletionsTest {
     byte[] bytes =
         encode(
             RangeDeletions.NONE
-                .with(new RangeDeletion(key(1), key(5), 3))
-                .with(new RangeDeletion(key(3), key(8), 7)));
+                .with(only(new RangeDeletion(key(1), key(5), 3)))
+                .with(only(new RangeDeletion(key(3), key(8), 7))));
     int refused = 0;
     for (int i = 0; i < 3000; i++) {
       byte[] damaged = bytes.clone();
@@ -248,5 +248,9 @@ class RangeDeletionsTest {
     assertThat(refused).isPositive();
     assertThatThrownBy(() -> new RangeDeletion(key(1), key(1), 1))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  private static RangeDeletions only(RangeDeletion deletion) {
+    return RangeDeletions.ofBatch(List.of(deletion));
   }
 }

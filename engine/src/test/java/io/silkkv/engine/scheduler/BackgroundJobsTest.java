@@ -47,7 +47,7 @@ class BackgroundJobsTest {
   }
 
   @Test
-  void slotsOfALaneTakeTurns() {
+  void slotsOfAPoolAlternate() {
     BackgroundJobs jobs = BackgroundJobs.manual();
     List<String> order = new ArrayList<>();
     List<BackgroundJobs.Slot> slots = new ArrayList<>();
@@ -91,7 +91,7 @@ class BackgroundJobsTest {
   }
 
   @Test
-  void lanesDoNotWaitForEachOther() throws Exception {
+  void poolsDoNotWaitForEachOther() throws Exception {
     try (BackgroundJobs jobs = BackgroundJobs.threads(1)) {
       CountDownLatch flushed = new CountDownLatch(1);
       CountDownLatch merged = new CountDownLatch(1);
@@ -194,7 +194,7 @@ class BackgroundJobsTest {
   void atLeastOneThreadIsNeeded() {
     assertThatThrownBy(() -> BackgroundJobs.threads(0))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("threadsPerLane 0");
+        .hasMessageContaining("threadsPerPool 0");
   }
 
   private static void await(CountDownLatch latch) {

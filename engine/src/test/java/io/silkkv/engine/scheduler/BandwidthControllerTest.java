@@ -42,10 +42,10 @@ class BandwidthControllerTest {
         DeviceBudget.shared(T), 20 * MB, 10 * MB, 5 * MB, 10, replicationWeight, true, parts);
   }
 
-  /** Goes through some looks at a client rate in bytes per second. */
-  private Allotment run(int looks, long clientRate) {
+  /** Goes through some samples at a client rate in bytes per second. */
+  private Allotment run(int samples, long clientRate) {
     Allotment now = look();
-    for (int i = 0; i < looks; i++) {
+    for (int i = 0; i < samples; i++) {
       time += TICK;
       clientBytes += clientRate / 100;
       now = look();
@@ -88,7 +88,7 @@ class BandwidthControllerTest {
   }
 
   @Test
-  void aPeakActsWithinOneLook() {
+  void aPeakActsWithinOneSample() {
     run(20, 20 * MB);
     Allotment peak = run(1, 190 * MB);
     assertThat(peak.internal().total()).isEqualTo(20 * MB);
@@ -98,16 +98,16 @@ class BandwidthControllerTest {
   @Test
   void theEndOfAPeakActsWithinTheWindow() {
     run(50, 190 * MB);
-    Allotment valley = run(VolumeShare.WINDOW, 0);
-    assertThat(valley.internal().total()).isEqualTo(195 * MB);
-    assertThat(valley.deepPaused()).isFalse();
+    Allotment idlePeriod = run(VolumeShare.WINDOW, 0);
+    assertThat(idlePeriod.internal().total()).isEqualTo(195 * MB);
+    assertThat(idlePeriod.deepPaused()).isFalse();
   }
 
   @Test
   void aGapBetweenTwoBatchesIsNotTheEndOfAPeak() {
     for (int i = 0; i < 30; i++) {
       run(1, 360 * MB);
-      assertThat(run(1, 0).deepPaused()).as("look %d", i).isTrue();
+      assertThat(run(1, 0).deepPaused()).as("sample %d", i).isTrue();
     }
   }
 
@@ -199,7 +199,7 @@ class BandwidthControllerTest {
   }
 
   @Test
-  void floorsLeaveRoomForTheLogsButKeepHalfOfTheirPart() {
+  void floorsLeaveBandwidthForTheLogsButKeepHalfOfTheirPart() {
     flushNeed = 30 * MB;
     l0Need = 1e18;
     assertThat(floorsBesideLogs(40 * MB)).isCloseTo(140 * MB, within(MB));
@@ -284,7 +284,7 @@ class BandwidthControllerTest {
   }
 
   @Test
-  void aLogThatIsHeldUpForAMomentLeavesTheFloorsLittleMore() {
+  void aLogThatIsDelayedForAMomentLeavesTheFloorsLittleMore() {
     separate();
     flushNeed = 300 * MB;
     for (int i = 0; i < 300; i++) {
@@ -320,8 +320,8 @@ class BandwidthControllerTest {
   }
 
   /** Internal work moves what it may, but the volume carries no more than so much. */
-  private Allotment runOn(long volume, int looks, long clientRate) {
-    for (int i = 0; i < looks; i++) {
+  private Allotment runOn(long volume, int samples, long clientRate) {
+    for (int i = 0; i < samples; i++) {
       long wanted = controller.current().internal().total();
       long own = Math.min(wanted, volume - clientRate);
       ownRead += own / 200;
@@ -347,7 +347,7 @@ class BandwidthControllerTest {
   }
 
   @Test
-  void deeperWorkGoesOnWhileNobodyWantsAVolumeThatIsTrustedWithLittle() {
+  void deeperWorkGoesOnWhileNobodyWantsAVolumeOfLowEstimatedCapacity() {
     controller =
         new BandwidthController(
             new SilkOptions(
@@ -367,7 +367,7 @@ class BandwidthControllerTest {
   }
 
   @Test
-  void collisionsAreRare() {
+  void congestionIsRare() {
     runOn(T / 2, 100, 40 * MB);
     int before = controller.collisions();
     runOn(T / 2, 6_000, 40 * MB);
@@ -393,7 +393,7 @@ class BandwidthControllerTest {
   }
 
   @Test
-  void trustComesBackWhenAllIsWell() {
+  void estimateRecoversWhenAllIsWell() {
     verdicts = new Verdicts(Verdict.CONGESTED, Verdict.CONGESTED);
     run(1, 10 * MB);
     assertThat(controller.current().trustedRate()).as("too little for a volume").isEqualTo(T);
@@ -404,7 +404,7 @@ class BandwidthControllerTest {
   }
 
   @Test
-  void aVolumeThatIsNotTrustedWithMoreKeepsItsBound() {
+  void aVolumeThatHasShownNoMoreKeepsItsBound() {
     controller =
         new BandwidthController(
             new SilkOptions(
@@ -422,7 +422,7 @@ class BandwidthControllerTest {
   }
 
   @Test
-  void twoLooksAtTheSameTimeChangeNothing() {
+  void twoSamplesAtTheSameTimeChangeNothing() {
     Allotment before = run(20, 50 * MB);
     clientBytes += Long.MAX_VALUE / 4;
     assertThat(look()).isEqualTo(before);

@@ -26,7 +26,7 @@ class BurstTest {
           new IoCounters(),
           new CpuClock(() -> 0, () -> 0),
           2,
-          new IoLimiter<>(new PriorityLedger(true, 0), () -> now, Long.MAX_VALUE),
+          new IoLimiter<>(new PriorityTokenPolicy(true, 0), () -> now, Long.MAX_VALUE),
           () -> now);
 
   @BeforeEach

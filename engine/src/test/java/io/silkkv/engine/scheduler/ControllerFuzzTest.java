@@ -128,7 +128,7 @@ class ControllerFuzzTest {
     assertThat(demand.flushNeed()).isBetween(0.0, 1e15);
     assertThat(demand.l0Need()).isBetween(0.0, 1e15);
     Allotment now = controller.look(sample);
-    // A volume that has shown to carry more is trusted with more, but not without bound.
+    // A volume that has shown to carry more gets a higher estimate, but not without bound.
     long trust = options.learns() ? 16 : 1;
     long device = options.deviceBytesPerSecond() * trust;
     assertThat(now.internal().total()).isBetween(1L, device);
@@ -142,7 +142,7 @@ class ControllerFuzzTest {
     assertThat(now.cores()).isBetween(0.0, 2.0);
   }
 
-  /** One second of a calm load after whatever was before. */
+  /** One second of a light load after whatever was before. */
   private static void recovers(
       SilkOptions options,
       EngineDemand demand,

@@ -30,7 +30,7 @@ class EngineDemandTest {
   }
 
   @Test
-  void aFlushHasToEndBeforeTheRoomIsUsedUp() {
+  void aFlushHasToEndBeforeTheMemoryIsUsedUp() {
     run(5, 8 * MB, 64 * MB, 64 * MB, 0);
     assertThat(demand.flushNeed()).isCloseTo(10.0 * MB, within(0.1 * MB));
     run(0.01, 8 * MB, 64 * MB, 16 * MB, 0);

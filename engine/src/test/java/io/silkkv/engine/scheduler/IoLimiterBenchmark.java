@@ -21,19 +21,19 @@ import org.openjdk.jmh.annotations.Threads;
 @State(Scope.Benchmark)
 public class IoLimiterBenchmark {
   private static final long RATE = 1L << 50;
-  private static final long NEVER_LOOK = Long.MAX_VALUE;
+  private static final long NEVER_POLL = Long.MAX_VALUE;
 
-  private final IoLimiter<PriorityLedger> prioritized = prioritized();
-  private final IoLimiter<RefillLedger> refilled =
+  private final IoLimiter<PriorityTokenPolicy> prioritized = prioritized();
+  private final IoLimiter<RefillTokenPolicy> refilled =
       new IoLimiter<>(
-          new RefillLedger(RATE, null, new SplittableRandom(1), System.nanoTime()),
+          new RefillTokenPolicy(RATE, null, new SplittableRandom(1), System.nanoTime()),
           System::nanoTime,
-          NEVER_LOOK);
+          NEVER_POLL);
 
-  private static IoLimiter<PriorityLedger> prioritized() {
-    PriorityLedger ledger = new PriorityLedger(true, System.nanoTime());
-    ledger.setRates(Rates.both(RATE), System.nanoTime());
-    return new IoLimiter<>(ledger, System::nanoTime, NEVER_LOOK);
+  private static IoLimiter<PriorityTokenPolicy> prioritized() {
+    PriorityTokenPolicy policy = new PriorityTokenPolicy(true, System.nanoTime());
+    policy.setRates(Rates.both(RATE), System.nanoTime());
+    return new IoLimiter<>(policy, System::nanoTime, NEVER_POLL);
   }
 
   /** SILK's buckets. */

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 /** Time stands still unless the test moves it, so only what the test does can end a wait. */
 class IoLimiterTest {
   private final AtomicLong now = new AtomicLong(1_000);
-  private final IoLimiter<PriorityLedger> limiter =
-      new IoLimiter<>(new PriorityLedger(true, now.get()), now::get, Long.MAX_VALUE);
+  private final IoLimiter<PriorityTokenPolicy> limiter =
+      new IoLimiter<>(new PriorityTokenPolicy(true, now.get()), now::get, Long.MAX_VALUE);
 
   private CompletableFuture<Void> acquire(IoClass why, IoJob job) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -47,7 +47,7 @@ class IoLimiterTest {
     CompletableFuture<Void> deep = acquire(IoClass.DEEP, null);
     awaitWaiting(IoClass.DEEP, 1);
     assertThat(deep).isNotDone();
-    limiter.update((ledger, time) -> ledger.setRates(Rates.both(1L << 40), time));
+    limiter.update((policy, time) -> policy.setRates(Rates.both(1L << 40), time));
     now.addAndGet(1_000_000);
     limiter.wakeStopped();
     deep.join();
@@ -66,14 +66,14 @@ class IoLimiterTest {
   @Test
   void resumingWakesThoseWhoWerePaused() {
     limiter.update(
-        (ledger, time) -> {
-          ledger.setRates(Rates.both(1L << 40), time);
-          ledger.setPaused(IoClass.DEEP, true);
+        (policy, time) -> {
+          policy.setRates(Rates.both(1L << 40), time);
+          policy.setPaused(IoClass.DEEP, true);
         });
     now.addAndGet(1_000_000);
     CompletableFuture<Void> deep = acquire(IoClass.DEEP, null);
     awaitWaiting(IoClass.DEEP, 1);
-    limiter.update((ledger, time) -> ledger.setPaused(IoClass.DEEP, false));
+    limiter.update((policy, time) -> policy.setPaused(IoClass.DEEP, false));
     deep.join();
   }
 
@@ -94,8 +94,8 @@ class IoLimiterTest {
   @Test
   void aJobThatShouldStopSeesItAlsoWhenNobodyWakesIt() {
     AtomicBoolean stopped = new AtomicBoolean();
-    IoLimiter<PriorityLedger> looking =
-        new IoLimiter<>(new PriorityLedger(true, now.get()), now::get, 1_000_000);
+    IoLimiter<PriorityTokenPolicy> looking =
+        new IoLimiter<>(new PriorityTokenPolicy(true, now.get()), now::get, 1_000_000);
     IoJob job =
         new IoJob(new IoJob.Description(IoClass.DEEP, 1, 1, () -> 0, stopped::get), 0, 0, null);
     CompletableFuture<Void> done =
@@ -129,7 +129,7 @@ class IoLimiterTest {
     thread.start();
     awaitWaiting(IoClass.FLUSH, 1);
     thread.interrupt();
-    limiter.update((ledger, time) -> ledger.setPaused(IoClass.DEEP, true));
+    limiter.update((policy, time) -> policy.setPaused(IoClass.DEEP, true));
     assertThat(waiting(IoClass.FLUSH)).isEqualTo(1);
     limiter.close();
     thread.join();
@@ -138,10 +138,10 @@ class IoLimiterTest {
 
   @Test
   void manyThreadsGetExactlyWhatTheyAskFor() throws Exception {
-    IoLimiter<PriorityLedger> real =
+    IoLimiter<PriorityTokenPolicy> real =
         new IoLimiter<>(
-            new PriorityLedger(true, System.nanoTime()), System::nanoTime, Long.MAX_VALUE);
-    real.update((ledger, time) -> ledger.setRates(Rates.both(1L << 30), time));
+            new PriorityTokenPolicy(true, System.nanoTime()), System::nanoTime, Long.MAX_VALUE);
+    real.update((policy, time) -> policy.setRates(Rates.both(1L << 30), time));
     IoClass[] classes = {IoClass.FLUSH, IoClass.L0, IoClass.DEEP, IoClass.SCRUB};
     Thread[] threads = new Thread[8];
     for (int i = 0; i < threads.length; i++) {

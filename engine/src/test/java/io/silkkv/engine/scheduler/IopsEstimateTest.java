@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The whole controller on a volume whose IOPS are not what it was told, in virtual time. */
 class IopsEstimateTest {
-  private static final int LOOKS_PER_SECOND = 50;
+  private static final int SAMPLES_PER_SECOND = 50;
   private static final DeviceBudget BANDWIDTH = DeviceBudget.shared(125 << 20);
 
   private final IoCounters counters = new IoCounters();
@@ -44,7 +44,7 @@ class IopsEstimateTest {
   private record Result(double rate, double queueing) {}
 
   private SilkControl control(SilkSettings settings) {
-    var limiter = new IoLimiter<>(new PriorityLedger(true, 0), () -> now, Long.MAX_VALUE);
+    var limiter = new IoLimiter<>(new PriorityTokenPolicy(true, 0), () -> now, Long.MAX_VALUE);
     var made =
         new SilkControl(settings, counters, new CpuClock(() -> 0, () -> 0), 2, limiter, () -> now);
     made.traffic().countSyncs(new SyncCost(0, 1, 0), () -> syncs, () -> 0);
@@ -58,26 +58,26 @@ class IopsEstimateTest {
   }
 
   private Result run(double seconds) {
-    int looks = (int) (seconds * LOOKS_PER_SECOND);
+    int samples = (int) (seconds * SAMPLES_PER_SECOND);
     double rates = 0;
     int queueing = 0;
-    for (int look = 0; look < looks; look++) {
-      now += 1_000_000_000 / LOOKS_PER_SECOND;
+    for (int look = 0; look < samples; look++) {
+      now += 1_000_000_000 / SAMPLES_PER_SECOND;
       control.look();
       long allowed = why == IoClass.LOG ? control.iops().logSyncs() : control.iops().internalIops();
       double offered = Math.min((double) allowed, callers / (latency + thinkSeconds));
-      double rate = Math.min(offered, iops + tokens * LOOKS_PER_SECOND);
-      tokens = Math.min(iops * burstSeconds, tokens + (iops - rate) / LOOKS_PER_SECOND);
+      double rate = Math.min(offered, iops + tokens * SAMPLES_PER_SECOND);
+      tokens = Math.min(iops * burstSeconds, tokens + (iops - rate) / SAMPLES_PER_SECOND);
       boolean queues = rate < offered;
       request(rate, queues ? callers / rate - thinkSeconds : latency);
       rates += rate;
       queueing += queues ? 1 : 0;
     }
-    return new Result(rates / looks, (double) queueing / looks);
+    return new Result(rates / samples, (double) queueing / samples);
   }
 
   private void request(double rate, double seconds) {
-    for (owed += rate / LOOKS_PER_SECOND; owed >= 1; owed--) {
+    for (owed += rate / SAMPLES_PER_SECOND; owed >= 1; owed--) {
       long nanos = (long) (seconds * 1e9 * random.nextDouble(0.5, 1.5));
       if (why == IoClass.LOG) {
         syncs++;

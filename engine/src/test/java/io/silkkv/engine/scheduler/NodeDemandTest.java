@@ -47,10 +47,10 @@ class NodeDemandTest {
   }
 
   @Test
-  void aLookAsksFewEnginesAndARoundAll() {
+  void aSampleAsksFewEnginesAndARoundAll() {
     debts[500] = 7;
     double due = 0;
-    for (int look = 0; look < NodeDemand.LOOKS_PER_ROUND; look++) {
+    for (int look = 0; look < NodeDemand.SAMPLES_PER_ROUND; look++) {
       asked = 0;
       due = due();
       assertThat(asked).isLessThan(20);

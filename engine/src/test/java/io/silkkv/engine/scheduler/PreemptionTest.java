@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A real engine with its threads; a look at the clock lets a millisecond pass. */
+/** A real engine with its threads; a reading of the clock lets a millisecond pass. */
 class PreemptionTest {
   private static final EngineOptions TINY =
       EngineOptions.DEFAULTS.toBuilder()
@@ -39,9 +39,9 @@ class PreemptionTest {
           .build();
 
   private final AtomicLong time = new AtomicLong();
-  private final PriorityLedger ledger = new PriorityLedger(true, 0);
-  private final IoLimiter<PriorityLedger> limiter =
-      new IoLimiter<>(ledger, () -> time.addAndGet(1_000_000), 10_000_000);
+  private final PriorityTokenPolicy policy = new PriorityTokenPolicy(true, 0);
+  private final IoLimiter<PriorityTokenPolicy> limiter =
+      new IoLimiter<>(policy, () -> time.addAndGet(1_000_000), 10_000_000);
   private EngineResources resources;
   private StorageEngine engine;
   private int written;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The published prototype of SILK has faults that its paper does not have. Each is a test here, in
- * virtual time: the controller looks when the test says so, and the test plays the jobs.
+ * virtual time: the controller samples when the test says so, and the test plays the jobs.
  */
 class PrototypeFaultsTest {
   private static final long MB = 1_000_000;
@@ -30,8 +30,8 @@ class PrototypeFaultsTest {
   private final AtomicLong processCpu = new AtomicLong();
   private final AtomicLong threadCpu = new AtomicLong();
   private final IoCounters counters = new IoCounters();
-  private final IoLimiter<PriorityLedger> limiter =
-      new IoLimiter<>(new PriorityLedger(true, 0), now::get, Long.MAX_VALUE);
+  private final IoLimiter<PriorityTokenPolicy> limiter =
+      new IoLimiter<>(new PriorityTokenPolicy(true, 0), now::get, Long.MAX_VALUE);
   private final SilkControl control =
       new SilkControl(
           SilkSettings.DEFAULTS.with(SilkSettings.BUDGET, 200 * MB),
@@ -51,13 +51,13 @@ class PrototypeFaultsTest {
   }
 
   private boolean granted(IoRequest request) {
-    limiter.update((ledger, time) -> {});
+    limiter.update((tokens, time) -> {});
     return request.granted();
   }
 
   private IoRequest ask(IoClass why) {
     IoRequest request = new IoRequest(why, Direction.WRITE, IoRequest.USUAL_BYTES, 0, null, null);
-    limiter.update((ledger, time) -> ledger.add(request, time));
+    limiter.update((tokens, time) -> tokens.add(request, time));
     return request;
   }
 
@@ -183,7 +183,7 @@ class PrototypeFaultsTest {
   }
 
   @Test
-  void fault12FiguresTellThePolicyThatIsInForce() {
+  void fault12StatisticsTellThePolicyThatIsInForce() {
     LongSupplier time = now::get;
     SplittableRandom random = new SplittableRandom(1);
     MemFileSystem files = new MemFileSystem();

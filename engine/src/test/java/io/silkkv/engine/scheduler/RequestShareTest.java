@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The whole controller and its ledger on a volume of 3,000 IOPS, in virtual time. */
+/** The whole controller and its token policy on a volume of 3,000 IOPS, in virtual time. */
 class RequestShareTest {
   private static final DeviceBudget VOLUME = DeviceBudget.shared(125 << 20).withIops(3_000);
 
@@ -20,7 +20,7 @@ class RequestShareTest {
   private long logSyncs;
   private long extensions;
   private final IoCounters counters = new IoCounters();
-  private final PriorityLedger ledger = new PriorityLedger(true, 0);
+  private final PriorityTokenPolicy ledger = new PriorityTokenPolicy(true, 0);
   private final SilkControl control =
       new SilkControl(
           SilkSettings.DEFAULTS

@@ -80,9 +80,10 @@ class ScheduledFileSystemTest {
   @Test
   void internalReadsAskForTokensWhereThePolicyLimitsThem() throws Exception {
     write(IoClass.LOG);
-    PriorityLedger ledger = new PriorityLedger(true, 0);
+    PriorityTokenPolicy ledger = new PriorityTokenPolicy(true, 0);
     ledger.setRates(Rates.both(1L << 40), 0);
-    IoLimiter<PriorityLedger> limiter = new IoLimiter<>(ledger, System::nanoTime, Long.MAX_VALUE);
+    IoLimiter<PriorityTokenPolicy> limiter =
+        new IoLimiter<>(ledger, System::nanoTime, Long.MAX_VALUE);
     IoScheduler limiting = IoScheduler.of("test", files, limiter, System::nanoTime);
     try (ReadableFile file = limiting.files().open(FILE)) {
       ByteBuffer target = ByteBuffer.allocate(200_000);

@@ -13,21 +13,21 @@ class SpareTokensTest {
   private static final long MILLI = 1_000_000;
 
   private long now;
-  private final PriorityLedger ledger = new PriorityLedger(true, now);
+  private final PriorityTokenPolicy tokens = new PriorityTokenPolicy(true, now);
   private IoRequest warming = ask(IoClass.WARM, 4 << 10);
   private int warmed;
 
   private IoRequest ask(IoClass why, int bytes) {
     IoRequest request = new IoRequest(why, Direction.READ, bytes, 0, null, null);
-    ledger.add(request, now);
-    ledger.advance(now);
+    tokens.add(request, now);
+    tokens.advance(now);
     return request;
   }
 
   private void pass(int millis) {
     for (int i = 0; i < millis; i++) {
       now += MILLI;
-      ledger.advance(now);
+      tokens.advance(now);
       if (warming.granted()) {
         warmed++;
         warming = ask(IoClass.WARM, 4 << 10);
@@ -36,8 +36,8 @@ class SpareTokensTest {
   }
 
   private void limit(long bytes, long requests) {
-    ledger.setRates(Rates.both(bytes), now);
-    ledger.limitRequests(requests, now);
+    tokens.setRates(Rates.both(bytes), now);
+    tokens.limitRequests(requests, now);
   }
 
   @Test
@@ -67,7 +67,7 @@ class SpareTokensTest {
   @Test
   void nothingWhileDeepCompactionsPause() {
     limit(12_000_000, 200);
-    ledger.setPaused(IoClass.DEEP, true);
+    tokens.setPaused(IoClass.DEEP, true);
     pass(10_000);
     assertThat(warmed).isZero();
   }

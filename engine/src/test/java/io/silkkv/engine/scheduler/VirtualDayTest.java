@@ -8,8 +8,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A day of bursts, in seconds: 90 % of the peaks last 10 to 20 s, a few up to 400 s; valleys last 5
- * to 20 s. In a peak, clients use more than half of the volume, in one of five nearly all of it.
+ * A day of bursts, in seconds: 90 % of the peaks last 10 to 20 s, a few up to 400 s; idle periods
+ * last 5 to 20 s. In a peak, clients use more than half of the volume, in one of five nearly all of
+ * it.
  */
 @Tag("soak")
 class VirtualDayTest {

@@ -12,8 +12,8 @@ import java.util.List;
 
 /**
  * An engine and its volume reduced to bytes, in virtual time: memtables, level 0 and two levels
- * below it, updates of uniformly chosen keys. The real ledger and controller decide; one job of
- * each kind moves its bytes request by request.
+ * below it, updates of uniformly chosen keys. The real token policy and controller decide; one job
+ * of each kind moves its bytes request by request.
  */
 final class VirtualTree {
   private static final long SECOND = 1_000_000_000;
@@ -25,9 +25,9 @@ final class VirtualTree {
   private static final double[] TARGET = {0, 25_600_000, 256_000_000, 2_560_000_000.0};
 
   /** As in the compaction policy, like the next. */
-  private static final int RELIEF_AT = 2;
+  private static final int SHRINK_BASE_AT = 2;
 
-  private static final int RELIEF_FIRST_AT = 8;
+  private static final int SHRINK_BASE_FIRST_AT = 8;
 
   int flushes;
   int compactions;
@@ -38,7 +38,7 @@ final class VirtualTree {
 
   private final long period;
   private long now;
-  private final PriorityLedger ledger = new PriorityLedger(true, 0);
+  private final PriorityTokenPolicy tokens = new PriorityTokenPolicy(true, 0);
   private final BandwidthController controller =
       new BandwidthController(SilkSettings.DEFAULTS.on(DeviceBudget.shared(DEVICE)), 2);
   private final EngineDemand demand = new EngineDemand();
@@ -51,7 +51,7 @@ final class VirtualTree {
   private double active;
   private int unflushed;
   private int l0;
-  private boolean reliefIsNext;
+  private boolean baseLevelJobIsNext;
   private final double[] level = {0, TARGET[1], TARGET[2], TARGET[3]};
   private final List<Work> running = new ArrayList<>();
 
@@ -70,7 +70,7 @@ final class VirtualTree {
   }
 
   /**
-   * @param period between two looks of the controller, in nanoseconds
+   * @param period between two samples of the controller, in nanoseconds
    */
   VirtualTree(long period) {
     this.period = period;
@@ -99,14 +99,14 @@ final class VirtualTree {
           due = Math.min(due, now + Math.max(1, wait(work)));
         }
         now = due;
-        ledger.advance(now);
+        tokens.advance(now);
         progress();
       }
     }
   }
 
   private long wait(Work work) {
-    return Math.min(ledger.nanosUntilDue(work.request, now), period);
+    return Math.min(tokens.nanosUntilDue(work.request, now), period);
   }
 
   private void write() {
@@ -153,10 +153,10 @@ final class VirtualTree {
                 new Needs(demand.flushNeed(), demand.l0Need(), demand.dueBytes(), false),
                 BandwidthController.Verdicts.UNKNOWN));
     pauses += next.deepPaused() && !paused ? 1 : 0;
-    ledger.setRates(next.internal(), now);
-    ledger.reserve(IoClass.FLUSH, next.flushFloor(), now);
-    ledger.reserve(IoClass.L0, next.l0Floor(), now);
-    ledger.setPaused(IoClass.DEEP, next.deepPaused());
+    tokens.setRates(next.internal(), now);
+    tokens.reserve(IoClass.FLUSH, next.flushFloor(), now);
+    tokens.reserve(IoClass.L0, next.l0Floor(), now);
+    tokens.setPaused(IoClass.DEEP, next.deepPaused());
   }
 
   /** What compactions have to write until each level has its size. */
@@ -192,8 +192,9 @@ final class VirtualTree {
     if (l0 >= TRIGGER && running(IoClass.L0) == null) {
       // As the engine does. Else a large level 1 raises the floor of level 0, which pauses the deep
       // compactions that would shrink it.
-      boolean relief = level[1] > (reliefIsNext ? RELIEF_AT : RELIEF_FIRST_AT) * TARGET[1];
-      reliefIsNext = !relief;
+      boolean relief =
+          level[1] > (baseLevelJobIsNext ? SHRINK_BASE_AT : SHRINK_BASE_FIRST_AT) * TARGET[1];
+      baseLevelJobIsNext = !relief;
       if (relief) {
         moveDown(IoClass.L0, 1);
       } else {
@@ -256,8 +257,8 @@ final class VirtualTree {
         new IoRequest(work.job.description().why(), Direction.WRITE, bytes, 0, work.job, null);
     work.asked = bytes;
     work.askedAt = now;
-    ledger.add(work.request, now);
-    ledger.advance(now);
+    tokens.add(work.request, now);
+    tokens.advance(now);
   }
 
   /** Jobs whose request was granted move on, until all wait. */

@@ -14,14 +14,14 @@ import java.util.Map;
 import java.util.function.DoubleSupplier;
 
 /**
- * A volume under the real controller and ledger, in virtual time. Jobs move their bytes request by
- * request, and the volume carries whatever is granted.
+ * A volume under the real controller and token policy, in virtual time. Jobs move their bytes
+ * request by request, and the volume carries whatever is granted.
  */
 public final class VirtualVolume {
   /** A request can be due and still wait for others. Buckets gather for longer than this. */
-  private static final long LEAST_STEP_NANOS = 4_000_000;
+  private static final long MIN_STEP_NANOS = 4_000_000;
 
-  private final PriorityLedger ledger = new PriorityLedger(true, 0);
+  private final PriorityTokenPolicy tokens = new PriorityTokenPolicy(true, 0);
   private final BandwidthController controller;
   private final Map<Integer, EngineDemand> demands = new HashMap<>();
   private final List<Transfer> transfers = new ArrayList<>();
@@ -44,7 +44,7 @@ public final class VirtualVolume {
     private void ask() {
       asked = (int) Math.max(1, Math.min(IoRequest.USUAL_BYTES, job.remainingBytes()));
       request = new IoRequest(job.description().why(), Direction.WRITE, asked, 0, job, null);
-      ledger.add(request, now);
+      tokens.add(request, now);
     }
 
     private boolean takeGrant() {
@@ -68,19 +68,19 @@ public final class VirtualVolume {
       return job.movedBytes();
     }
 
-    public long nanosHeldUp() {
+    public long nanosDelayed() {
       return now - movedAt;
     }
 
     /** The job moves no more bytes. */
     public void end() {
-      ledger.remove(request);
+      tokens.remove(request);
       transfers.remove(this);
     }
   }
 
   /**
-   * An engine at one look.
+   * An engine at one sample.
    *
    * @param flushedBytes what its flush under way has moved
    */
@@ -111,8 +111,8 @@ public final class VirtualVolume {
     return transfer;
   }
 
-  /** One look of the controller. */
-  public void control(List<Engine> engines, long memoryRoom) {
+  /** One sample of the controller. */
+  public void control(List<Engine> engines, long freeMemory) {
     double flush = 0;
     double l0 = 0;
     double unflushed = 0;
@@ -125,7 +125,7 @@ public final class VirtualVolume {
       unflushed += demand.unflushedBytes();
       writeRate += demand.writeRate();
     }
-    double shared = EngineDemand.flushNeed(unflushed, writeRate, (double) memoryRoom);
+    double shared = EngineDemand.flushNeed(unflushed, writeRate, (double) freeMemory);
     Allotment next =
         controller.look(
             new Sample(
@@ -137,16 +137,16 @@ public final class VirtualVolume {
                 0,
                 new Needs(Math.max(flush, shared), l0, 0, false),
                 BandwidthController.Verdicts.UNKNOWN));
-    ledger.setRates(next.internal(), now);
-    ledger.reserve(IoClass.FLUSH, next.flushFloor(), now);
-    ledger.reserve(IoClass.L0, next.l0Floor(), now);
-    ledger.setPaused(IoClass.DEEP, next.deepPaused());
+    tokens.setRates(next.internal(), now);
+    tokens.reserve(IoClass.FLUSH, next.flushFloor(), now);
+    tokens.reserve(IoClass.L0, next.l0Floor(), now);
+    tokens.setPaused(IoClass.DEEP, next.deepPaused());
   }
 
   /** Lets time pass until a moment, or until a job is done. */
   public void runUntil(long end) {
     while (true) {
-      ledger.advance(now);
+      tokens.advance(now);
       boolean granted = false;
       long due = end;
       for (Transfer transfer : transfers) {
@@ -157,8 +157,8 @@ public final class VirtualVolume {
       }
       if (!granted) {
         for (Transfer transfer : transfers) {
-          long wait = Math.min(end - now, ledger.nanosUntilDue(transfer.request, now));
-          due = Math.min(due, now + Math.max(LEAST_STEP_NANOS, wait));
+          long wait = Math.min(end - now, tokens.nanosUntilDue(transfer.request, now));
+          due = Math.min(due, now + Math.max(MIN_STEP_NANOS, wait));
         }
         if (now == end) {
           return;

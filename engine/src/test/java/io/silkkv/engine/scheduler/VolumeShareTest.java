@@ -7,20 +7,20 @@ import org.junit.jupiter.api.Test;
 
 /** A volume that compactions use up for hours. */
 class VolumeShareTest {
-  private static final double LOOK_NANOS = 10e6;
-  private static final int LOOKS_A_MINUTE = 6_000;
+  private static final double POLL_NANOS = 10e6;
+  private static final int SAMPLES_A_MINUTE = 6_000;
   private static final double BOUND = 200e6;
 
   private final VolumeShare share = new VolumeShare(BOUND, BOUND / 20, true);
 
   private void useUp(double capacity, int minutes) {
-    for (int look = 0; look < minutes * LOOKS_A_MINUTE; look++) {
+    for (int look = 0; look < minutes * SAMPLES_A_MINUTE; look++) {
       double rate = Math.min(capacity, Math.max(0, share.left(0)));
       boolean waits = share.left(0) > capacity;
-      share.follow(0, rate * LOOK_NANOS / 1e9, LOOK_NANOS);
+      share.follow(0, rate * POLL_NANOS / 1e9, POLL_NANOS);
       boolean windowEnds = look % 10 == 9;
       share.judge(
-          windowEnds ? (waits ? Verdict.CONGESTED : Verdict.CALM) : Verdict.UNKNOWN, LOOK_NANOS);
+          windowEnds ? (waits ? Verdict.CONGESTED : Verdict.CALM) : Verdict.UNKNOWN, POLL_NANOS);
     }
   }
 
@@ -28,35 +28,35 @@ class VolumeShareTest {
   void theSameLimitIsNotTriedAgainAndAgain() {
     useUp(BOUND, 60);
     assertThat(share.collisions()).as("in an hour").isBetween(1, 12);
-    assertThat(share.trusted()).isBetween(0.9 * BOUND, 1.1 * BOUND);
+    assertThat(share.capacity()).isBetween(0.9 * BOUND, 1.1 * BOUND);
   }
 
   @Test
   void aVolumeThatGrewIsFound() {
     useUp(BOUND, 60);
     useUp(2 * BOUND, 90);
-    assertThat(share.trusted()).isGreaterThan(1.8 * BOUND);
+    assertThat(share.capacity()).isGreaterThan(1.8 * BOUND);
   }
 
   @Test
   void aBandwidthThatWasMeasuredFarTooLowIsFound() {
     useUp(10 * BOUND, 15);
-    assertThat(share.trusted()).isGreaterThan(8 * BOUND);
+    assertThat(share.capacity()).isGreaterThan(8 * BOUND);
   }
 
   @Test
-  void oneHiccupUnderALightLoadLeavesMostOfTheTrust() {
-    share.follow(0, 0.3 * BOUND * LOOK_NANOS / 1e9, LOOK_NANOS);
-    share.judge(Verdict.CONGESTED, LOOK_NANOS);
-    assertThat(share.trusted()).isBetween(0.7 * BOUND, 0.9 * BOUND);
+  void oneHiccupUnderALightLoadLeavesMostOfTheEstimate() {
+    share.follow(0, 0.3 * BOUND * POLL_NANOS / 1e9, POLL_NANOS);
+    share.judge(Verdict.CONGESTED, POLL_NANOS);
+    assertThat(share.capacity()).isBetween(0.7 * BOUND, 0.9 * BOUND);
   }
 
   @Test
-  void floorsThatOverloadTheVolumeDoNotWearTheTrustDown() {
+  void floorsThatOverloadTheVolumeDoNotLowerTheEstimate() {
     for (int look = 0; look < 100; look++) {
-      share.follow(0, BOUND * LOOK_NANOS / 1e9, LOOK_NANOS);
-      share.judge(Verdict.CONGESTED, LOOK_NANOS);
+      share.follow(0, BOUND * POLL_NANOS / 1e9, POLL_NANOS);
+      share.judge(Verdict.CONGESTED, POLL_NANOS);
     }
-    assertThat(share.trusted()).isGreaterThan(0.85 * BOUND);
+    assertThat(share.capacity()).isGreaterThan(0.85 * BOUND);
   }
 }

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A dictionary that a table is trained on, is packed with, and brings along. */
+/** A dictionary that a table is trained on, is compressed with, and brings along. */
 final class DictionaryTest {
   private static final String[] WORDS = {
     "\"name\":", "\"address\":", "\"created\":", "\"balance\":", "\"tags\":[", "null,", "true,"

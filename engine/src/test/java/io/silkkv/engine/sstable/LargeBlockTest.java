@@ -43,7 +43,7 @@ class LargeBlockTest {
     RangeDeletions written = write();
     try (SSTableReader table = Tables.open(files, Tables.FILE, cache)) {
       assertThat(table.properties().ranges().equals(written)).isTrue();
-      table.verify();
+      table.verify(() -> false);
     }
   }
 
@@ -61,10 +61,10 @@ class LargeBlockTest {
         files.corrupt(Tables.FILE, offset, bit);
         assertThatThrownBy(() -> Tables.open(files, Tables.FILE, cache))
             .isInstanceOf(CorruptionException.class);
-        assertThatThrownBy(table::verify).isInstanceOf(CorruptionException.class);
+        assertThatThrownBy(() -> table.verify(() -> false)).isInstanceOf(CorruptionException.class);
         files.corrupt(Tables.FILE, offset, bit);
       }
-      table.verify();
+      table.verify(() -> false);
     }
   }
 
@@ -79,6 +79,6 @@ class LargeBlockTest {
 
   private SSTableReader openShared() throws IOException {
     long id = cache.sharedId(files.identity(Tables.FILE));
-    return SSTableReader.open(files.open(Tables.FILE), "t", id, cache);
+    return SSTableReader.open(files.open(Tables.FILE), "t", id, cache, IoClass.RECOVERY);
   }
 }

@@ -15,6 +15,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.UnsupportedFormatException;
 import io.silkkv.engine.base.Crc32c;
 import io.silkkv.engine.base.LittleEndian;
+import io.silkkv.engine.base.LookupResult;
 import io.silkkv.engine.cache.BlockCache.Kind;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
@@ -46,14 +47,14 @@ final class SSTableCorruptionTest {
     }
   }
 
-  /** Blocks that are small, or large enough for every block to be worth packing. */
+  /** Blocks that are small, or large enough for every block to be worth compressing. */
   private static SSTableOptions options(Compression compression) {
     return new SSTableOptions(
         compression == Compression.NONE ? 128 : 400, 4, 10, compression, 0, PrefixRule.length(4));
   }
 
   @Test
-  void blocksOfTheseTestsArePacked() {
+  void blocksOfTheseTestsAreCompressed() {
     for (Compression compression : Compression.values()) {
       byte[] bytes = Tables.bytes(options(compression), entries);
       for (BlockHandle block : dataHandles(Tables.open(bytes))) {
@@ -229,8 +230,9 @@ final class SSTableCorruptionTest {
     }
     for (Entry entry : entries) {
       try {
-        Found found = table.get(entry.key(), entry.sequence(), IoClass.CLIENT_READ);
-        assertThat(found).isEqualTo(new Found(entry.kind(), entry.sequence(), entry.value()));
+        LookupResult found = table.get(entry.key(), entry.sequence(), IoClass.CLIENT_READ);
+        assertThat(found)
+            .isEqualTo(new LookupResult(entry.kind(), entry.sequence(), entry.value()));
       } catch (CorruptionException refused) {
         assertThat(refused.offset()).isNotNegative();
       }
@@ -325,7 +327,7 @@ final class SSTableCorruptionTest {
   }
 
   @Test
-  void aPackedBlockThatClaimsToBeHugeIsRefused() {
+  void aCompressedBlockThatClaimsToBeHugeIsRefused() {
     for (Compression compression : List.of(Compression.LZ4, Compression.ZSTD)) {
       byte[] bytes = Tables.bytes(options(compression), entries);
       BlockHandle first = handles(bytes).get(0);

@@ -59,7 +59,7 @@ final class SSTableGoldenTest {
       assertThat(table.footer().version()).isEqualTo(version);
       assertThat(table.hasExpiring()).isEqualTo(expiresAt != 0);
       assertThat(Tables.scan(table, true)).isEqualTo(entries);
-      table.verify();
+      table.verify(() -> false);
     }
   }
 
@@ -72,7 +72,7 @@ final class SSTableGoldenTest {
   }
 
   /** Entries that are alike; 120 of them are enough for a dictionary. */
-  private static List<Entry> packed(int count) {
+  private static List<Entry> compressed(int count) {
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       String value = "{\"name\":\"" + i * i + "\",\"address\":\"" + (i * 7919) + "\"}";
@@ -81,16 +81,19 @@ final class SSTableGoldenTest {
     return entries;
   }
 
-  /** The bytes of packed blocks may change with the library that packs; what was packed is read. */
+  /**
+   * The bytes of compressed blocks may change with the library that compresses; what was compressed
+   * is read.
+   */
   @ParameterizedTest
   @CsvSource({"lz4, 60, false", "zstd, 60, false", "zstd-dictionary, 120, true"})
-  void theReaderStillReadsPackedTables(String name, int count, boolean dictionary)
+  void theReaderStillReadsCompressedTables(String name, int count, boolean dictionary)
       throws IOException {
     try (SSTableReader table = Tables.open(golden("table-v2-" + name + ".hex"))) {
-      assertThat(Tables.scan(table, true)).isEqualTo(packed(count));
+      assertThat(Tables.scan(table, true)).isEqualTo(compressed(count));
       assertThat(table.footer().hasDictionary()).isEqualTo(dictionary);
       assertThat(table.top().size()).isGreaterThan(1);
-      table.verify();
+      table.verify(() -> false);
     }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.LookupResult;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.IoClass;
@@ -87,8 +88,8 @@ final class SSTableRandomTest {
       if (expected != null && !expected.key().equals(key)) {
         expected = null;
       }
-      Found cached = table.probe(key, sequence);
-      Found found = table.get(key, sequence, IoClass.CLIENT_READ);
+      LookupResult cached = table.probe(key, sequence);
+      LookupResult found = table.get(key, sequence, IoClass.CLIENT_READ);
       if (cached == null || !cached.isUnknown()) {
         assertThat(cached).isEqualTo(found);
       }
@@ -98,7 +99,7 @@ final class SSTableRandomTest {
           .isEqualTo(
               expected == null
                   ? null
-                  : new Found(expected.kind(), expected.sequence(), expected.value()));
+                  : new LookupResult(expected.kind(), expected.sequence(), expected.value()));
     }
   }
 

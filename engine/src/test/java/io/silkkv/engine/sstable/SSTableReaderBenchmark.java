@@ -1,6 +1,7 @@
 package io.silkkv.engine.sstable;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.LookupResult;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
@@ -68,17 +69,17 @@ public class SSTableReaderBenchmark {
   }
 
   @Benchmark
-  public @Nullable Found getCached(Reader reader) {
+  public @Nullable LookupResult getCached(Reader reader) {
     return cached.get(reader.presentKey(), Tables.NEWEST, IoClass.CLIENT_READ);
   }
 
   @Benchmark
-  public @Nullable Found getUncached(Reader reader) {
+  public @Nullable LookupResult getUncached(Reader reader) {
     return uncached.get(reader.presentKey(), Tables.NEWEST, IoClass.CLIENT_READ);
   }
 
   @Benchmark
-  public @Nullable Found getAbsent(Reader reader) {
+  public @Nullable LookupResult getAbsent(Reader reader) {
     return cached.get(reader.absentKey(), Tables.NEWEST, IoClass.CLIENT_READ);
   }
 

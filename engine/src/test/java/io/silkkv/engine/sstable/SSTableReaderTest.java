@@ -8,6 +8,7 @@ import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.LookupResult;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.IoClass;
@@ -40,7 +41,7 @@ final class SSTableReaderTest {
     table = Tables.open(files, Tables.FILE, cache);
   }
 
-  private Found get(String key) {
+  private LookupResult get(String key) {
     return table.get(Slice.utf8(key), Tables.NEWEST, IoClass.CLIENT_READ);
   }
 
@@ -51,14 +52,14 @@ final class SSTableReaderTest {
   @Test
   void aGetReadsFilterIndexAndDataAndTheNextNothing() {
     long before = reads();
-    Found first = get(Tables.numberedKey(77));
+    LookupResult first = get(Tables.numberedKey(77));
     assertThat(reads()).isEqualTo(before + 3);
-    Found second = get(Tables.numberedKey(77));
+    LookupResult second = get(Tables.numberedKey(77));
 
     assertThat(reads()).isEqualTo(before + 3);
     assertThat(first)
         .isEqualTo(second)
-        .isEqualTo(new Found(ValueKind.PUT, 1077, entries.get(77).value()));
+        .isEqualTo(new LookupResult(ValueKind.PUT, 1077, entries.get(77).value()));
   }
 
   @Test
@@ -96,7 +97,8 @@ final class SSTableReaderTest {
     List<long[]> ranges = new ArrayList<>();
     ReadableFile file = files.open(Tables.FILE);
     SSTableReader watched =
-        SSTableReader.open(new Watched(file, ranges), "watched", cache.newId(), cache);
+        SSTableReader.open(
+            new Watched(file, ranges), "watched", cache.newId(), cache, IoClass.RECOVERY);
     ranges.clear();
     assertThat(Tables.scan(watched, false)).isEqualTo(entries);
 
@@ -187,14 +189,14 @@ final class SSTableReaderTest {
   void aProbeAnswersFromTheCacheAndReadsNothing() {
     Slice key = Slice.utf8(Tables.numberedKey(77));
     long before = reads();
-    assertThat(table.probe(key, Tables.NEWEST)).isSameAs(Found.UNKNOWN);
+    assertThat(table.probe(key, Tables.NEWEST)).isSameAs(LookupResult.UNKNOWN);
     assertThat(reads()).isEqualTo(before);
-    Found found = get(Tables.numberedKey(77));
+    LookupResult found = get(Tables.numberedKey(77));
     long after = reads();
 
     assertThat(table.probe(key, Tables.NEWEST)).isEqualTo(found);
     assertThat(table.probe(Slice.utf8("a"), Tables.NEWEST)).isNull();
-    assertThat(table.probe(entries.get(1000).key(), Tables.NEWEST)).isSameAs(Found.UNKNOWN);
+    assertThat(table.probe(entries.get(1000).key(), Tables.NEWEST)).isSameAs(LookupResult.UNKNOWN);
     assertThat(reads()).isEqualTo(after);
   }
 
@@ -325,7 +327,7 @@ final class SSTableReaderTest {
     int found = 0;
     for (int i = 0; i < COUNT / step; i++) {
       Entry expected = entries.get(offset + i * step);
-      Found actual = table.get(expected.key(), Tables.NEWEST, IoClass.CLIENT_READ);
+      LookupResult actual = table.get(expected.key(), Tables.NEWEST, IoClass.CLIENT_READ);
       found += actual != null && actual.value().equals(expected.value()) ? 1 : 0;
     }
     return found;

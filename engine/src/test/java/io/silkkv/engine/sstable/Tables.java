@@ -96,7 +96,8 @@ final class Tables {
 
   static SSTableReader open(FileSystem files, Path file, BlockCache cache) {
     try {
-      return SSTableReader.open(files.open(file), file.toString(), cache.newId(), cache);
+      return SSTableReader.open(
+          files.open(file), file.toString(), cache.newId(), cache, IoClass.RECOVERY);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

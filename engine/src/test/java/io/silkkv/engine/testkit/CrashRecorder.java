@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Remembers, after every call to a disk in memory, what a crash at this moment would leave: once
- * with nothing that was not synced, and as often as wanted with a part of it drawn by chance.
+ * with nothing that was not synced, and as often as wanted with a part of it drawn at random.
  * Thread-safe.
  */
 public final class CrashRecorder {

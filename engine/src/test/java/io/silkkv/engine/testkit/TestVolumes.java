@@ -44,7 +44,7 @@ public final class TestVolumes {
           2 + random.nextInt(4), List.of(TablePlacement.values()).get(random.nextInt(3)), 0);
     }
 
-    public Layout drainingNext() {
+    public Layout collectingNext() {
       return new Layout(count, placement, (draining + 1) % count);
     }
   }

@@ -76,7 +76,7 @@ class ObsoleteFilesTest {
     assertThat(files.list(directory)).as("1000 seconds at the pace of few files").isEmpty();
   }
 
-  /** A bulk load filled a disk of 15 GB with 10 GB of garbage that waited for its turn. */
+  /** A bulk load filled a disk of 15 GB with 10 GB of garbage that waited for its deletion. */
   @Test
   void garbageGoesAtOnceWhileItHoldsMuchOfWhatIsFree() throws IOException {
     Path directory = Path.of("/data");

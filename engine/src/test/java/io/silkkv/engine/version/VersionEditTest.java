@@ -73,7 +73,7 @@ class VersionEditTest {
   @Test
   void blobFilesFollowTheirTableInAFieldOfTheirOwn() {
     TableMetadata plain = EDIT.added().get(0).table();
-    TableMetadata table = plain.with(8, 5000, List.of(new BlobShare(3, 0x500, 0x400, 0x100)));
+    TableMetadata table = plain.with(8, 5000, List.of(new BlobFileUsage(3, 0x500, 0x400, 0x100)));
     VersionEdit edit = VersionEdit.replace(List.of(), List.of(new VersionEdit.Added(0, table)));
 
     assertThat(HexFormat.of().formatHex(edit.encode()))
@@ -134,7 +134,7 @@ class VersionEditTest {
         VersionEdit.decode(cut);
         decoded++;
       } catch (IllegalArgumentException e) {
-        assertThat(e).hasMessageMatching("the edit ends within a field|.*leaves the edit");
+        assertThat(e).hasMessageMatching("truncated manifest record|.*exceeds the manifest record");
       }
     }
     assertThat(decoded).as("cuts between the four fields").isEqualTo(4);

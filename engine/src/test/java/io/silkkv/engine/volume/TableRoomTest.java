@@ -14,7 +14,7 @@ class TableRoomTest {
     "There is not enough space on the disk, true",
     "Input/output error, false"
   })
-  void aFullDiskIsKnownByItsMessageWhenThereIsRoomAgain(String message, boolean full) {
+  void aFullDiskIsKnownByItsMessageWhenThereIsSpaceAgain(String message, boolean full) {
     var failure = new EngineIoException("flush", new IOException(message));
 
     assertThat(TableRoom.isFromFullDisk(failure, 1L << 40)).isEqualTo(full);

@@ -35,20 +35,16 @@ class FullDiskTest {
 
   @TempDir Path directory;
 
-  private static void run(String... command) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).inheritIO().start();
-    assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();
-    assertThat(process.exitValue()).as(String.join(" ", command)).isZero();
-  }
+  private SmallDisk disk;
 
   @BeforeEach
-  void mount() throws Exception {
-    run("mount", "-t", "tmpfs", "-o", "size=96m", "tmpfs", directory.toString());
+  void mount() throws IOException {
+    disk = new SmallDisk(directory, 96);
   }
 
   @AfterEach
-  void unmount() throws Exception {
-    run("umount", "-l", directory.toString());
+  void unmount() throws IOException {
+    disk.close();
   }
 
   private static byte[] text(int number) {

@@ -1,4 +1,5 @@
 package io.silkkv.raftsm;
+import io.silkkv.raftsm.expiry.Expirer;
 
 import io.grpc.BindableService;
 import io.silkkv.engine.EngineResources;
@@ -9,7 +10,7 @@ import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.expiry.Timekeeper;
 import io.silkkv.raftsm.expiry.WallClocks;
-import io.silkkv.raftsm.group.FairShare;
+import io.silkkv.raftsm.runtime.FairShare;
 import io.silkkv.raftsm.group.StagedSweeper;
 import io.silkkv.raftsm.history.NodeHistory;
 import io.silkkv.raftsm.host.GroupEnvironment;
@@ -252,7 +253,7 @@ public final class ReplicaServer implements AutoCloseable {
             ticks.shareSyncs(entrySpacing, logSyncs.getAsLong(), platform.nanoTime().getAsLong()));
     started.everyTick("reading wall clocks", () -> ticks.followWallClocks(walls));
     Expirer expirer = new Expirer(threads.of(ReplicaThreads.Work.EXPIRY), expiredKeys, platform);
-    started.everyTick("expiring keys", () -> expirer.tick(open.shards()));
+    started.everyTick("expiring keys", () -> expirer.tick(open.shards().stream().map(ShardReplica::expiry).toList()));
     started.everyTick(
         "sweeping staged tables",
         new StagedSweeper(staged(), ticks::progress, threads.of(ReplicaThreads.Work.LOG_RECLAIM))

@@ -2,7 +2,7 @@ package io.silkkv.raftsm;
 
 import io.silkkv.raftsm.consensus.Consensus;
 import io.silkkv.raftsm.expiry.WallClocks;
-import io.silkkv.raftsm.group.FairShare;
+import io.silkkv.raftsm.runtime.FairShare;
 import io.silkkv.raftsm.group.StagedSweeper;
 import io.silkkv.raftsm.host.LogLimits;
 import io.silkkv.raftsm.propose.EntrySpacing;

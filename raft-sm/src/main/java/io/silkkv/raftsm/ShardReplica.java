@@ -39,41 +39,35 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's replica of one shard: what calls use. It follows its shard from group to group;
- * leader, members and lanes are those of its present {@link #group}. Thread-safe; nothing here
- * blocks except {@link #flush} and {@link #pin}, which wait for the entry that is being applied.
+ * This node's replica of one shard, as calls use it. It decides whether the shard may be read here,
+ * and passes writes to its {@link ShardProposer}. It follows the shard from group to group; leader,
+ * members and lanes are those of its present {@link #group}. Thread-safe; nothing here blocks
+ * except {@link #flush} and {@link #pin}, which wait for the entry that is being applied.
  */
 public final class ShardReplica implements Replica, AutoCloseable {
   /** A replica that is further behind than this does not answer in the leader's place. */
   private static final Duration READ_WAIT = Duration.ofMillis(500);
 
-  private static final long INGEST_RETRY_MILLIS = 20;
-  private static final long CLOCK_RETRY_MILLIS = 10;
-  private static final long PRECHECK_RETRY_MILLIS = 20;
-
   private final ReplicaStore store;
   private final String name;
   private final FollowerReads reads;
   private final Timekeeper time;
-  private final LongAdder proposedCommands = new LongAdder();
-
-  /** Whether an ingest is in flight. One at a time, so that admission sees what the last did. */
-  private final AtomicBoolean ingesting = new AtomicBoolean();
+  private final ShardExpiry expiry;
+  private final ShardProposer proposer;
 
   /** Written by the server, when a roster has changed. */
   private volatile GroupReplica group;
 
-  /** Never false again. */
-  private volatile boolean closed;
+  
 
   ShardReplica(ReplicaStore store, GroupReplica group, Timekeeper.Means means) {
     this.store = store;
     this.group = group;
     this.name = "shard " + store.shardId();
     this.reads = new FollowerReads(this::appliedIndex, READ_WAIT, means.nanoTime());
-    this.time =
-        new Timekeeper(
-            store.expiry().clock(), new StampLog(), means, store.expiry()::mayShowExpiredKeys);
+    this.expiry = new ShardExpiry(this, store, means);
+    this.time = expiry.time();
+    this.proposer = new ShardProposer(this, name, expiry);
     store.steps().tellApplied(reads::applied);
   }
 
@@ -97,97 +91,29 @@ public final class ShardReplica implements Replica, AutoCloseable {
    */
   @Override
   public CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender) {
-    return propose(command, sender, null);
+    return proposer.propose(command, sender, null);
   }
 
   @Override
   public CompletableFuture<CommandResult> proposeFor(Caller caller, Command command) {
-    return propose(command, caller.sender(), caller);
+    return proposer.propose(command, caller.sender(), caller);
   }
 
-  private CompletableFuture<CommandResult> propose(
-      Command command, @Nullable Object sender, @Nullable Caller caller) {
-    if (!needsPrecheck(command)) {
-      return append(command, sender, caller);
-    }
-    CompletableFuture<CommandResult> result = new CompletableFuture<>();
-    try {
-      var unused =
-          CompletableFuture.supplyAsync(() -> prechecked(command), group.hosted().state().readers())
-              .thenCompose(checked -> append(checked, sender, caller))
-              .whenComplete(
-                  (outcome, failure) -> {
-                    if (failure == null) {
-                      result.complete(outcome);
-                    } else {
-                      result.completeExceptionally(
-                          Objects.requireNonNullElse(failure.getCause(), failure));
-                    }
-                  });
-    } catch (RejectedExecutionException full) {
-      result.completeExceptionally(
-          ProposalException.retryAfter(
-              Reason.OVERLOADED,
-              PRECHECK_RETRY_MILLIS,
-              name + " has too many ranges to check; retry later"));
-    }
-    return result;
-  }
 
-  private boolean needsPrecheck(Command command) {
-    try {
-      return RangePrecheck.isNeeded(command, engine()) && leads() && engine().keepsVersions();
-    } catch (EngineClosedException replaced) {
-      return false;
-    }
-  }
 
-  private Command prechecked(Command command) {
-    try {
-      return RangePrecheck.of(command, engine());
-    } catch (EngineException unreadable) {
-      // It means the same unchecked, and applying handles the fault.
-      return command;
-    }
-  }
 
-  private CompletableFuture<CommandResult> append(
-      Command command, @Nullable Object sender, @Nullable Caller caller) {
-    GroupReplica now = group;
-    ProposalException refusal = notLeading(now);
-    if (refusal == null && command.comparesVersions() && !engine().keepsVersions()) {
-      refusal =
-          ProposalException.of(
-              Reason.NO_VERSIONS,
-              name
-                  + " keeps no versions of keys (engine.key-versions is false), which ifVersion"
-                  + " and a transact that writes need; compare values instead");
-    }
-    if (refusal != null) {
-      return CompletableFuture.failedFuture(refusal);
-    }
-    Command timed = time.timed(command);
-    if (timed == null) {
-      return CompletableFuture.failedFuture(catchUp());
-    }
-    CompletableFuture<CommandResult> result = now.propose(shardId(), timed, sender, caller);
-    if (!result.isCompletedExceptionally()) {
-      proposedCommands.increment();
-    }
-    return result;
-  }
 
-  /** The same for a command of the node itself. */
+
+
+
+
+  
   @Override
   public CompletableFuture<CommandResult> propose(Command command) {
     return propose(command, null);
   }
 
-  private @Nullable ProposalException notLeading(GroupReplica now) {
-    return closed
-        ? ProposalException.of(Reason.CLOSED, name + " is closed on this node")
-        : now.refusals().notLeading(name);
-  }
+
 
   /**
    * Puts an ingest into the log. The caller has checked that its keys are the shard's, and that a
@@ -199,35 +125,10 @@ public final class ShardReplica implements Replica, AutoCloseable {
    *     the table, {@code Locked} when a transaction has locked a key in its range
    */
   public CompletableFuture<CommandResult> ingest(Ingest ingest) {
-    GroupReplica now = group;
-    boolean staged = now.hosted().state().stores().staged().has(ingest);
-    var entry = new LogEntry.Ingestion(now.now(), now.sessionBytes(), shardId(), ingest, staged);
-    byte[] bytes = EntryCodec.entry(entry);
-    ProposalException refusal = admitIngest(now);
-    if (refusal != null) {
-      return CompletableFuture.failedFuture(refusal);
-    }
-    // A caller's timeout must not keep the flag set.
-    return now.append(entry, bytes).whenComplete((done, failure) -> ingesting.set(false)).copy();
+    return proposer.ingest(ingest);
   }
 
-  private @Nullable ProposalException admitIngest(GroupReplica now) {
-    ProposalException refusal = notLeading(now);
-    refusal = refusal == null ? now.refusals().refusal(shardId()) : refusal;
-    if (refusal != null) {
-      return refusal;
-    }
-    try {
-      return engine().acceptsIngest() && ingesting.compareAndSet(false, true)
-          ? null
-          : ProposalException.retryAfter(
-              Reason.OVERLOADED,
-              INGEST_RETRY_MILLIS,
-              name + " is busy with earlier SST files; retry later");
-    } catch (EngineClosedException replaced) {
-      return GroupRefusals.notServed(shardId());
-    }
-  }
+
 
   /**
    * The first key that this shard has given to another one; null when it never did. To be asked
@@ -289,7 +190,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
                 throw GroupRefusals.notServed(shardId());
               }
               if (time.holdsReads()) {
-                throw catchUp();
+                throw expiry.countDowntime();
               }
             });
   }
@@ -397,7 +298,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
         inLog(roster, store::flushed),
         store.applied().sequence(),
         store.sessionCount(),
-        proposedCommands.sum(),
+        proposer.proposedCommands(),
         now.hosted().repair().status(shardId()));
   }
 
@@ -447,17 +348,12 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return store;
   }
 
-  Timekeeper time() {
-    return time;
-  }
 
-  /** Starts to move the clock, and tells the caller to come again. */
-  private ProposalException catchUp() {
-    time.catchUp();
-    return ProposalException.retryAfter(
-        Reason.NOT_READY,
-        CLOCK_RETRY_MILLIS,
-        name + " is counting the time that it was out of service");
+
+
+
+  ShardExpiry expiry() {
+    return expiry;
   }
 
   void moveTo(GroupReplica next) {
@@ -467,31 +363,8 @@ public final class ShardReplica implements Replica, AutoCloseable {
   /** Refuses new commands. */
   @Override
   public void close() {
-    closed = true;
+    proposer.close();
   }
 
-  private final class StampLog implements Timekeeper.Log {
-    @Override
-    public Set<String> voters() {
-      return members().voters();
-    }
 
-    @Override
-    public boolean leaderReady() {
-      return group.leaderReady();
-    }
-
-    @Override
-    public boolean leaseHeld() {
-      return group.gate().leaseHeld();
-    }
-
-    @Override
-    public CompletableFuture<?> propose(Command stamp) {
-      // Followers count on from when they apply a stamp.
-      return group
-          .propose(shardId(), stamp, null, null)
-          .whenComplete((result, failure) -> tellCommitted());
-    }
-  }
 }

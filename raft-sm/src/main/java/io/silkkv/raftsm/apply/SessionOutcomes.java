@@ -46,8 +46,13 @@ final class SessionOutcomes {
     this.weighed = weighed;
   }
 
+  /** Of all its outcomes. */
+  int weight() {
+    return results.values().stream().mapToInt(SessionOutcomes::weightOf).sum();
+  }
+
   /** As how many outcomes one counts: three values of counters take the memory of another. */
-  private static int weight(CommandResult result) {
+  private static int weightOf(CommandResult result) {
     List<Long> values = List.of();
     if (result instanceof Counted counted) {
       values = counted.values();
@@ -66,7 +71,7 @@ final class SessionOutcomes {
   }
 
   private void weigh(CommandResult result, int sign) {
-    weighed.accept(sign * weight(result));
+    weighed.accept(sign * weightOf(result));
     versionWeight += sign * versionWeight(result);
   }
 

@@ -23,22 +23,39 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which writes of which clients were applied and with what result. It changes with the log only,
- * its clock included: time passes between two entries of the same leader by what this leader's
- * clock says, and only in short steps. Clocks of different nodes are never compared, because one
- * that is an hour ahead would end all sessions just when clients retry after a failover.
+ * Makes a retried write apply at most once. For each client, a <em>session</em> remembers the
+ * outcomes of its recent writes by their sequence numbers.
  *
- * <p>A client is forgotten only after it was idle for a while. When it comes back it is told so
- * ({@link SessionExpired}) if it ever acknowledged an outcome; otherwise it cannot be told from a
- * new one, and its retries must come within the bounds. When there are too many outcomes, the
- * client that holds most loses its lowest sequences, which then answer {@link SessionExpired}; when
- * there are too many clients, a new one is turned away. So clients that do not acknowledge, or come
- * in great numbers, do not make other clients' retries apply twice.
+ * <p>Invariants:
  *
- * <p>A session that is closed frees its place and leaves a tombstone, so that a delayed duplicate
- * is not taken for a new client's first write. If the close is {@linkplain SessionClose#settled
- * settled}, no such duplicate is expected, and the tombstone gives way whenever room is needed. Any
- * other tombstone stays as long as the idle session would have.
+ * <ol>
+ *   <li>The table is a function of the shard's log, its clock and its bounds included. So all
+ *       replicas give a retry the same answer, also after a replay.
+ *   <li>An open session forgets an outcome only by raising its floor above that sequence, and the
+ *       floor never falls. A retry finds its outcome or gets {@link SessionExpired}; it is never
+ *       applied again.
+ *   <li>A session that its client has not closed ends only after it was idle: for {@link
+ *       SessionOptions#idleLimit}, or for five minutes if its place is needed. Until then a full
+ *       table turns new clients away. So no client can make another's retry apply twice.
+ *   <li>A client has a session or a tombstone, never both.
+ *   <li>Sessions are in the order of their last use, which is never after the table's clock.
+ *   <li>{@link #resultCount} is the weight of all outcomes. The memory bounds rest on it.
+ * </ol>
+ *
+ * <p>Memory must be bounded, so something has to be forgotten. Evicting the least recently used
+ * session, as a cache would, lets a crowd of new clients push out one that is about to retry. Here
+ * the client that holds most outcomes loses its lowest ones instead, which invariant 2 makes safe.
+ * A client whose session has ended gets {@link SessionExpired} if it ever acknowledged an outcome.
+ * Otherwise it looks like a new one, so its retries must come within the times of invariant 3.
+ *
+ * <p>The clock advances only between two entries of the same term, by that leader's time, and in
+ * short steps. Clocks of different nodes are never compared: one that is an hour ahead would end
+ * all sessions just when clients retry after a failover.
+ *
+ * <p>A closed session frees its place and leaves a tombstone, so that a delayed duplicate is not
+ * taken for a new client's first write. If the close is {@linkplain SessionClose#settled settled},
+ * no such duplicate is expected, and the tombstone is dropped whenever memory is needed. Any other
+ * tombstone stays as long as the idle session would have.
  *
  * <p>Its bytes, stored with every flush, in checkpoints and in both halves of a split:
  *
@@ -50,7 +67,7 @@ import org.jspecify.annotations.Nullable;
  * session  = client-id:16 bytes  idle-millis:varint  outcomes    ({@link SessionOutcomes})
  * </pre>
  *
- * <p>Not thread-safe: guarded by the mutex of {@link ReplicaStore}.
+ * <p>Not thread-safe: guarded by the mutex of the shard's store.
  */
 public final class SessionTable {
   static final int VERSION = 1;
@@ -301,6 +318,7 @@ public final class SessionTable {
     if (session == null || session.outcomes.put(stamp.sequence(), result) != null) {
       throw new IllegalStateException("result without begin: " + stamp);
     }
+    assert session.lastUsedMillis == logMillis : "invariant 5: the clock has moved since begin";
     session.outcomes.forgetOneOver(options.maxResultsPerSession());
     keepBounds();
   }
@@ -334,6 +352,7 @@ public final class SessionTable {
       // Safe without room too: a write that is still to come would be applied for the first time.
       return;
     }
+    assert !isClosed(close.clientId()) : "invariant 4: " + close;
     (close.settled() ? settled : unsettled).add(close.clientId(), logMillis);
     trimTombstones(sessions.size());
   }
@@ -385,6 +404,7 @@ public final class SessionTable {
 
   /** The table as bytes; equal tables give equal bytes. */
   public byte[] encode() {
+    assert isConsistent() : "invariants 4 to 6";
     ByteWriter out =
         new ByteWriter(32 + 32 * sessions.size() + 12 * resultCount + 20 * tombstones());
     int version = tombstones() == 0 ? VERSION : TOMBSTONES_VERSION;
@@ -401,6 +421,21 @@ public final class SessionTable {
       unsettled.encode(out, logMillis);
     }
     return out.finish();
+  }
+
+  /** Visits all outcomes, as {@link #encode} does anyway. */
+  private boolean isConsistent() {
+    long lastUsed = Long.MIN_VALUE;
+    int weight = 0;
+    for (Map.Entry<UUID, Session> entry : sessions.entrySet()) {
+      Session session = entry.getValue();
+      if (isClosed(entry.getKey()) || session.lastUsedMillis < lastUsed) {
+        return false;
+      }
+      lastUsed = session.lastUsedMillis;
+      weight += session.outcomes.weight();
+    }
+    return lastUsed <= logMillis && weight == resultCount;
   }
 
   /**

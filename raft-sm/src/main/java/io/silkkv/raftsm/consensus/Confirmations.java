@@ -123,8 +123,8 @@ final class Confirmations {
           return call;
         }
       }
-      waiting.add(
-          new Batch(ticket, term, nanoTime.getAsLong(), thread, new ArrayList<>(List.of(call))));
+      assert waiting.isEmpty() || waiting.getLast().ticket <= ticket : "calls wait in order";
+      waiting.add(new Batch(ticket, term, nanoTime.getAsLong(), thread, new ArrayList<>(List.of(call))));
       asked = quickest;
       startsTimer = !timed && !asked.isEmpty();
       timed |= startsTimer;
@@ -237,6 +237,7 @@ final class Confirmations {
   /** Notes an accepted request, and takes the calls that a majority has confirmed with it. */
   @GuardedBy("this")
   private List<Batch> accept(Follower follower, long ticket) {
+    assert ticket < nextTicket.get() : "invariant 2 of ReadGate: a later call would count it";
     follower.accepted = Math.max(follower.accepted, ticket);
     List<Batch> confirmed = new ArrayList<>();
     while (!waiting.isEmpty() && isConfirmed(waiting.getFirst())) {

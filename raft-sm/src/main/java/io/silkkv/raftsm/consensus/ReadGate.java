@@ -17,20 +17,32 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a leader may answer linearizable reads from its applied state. One per group.
+ * Decides whether a leader may answer a linearizable read from its applied state: by a round of
+ * ReadIndex ({@link #confirm}) or by its lease ({@link #leaseHeld}). One per group.
  *
- * <p>A leader has applied every write that it acknowledged, and (once it applied an entry of its
- * own term) every write that earlier leaders acknowledged. So its applied state may be read as long
- * as no later leader existed when the read began. Both answers below prove that with requests which
- * a majority accepted in the current term:
+ * <p>Invariants:
  *
- * <ul>
- *   <li>{@link #confirm}: the majority accepted requests that are younger than the call. No clock
- *       counts; see {@link Confirmations}.
- *   <li>{@link #leaseHeld()}: the majority accepted requests that are younger than the lease.
- *       Voters wait longer than that before they elect another leader. Costs a look at both clocks,
- *       and is wrong if they have stood still.
- * </ul>
+ * <ol>
+ *   <li>No read passes in a term before the leader has applied an entry of that term. From then on
+ *       it has applied every write that any leader has acknowledged, or that a follower shows, unless
+ *       a later leader exists. The rest proves that none did when the read began.
+ *   <li>{@link #confirm} succeeds only if a majority has accepted requests of the read's term that
+ *       were sent after the call, and this node still leads in that term. Tickets decide the order,
+ *       never a clock; see {@link Confirmations}.
+ *   <li>The lease counts from when a request was created, not from its reply, and only if the
+ *       follower accepted it in the current term. It is shorter than the time for which that follower
+ *       then refuses to vote. It does not count across a suspend of the machine.
+ *   <li>A leader suspends its lease before it tells a follower to campaign, and ends it before any
+ *       voter is released from that promise. A lease that has ended never comes back in its term.
+ *   <li>While the members change, "a majority" is one of both configurations. The only voter of a
+ *       group is its own majority, and needs neither a round nor a lease.
+ * </ol>
+ *
+ * <p>Raft's ReadIndex notes the commit index and waits until that is applied. Invariant 1 saves the
+ * wait: the leader acknowledges a write, and announces its commit, only after applying it. So reads
+ * do not queue behind writes. Ratis' own reads are not used, because they break invariants 2 and 3
+ * (docs/ratis.md). The lease saves the round, but is wrong if both of the node's clocks stand still,
+ * so it serves linearizable reads only where the operator has chosen that.
  *
  * <p>Thread-safe. The lock is a leaf: nothing is called under it but {@link Leadership} and {@link
  * FollowerAcks}.
@@ -243,6 +255,7 @@ public final class ReadGate {
       if (p != null) {
         Proof last = proof;
         long age = nanoTime.getAsLong() - p.quorumAt;
+        assert age >= 0 : "invariant 3: the lease counts from the future";
         if (last == null || last.term != p.term || age < roundTripNanos) {
           roundTripNanos = age;
         }

@@ -20,13 +20,30 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much of a group's log is still needed. A snapshot is a past roster of which every shard has
- * flushed its last step; a restart begins there. Shards flush by themselves and one that is not
- * written to holds nothing back. Only when the log gets long are those flushed that hold its oldest
- * part, a few at a time. It is long by its bytes, or by its entries: each takes heap.
+ * Decides how much of a group's log is still needed. A <em>snapshot</em> holds no data: it is the
+ * {@link Roster} of a past log position. A restart replays the log from there, and what lies before
+ * may be purged.
  *
- * <p>A shard that is to be fetched anyway may be {@linkplain #passOver passed over}. The snapshot
- * then names steps that its store lacks, which a restart takes for lost files.
+ * <p>Invariants:
+ *
+ * <ol>
+ *   <li>Every shard of the snapshot has flushed its last step up to there. The only exceptions are
+ *       shards that a repair must fetch anyway: those that were {@linkplain #passOver passed over},
+ *       and those of a snapshot that a peer gave. A restart takes them for lost files, and does not
+ *       serve them.
+ *   <li>The snapshot's index never falls.
+ *   <li>{@link #durable} shows a snapshot only once a restart would find it, or a later one: in its
+ *       files, or in the engine of a solo group.
+ *   <li>A shard that has left the group keeps the group's own snapshots before that entry until its
+ *       last flush has ended, although later positions do not list it.
+ *   <li>The candidates for the next snapshot are immutable copies in the order of the log, and few.
+ * </ol>
+ *
+ * <p>The usual way to take a snapshot is to flush everything at the applied index. With hundreds of
+ * shards in a group, that would write hundreds of small SST files at once. Here shards flush when it
+ * suits them, and the snapshot follows: it moves to the newest candidate that all have passed. A
+ * shard without writes holds nothing back. Only when the log gets long, in bytes or in entries, are
+ * the shards flushed that hold its oldest part, a few at a time.
  *
  * <p>Thread-safe. The monitor is a leaf; the file lock is taken outside of it.
  */
@@ -115,6 +132,7 @@ public final class Snapshots {
 
   /** An entry was applied to a roster. */
   synchronized void applied(Roster live, long entryBytes) {
+    assert live.index() > applied : "entry " + live.index() + " comes after " + applied;
     bytes += entryBytes;
     applied = live.index();
     Mark last = newest();
@@ -134,6 +152,7 @@ public final class Snapshots {
   /** Remembers a roster, which nobody changes meanwhile. */
   @CanIgnoreReturnValue
   synchronized Mark mark(Roster live) {
+    assert marks.isEmpty() || newest().roster().index() <= live.index() : "invariant 5";
     if (marks.size() == MOST_MARKS) {
       marks.remove(
           (int)
@@ -206,7 +225,7 @@ public final class Snapshots {
     return found == null && change != null && isFlushed(change.roster()) ? change : found;
   }
 
-  /** Makes a roster the snapshot, unless a later one is. All its shards are flushed. */
+  /** Makes a candidate the snapshot, unless a later one is. The caller answers for invariant 1. */
   void advance(Mark next) throws IOException {
     synchronized (fileLock) {
       if (next.roster().index() > durable().index()) {
@@ -214,6 +233,7 @@ public final class Snapshots {
           files.write(next.roster());
           stored = true;
         }
+        assert stored || !next.roster().founded() : "invariant 3";
         durable = next;
       }
     }

@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.host;
 
-import io.silkkv.raftsm.group.FairShare;
+import io.silkkv.raftsm.runtime.FairShare;
 import io.silkkv.raftsm.group.GroupState;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;

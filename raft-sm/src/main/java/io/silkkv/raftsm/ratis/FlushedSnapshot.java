@@ -1,4 +1,5 @@
 package io.silkkv.raftsm.ratis;
+import io.silkkv.raftsm.group.Position;
 
 import java.util.List;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -15,5 +16,11 @@ record FlushedSnapshot(TermIndex position) implements SnapshotInfo {
   @Override
   public List<FileInfo> getFiles() {
     return List.of();
+  }
+
+  static TermIndex termIndexOf(Position position) {
+    return position.index() < 0
+        ? TermIndex.INITIAL_VALUE
+        : TermIndex.valueOf(position.term(), position.index());
   }
 }

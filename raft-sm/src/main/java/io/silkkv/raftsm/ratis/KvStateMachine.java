@@ -1,6 +1,8 @@
 package io.silkkv.raftsm.ratis;
+import io.silkkv.raftsm.ratis.log.LogDirectory;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import static io.silkkv.raftsm.ratis.FlushedSnapshot.termIndexOf;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.command.CommandResult;
@@ -62,7 +64,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects Ratis to the {@link HostedGroup} of one group; decides nothing about data.
+ * Connects Ratis to the {@link HostedGroup} of one group; decides nothing about data. It translates Ratis' calls, and leaves checkpoints to {@link SnapshotInstaller} and the care of the log to {@link LogMaintenance}.
  *
  * <p>A Ratis snapshot is nothing but the position of a roster whose shards are flushed: it costs no
  * copy, and after a restart Ratis replays what comes after it. Ratis is never asked to take one.
@@ -74,7 +76,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class KvStateMachine extends BaseStateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(KvStateMachine.class);
-  private static final Duration LOG_POLL = Duration.ofMillis(10);
+  
 
   private final long number;
   private final ReplicaFiles own;
@@ -85,7 +87,9 @@ public final class KvStateMachine extends BaseStateMachine {
   private final ShardStores.Claims stores;
 
   private final LogSyncs syncs;
+  private final DivisionLookup ratis = new DivisionLookup(this);
   private final EntryClock clock;
+  private final SnapshotInstaller installer;
   private final EntryCompression compression = new EntryCompression();
 
   /** The snapshot that Ratis knows. Never goes back: the log is purged up to it. */
@@ -95,14 +99,8 @@ public final class KvStateMachine extends BaseStateMachine {
   private volatile @Nullable LogWatch watch;
   private volatile @Nullable HostedGroup hosted;
 
-  // Set once the log is open.
-  private volatile @Nullable LogPurger purger;
-  private volatile @Nullable RaftLog openLog;
-  private volatile @Nullable SegmentSize segments;
-  private volatile @Nullable CachedEntries cached;
-
-  /** The newest one. Guarded by Ratis' lock. */
-  private @Nullable CheckpointOffer offer;
+  /** Set once the log is open. */
+  private volatile @Nullable LogMaintenance maintenance;
 
   /**
    * @param member this replica in its Raft group
@@ -117,7 +115,9 @@ public final class KvStateMachine extends BaseStateMachine {
     this.listener = environment.listener();
     this.stores = environment.stores().newClaims();
     this.syncs = new LogSyncs(environment.nanoTime(), listener::logSynced);
-    this.clock = new EntryClock(syncs, this::committedIndex, environment.nanoTime());
+    this.clock = new EntryClock(syncs, ratis::committedIndex, environment.nanoTime());
+    this.installer =
+ new SnapshotInstaller(ratis, () -> Objects.requireNonNull(watch).durableIndex(), environment.later());
   }
 
   public boolean isInitialized() {
@@ -136,35 +136,19 @@ public final class KvStateMachine extends BaseStateMachine {
   public void tick() {
     Executor background = environment.threads().apply(ReplicaThreads.Work.LOG_RECLAIM);
     own.members().tick(background);
-    if (getLifeCycleState() != LifeCycle.State.RUNNING || isOpeningLog()) {
+    if (getLifeCycleState() != LifeCycle.State.RUNNING || ratis.isOpeningLog()) {
       return;
     }
-    group().tick(committedIndex(), getLastAppliedTermIndex().getIndex());
+    group().tick(ratis.committedIndex(), getLastAppliedTermIndex().getIndex());
     Position durable = group().state().snapshots().durable().position();
     // A peer's roster may be ahead of what Ratis has applied.
     if (durable.index() <= getLastAppliedTermIndex().getIndex()) {
       report(durable);
     }
-    SegmentSize size = segments;
-    if (size != null) {
-      size.follow(group().state().passed(), group().replayed().loggedBytes());
+    LogMaintenance log = maintenance;
+    if (log != null) {
+      log.tick(group(), reported().index(), background);
     }
-    CachedEntries entries = cached;
-    if (entries != null && !expectsReplay()) {
-      entries.tick();
-    }
-    LogPurger open = purger;
-    if (open != null && group().state().isCurrent()) {
-      open.tick(reported().index(), background);
-    }
-  }
-
-  private boolean isOpeningLog() {
-    return division() != null && raftLog() == null;
-  }
-
-  private boolean expectsReplay() {
-    return !group().state().isWhole() || !group().preparations().isEmpty();
   }
 
   // ---- start, replacement, end
@@ -184,7 +168,7 @@ public final class KvStateMachine extends BaseStateMachine {
   private void start(RaftStorage storage, Set<String> voters) throws IOException {
     Path log = storage.getStorageDir().getCurrentDir().toPath();
     own.members().in(log);
-    syncNames(log);
+    LogDirectory.syncNames(files, log);
     StartingRoster start = new StartingShards(files, own, log).open(stores, voters);
     Position position = start.roster().position();
     new StartingLog(number, files, own, listener, environment.wallClock())
@@ -194,12 +178,11 @@ public final class KvStateMachine extends BaseStateMachine {
       member.mayVote(false);
     }
     // Ratis would wait for ever for entries that are neither flushed nor in the log. A repair
-    // brings
-    // what they did. The term is put right once the log is open; nobody needs it before.
+    // brings what they did. The term is put right once the log is open; nobody needs it before.
     long passed = Math.max(position.index(), Segment.firstIndex(files, log) - 1);
     report(new Position(position.term(), passed));
-    setLastAppliedTermIndex(termIndex(reported()));
-    LogTail tail = new RaftLogTail(number, this::raftLog);
+    setLastAppliedTermIndex(termIndexOf(reported()));
+    LogTail tail = new RaftLogTail(number, ratis::log);
     hosted =
         new HostedGroup(
             start, passed, tail, member, own.ban(), own.members()::durable, environment);
@@ -210,14 +193,7 @@ public final class KvStateMachine extends BaseStateMachine {
     listener.logPreallocated(zeros);
   }
 
-  /** Ratis syncs none of the directories that it creates. */
-  private void syncNames(Path log) throws IOException {
-    Path directory = log;
-    for (int level = 0; level < 3 && directory != null; level++) {
-      files.syncDirectory(directory);
-      directory = directory.getParent();
-    }
-  }
+
 
   private Set<String> givenVoters(RaftServer server) {
     try {
@@ -253,7 +229,7 @@ public final class KvStateMachine extends BaseStateMachine {
     getLifeCycle()
         .startAndTransition(
             () -> {
-              setLastAppliedTermIndex(termIndex(reported()));
+              setLastAppliedTermIndex(termIndexOf(reported()));
               LOG.info("{}: now at the received checkpoint {}", this, reported());
               group().installed(reported().index());
             });
@@ -274,9 +250,9 @@ public final class KvStateMachine extends BaseStateMachine {
   public void close() {
     getLifeCycle().checkStateAndClose(this::beginClose);
     // Ratis closes the log next, however the group ends.
-    RaftLog log = openLog;
+    LogMaintenance log = maintenance;
     if (log != null) {
-      CacheEviction.stop(log);
+      log.beforeClose();
     }
     try {
       own.endMarker().close();
@@ -294,17 +270,14 @@ public final class KvStateMachine extends BaseStateMachine {
 
   /** From now on the log is purged up to the snapshot, but for what other members lack. */
   public void logIsOpen(RaftServer.Division division, LogBudget budget) {
+    maintenance = new LogMaintenance(division, files, own, budget);
     RaftLog log = division.getRaftLog();
-    openLog = log;
-    LogCalls.announce(division, files);
-    segments = new SegmentSize(log);
-    cached = new CachedEntries(division);
     TermIndex first = log.getTermIndex(log.getStartIndex());
     Position position = reported();
     if (first != null && first.getIndex() == position.index() + 1 && !group().state().isCurrent()) {
       reported.compareAndSet(position, new Position(first.getTerm(), position.index()));
     }
-    purger = new LogPurger(files, division, own.purgedLog(), budget, own.members()::durable);
+    
   }
 
   private Position reported() {
@@ -318,63 +291,27 @@ public final class KvStateMachine extends BaseStateMachine {
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
     Position position = reported();
-    return position.index() < 0 ? null : new FlushedSnapshot(termIndex(position));
+    return position.index() < 0 ? null : new FlushedSnapshot(termIndexOf(position));
   }
 
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstAvailable) {
-    RaftServer.Division division = division();
-    CheckpointOffer offered =
-        division == null ? null : new CheckpointOffer(division, firstAvailable);
-    offer = offered;
     String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
-    // Below the end of our log Ratis would find entries that it thinks it has not written.
-    long minIndex = Math.max(firstAvailable.getIndex() - 1, lastLogIndex());
-    return group()
-        .download()
-        .start(leader, minIndex, firstAvailable.getIndex() <= 0)
-        .thenCompose(
-            received -> {
-              var answer = new CompletableFuture<TermIndex>();
-              whenLogIsWritten(
-                  () -> {
-                    answer.complete(received.map(KvStateMachine::termIndex).orElse(null));
-                    if (offered != null) {
-                      offered.answered(environment.later());
-                    }
-                  });
-              return answer;
-            });
+    return installer.install(group(), leader, firstAvailable);
   }
 
   @Override
   public void notifySnapshotInstalled(InstallSnapshotResult result, long index, RaftPeer peer) {
     // A leader is told of its followers' installs, and SUCCESS follows later, outside the lock.
-    if (result != InstallSnapshotResult.SUCCESS && peer.getId().equals(getId()) && offer != null) {
-      offer.taken();
+    if (result != InstallSnapshotResult.SUCCESS && peer.getId().equals(getId()) ) {
+      installer.answerTaken();
     }
   }
 
-  /**
-   * An install drops the tasks that the log has queued, and Ratis closes the group when it then
-   * misses a segment. It takes no entries while it waits for a checkpoint, so the queue runs empty.
-   * It has no signal for that.
-   */
-  private void whenLogIsWritten(Runnable then) {
-    RaftLog log = raftLog();
-    if (log == null || group().state().isClosed() || isWritten(log)) {
-      then.run();
-    } else {
-      environment.later().apply(LOG_POLL).execute(() -> whenLogIsWritten(then));
-    }
-  }
 
-  /** Ratis' own index stays ahead while a truncation is queued, and ours moves before it. */
-  private boolean isWritten(RaftLog log) {
-    long durable = Objects.requireNonNull(watch).durableIndex();
-    return Math.min(durable, log.getFlushIndex()) >= lastLogIndex();
-  }
+
+
 
   /** Called under Ratis' lock, before it looks at what the new leader sent. */
   @Override
@@ -401,7 +338,7 @@ public final class KvStateMachine extends BaseStateMachine {
 
   @Override
   public TransactionContext startTransaction(RaftClientRequest request) {
-    group().replayed().begin(this::lastLogIndex);
+    group().replayed().begin(ratis::lastIndex);
     TransactionContext.Builder context =
         TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request);
     if (request.getMessage() instanceof EntryMessage message) {
@@ -424,7 +361,7 @@ public final class KvStateMachine extends BaseStateMachine {
 
   @Override
   public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
-    group().replayed().begin(this::lastLogIndex);
+    group().replayed().begin(ratis::lastIndex);
     return super.startTransaction(entry, role);
   }
 
@@ -440,7 +377,7 @@ public final class KvStateMachine extends BaseStateMachine {
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext context) {
     LogEntryProto raw = context.getLogEntry();
-    group().replayed().begin(this::lastLogIndex);
+    group().replayed().begin(ratis::lastIndex);
     ByteString bytes = raw.getStateMachineLogEntry().getLogData();
     int size = EntryCompression.uncompressedBytes(bytes.asReadOnlyByteBuffer());
     Position at = new Position(raw.getTerm(), raw.getIndex());
@@ -466,7 +403,7 @@ public final class KvStateMachine extends BaseStateMachine {
 
   @CanIgnoreReturnValue
   private List<@Nullable CommandResult> apply(Supplier<LogEntry> entry, Position at, int bytes) {
-    List<@Nullable CommandResult> results = group().apply(entry, at, bytes, this::committedIndex);
+    List<@Nullable CommandResult> results = group().apply(entry, at, bytes, ratis::committedIndex);
     if (!group().state().isClosed()) {
       updateLastAppliedTermIndex(at.term(), at.index());
     }
@@ -480,42 +417,15 @@ public final class KvStateMachine extends BaseStateMachine {
     listener.fatal(this + " cannot write its Raft log" + what, cause);
   }
 
-  private long lastLogIndex() {
-    RaftLog log = raftLog();
-    TermIndex last = log == null ? null : log.getLastEntryTermIndex();
-    return last == null ? -1 : last.getIndex();
-  }
 
-  private long committedIndex() {
-    RaftLog log = raftLog();
-    return log == null ? -1 : log.getLastCommittedIndex();
-  }
 
-  /** Null until Ratis has opened it, which it does after it has started the state machine. */
-  private @Nullable RaftLog raftLog() {
-    RaftServer.Division division = division();
-    try {
-      return division == null ? null : division.getRaftLog();
-    } catch (IllegalStateException notOpenYet) {
-      return null;
-    }
-  }
 
-  private RaftServer.@Nullable Division division() {
-    try {
-      RaftServer server = getServer().getNow(null);
-      return server == null ? null : server.getDivision(getGroupId());
-    } catch (IOException gone) {
-      LOG.debug("{}: the group is not here yet or is being removed", this, gone);
-      return null;
-    }
-  }
 
-  private static TermIndex termIndex(Position position) {
-    return position.index() < 0
-        ? TermIndex.INITIAL_VALUE
-        : TermIndex.valueOf(position.term(), position.index());
-  }
+
+
+
+
+
 
   @Override
   public String toString() {

@@ -69,6 +69,7 @@ public final class StoreFlushes {
 
   /** Ends the memtable, and begins its flush. The caller holds the store's mutex. */
   CompletableFuture<LogPosition> rotate(Open now) {
+    assert store.mutex.isHeldByCurrentThread() : "invariant 3 of StoreSteps";
     rotationWanted = false;
     return now.engine().rotate(now.state().encode());
   }

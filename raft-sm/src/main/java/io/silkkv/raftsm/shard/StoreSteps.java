@@ -17,8 +17,31 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the steps of the log to a store. It takes a {@link Step} only if it has taken the one
- * before and not this one. So any thread may offer it any step, again or too early. Thread-safe.
+ * Applies committed log entries to one shard's store. A shard sees each entry that concerns it as a
+ * {@link Step}, which names the shard's step before it.
+ *
+ * <p>Invariants:
+ *
+ * <ol>
+ *   <li>A store takes a step only if it has reached the step before and has not reached this one.
+ *       Its data is therefore always the result of a prefix of the shard's steps, each applied once.
+ *   <li>A step leaves the engine at exactly that step's index, also when it writes no key.
+ *   <li>The engine and the {@link io.silkkv.raftsm.apply.ShardState} (sessions, intents, TTL clock)
+ *       change together under the store's mutex, and a flush begins under it too. So a flush stores
+ *       the state of exactly its position, and a replay from there has the same outcomes.
+ *   <li>A step that fails half-way halts the store. It then takes no step and begins no flush until
+ *       its engine is reopened or replaced, because the state may describe writes that the engine
+ *       lacks.
+ *   <li>The applied index moves only after the engine has the step's writes. Whoever sees the index
+ *       can read them.
+ * </ol>
+ *
+ * <p>The simpler design is one applied index for the whole group, and one thread that moves it. But
+ * then a shard that is damaged, or waits for a merge or a copy, would stop all others of its group.
+ * Here it misses steps and gets them later from a replay, beside the apply thread. A shard also
+ * changes groups, and a checkpoint may replace its engine between any two steps. With the check in
+ * the store, none of these callers need know of the others: any thread may offer any step, again or
+ * too early. Thread-safe.
  */
 public final class StoreSteps {
   private static final Duration POLL = Duration.ofMillis(20);
@@ -128,6 +151,8 @@ public final class StoreSteps {
       if (results == null) {
         return null;
       }
+      assert now.engine().applied().index() == step.index()
+ : "invariant 2: " + step + " has left the engine at " + now.engine().applied();
       store.expiry().passOnWritten(now.applier());
       store.publish(now);
       if (now.engine().wantsRotation()) {

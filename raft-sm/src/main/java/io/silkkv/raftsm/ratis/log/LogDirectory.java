@@ -43,6 +43,15 @@ public final class LogDirectory {
         : List.of();
   }
 
+  /** Syncs the directory of a log and the two above it, which Ratis creates and never syncs. */
+  public static void syncNames(FileSystem files, Path log) throws IOException {
+    Path directory = log;
+    for (int level = 0; level < 3 && directory != null; level++) {
+      files.syncDirectory(directory);
+      directory = directory.getParent();
+    }
+  }
+
   /** Where the segments are. */
   public Path path() {
     return log;

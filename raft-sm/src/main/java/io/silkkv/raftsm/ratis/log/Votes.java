@@ -25,34 +25,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A second record of every vote, because Ratis' own ({@code raft-meta}) does not survive a full
- * disk, nor for certain a power cut. A vote is in it before anybody counts the vote: before the
- * answer to a candidate leaves this node, and before this node as a candidate sees any answer. So
- * whatever happened to {@code raft-meta}, at the next start the record knows all votes that anybody
- * counts on, and {@code raft-meta} is written again from it.
+ * A second, durable record of this node's votes, from which Ratis' own ({@code raft-meta}) is
+ * restored. That file survives neither a full disk nor, for certain, a power cut (docs/ratis.md).
  *
- * <p>It also decides which vote leaves, because the library may vote for itself and for another
- * candidate in one term: it begins an election without the lock under which it answers others. The
- * first vote of a term is the only one that anybody hears of.
+ * <p>Invariants, for each group:
  *
- * <p>It need not know every term that Ratis knew. What a replica acknowledged of a leader, and what
- * that leader counts on, is in its log, with the leader's term; a restored replica takes the
- * greater of both terms ({@code StartingLog} sees to it at every start). A leader of an earlier
- * term that the replica would listen to again can neither be elected a second time nor commit
- * anything: that needs one of those who voted for the later leader, and they know better.
+ * <ol>
+ *   <li>At most one vote of a term leaves the node, and none of an earlier term than the last. Ratis
+ *       can vote for itself and for another in one term; {@link #cast} throws for the second.
+ *   <li>A vote is durable before anybody counts it: before the reply to a candidate is sent, and
+ *       before this node, as a candidate, sees any reply. A failed fsync ends the process.
+ *   <li>The record of a vote is deleted only once a later one is durable. So after any crash the
+ *       directory has the newest vote that was counted, or a later one.
+ *   <li>Before Ratis opens the group, {@code raft-meta} is not older than the record. Where they
+ *       differ within a term, the record wins: its vote is the one that left.
+ *   <li>The directory has a record before Ratis first writes. If neither it nor {@code raft-meta}
+ *       can be read, the vote is lost, and the replica refuses to start.
+ * </ol>
  *
- * <p>A vote is nothing but the name of an empty file, so that a disk without a free block can
- * usually still take it, and threads need no lock: votes only add names, and what they delete is
- * older than what is durable.
+ * <p>A vote is only the name of an empty file. Rewriting one file, as Ratis does, needs a free block
+ * and a lock, and has a moment in which the old vote is gone. A name usually fits on a full disk,
+ * and threads need no lock, because they only add names and delete outdated ones.
+ *
+ * <p>The record need not know every term that Ratis knew. What a replica has acknowledged to a
+ * leader is in its log, with that leader's term, and {@code StartingLog} raises the term to the
+ * log's at every start. A leader of an earlier term that the replica would follow again can neither
+ * be elected again nor commit anything: it needs one of those who voted for the later leader.
  *
  * <pre>
  * directory = shards/ID/votes
  * name      = term:decimal "-" candidate        candidate in URL encoding, empty for nobody
  * </pre>
- *
- * <p>A directory without a name says nothing: {@link #prepare} puts one there before Ratis begins
- * to write, so a missing name is damage, and a replica whose {@code raft-meta} is damaged too is
- * refused.
  *
  * <p>Thread-safe.
  */
@@ -216,7 +219,9 @@ public final class Votes {
       if (recorded == null) {
         throw damaged;
       }
-      restore(ratis, atLeastTheLog(ratis, recorded, damaged), "it was damaged");
+      Vote restored = atLeastTheLog(ratis, recorded, damaged);
+      assert !recorded.isAfter(restored) : "invariant 4: " + restored + " is before " + recorded;
+      restore(ratis, restored, "it was damaged");
       return;
     }
     if (recorded == null || (known != null && known.isAfter(recorded))) {

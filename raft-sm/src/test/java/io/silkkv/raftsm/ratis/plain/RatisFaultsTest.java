@@ -165,7 +165,7 @@ class RatisFaultsTest {
     List<Path> synced = Fsyncs.during(n1::start);
 
     assertThat(synced)
-        .as(fixed("KvStateMachine.syncNames"))
+        .as(fixed("LogDirectory.syncNames"))
         .doesNotContain(directory, n1.storage().getParent());
   }
 

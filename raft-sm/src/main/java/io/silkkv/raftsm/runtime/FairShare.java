@@ -1,4 +1,4 @@
-package io.silkkv.raftsm.group;
+package io.silkkv.raftsm.runtime;
 
 import io.silkkv.engine.io.MaxMinShare;
 import java.util.function.LongSupplier;

@@ -1,4 +1,4 @@
-package io.silkkv.raftsm.group;
+package io.silkkv.raftsm.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

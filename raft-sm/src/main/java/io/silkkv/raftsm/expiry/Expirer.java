@@ -1,4 +1,7 @@
-package io.silkkv.raftsm;
+package io.silkkv.raftsm.expiry;
+import org.jspecify.annotations.Nullable;
+import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.raftsm.runtime.FairShare;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
@@ -6,13 +9,7 @@ import io.silkkv.raftsm.apply.RunningClock;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Update;
-import io.silkkv.raftsm.expiry.ExpiryDebt;
-import io.silkkv.raftsm.expiry.Pace;
-import io.silkkv.raftsm.expiry.Sweep;
-import io.silkkv.raftsm.expiry.SweepQueue;
-import io.silkkv.raftsm.group.FairShare;
 import io.silkkv.raftsm.runtime.Platform;
-import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Locks;
 import java.time.Duration;
@@ -33,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * without lifetimes gets no entry and no scan. The shards take turns on a few threads; each has one
  * batch of deletes in flight at most. Thread-safe.
  */
-final class Expirer {
+public final class Expirer {
   private static final Logger LOG = LoggerFactory.getLogger(Expirer.class);
 
   /** Heap for the due keys of all shards. */
@@ -43,6 +40,36 @@ final class Expirer {
   /** A key that could not be deleted waits this long, so that it keeps no other key waiting. */
   private static final long RETRY_MILLIS = 100;
 
+  /** A replica on this node. Thread-safe; no method waits. */
+  public interface Shard {
+    long shardId();
+
+    /** Whether this node leads it, and its store is up to date. */
+    boolean isServedHere();
+
+    Timekeeper time();
+
+    RunningClock clock();
+
+    StorageEngine engine();
+
+    Locks locks();
+
+    boolean hasIntents();
+
+    /** Shows a sweep each batch from now on, until the engine is replaced; null for none. */
+    void sweepBy(@Nullable Sweep sweep);
+
+    boolean isSweptBy(Sweep sweep);
+
+    boolean isDamaged();
+
+    void damaged(CorruptionException cause);
+
+    /** Proposes deletes of expired keys. */
+    CompletableFuture<CommandResult> delete(Command deletes);
+  }
+
   private final FairShare memory = new FairShare(MEMORY_BYTES);
 
   private final Sweep.Shared shared;
@@ -51,7 +78,7 @@ final class Expirer {
   private final LongAdder expiredKeys;
 
   /** Confined to the thread that ticks. */
-  private final Map<ShardReplica, Duty> duties = new LinkedHashMap<>();
+  private final Map<Shard, Duty> duties = new LinkedHashMap<>();
 
   /** Guarded by its own monitor. */
   private final Pace pace = new Pace();
@@ -59,8 +86,7 @@ final class Expirer {
   /** Written by the thread that ticks. */
   private volatile boolean anyLate;
 
-  /** */
-  Expirer(Executor threads, LongAdder expiredKeys, Platform platform) {
+  public Expirer(Executor threads, LongAdder expiredKeys, Platform platform) {
     this.expiredKeys = expiredKeys;
     this.shared = new Sweep.Shared(memory, new ExpiryDebt(), platform.nanoTime());
     this.queue = new SweepQueue(threads);
@@ -68,12 +94,12 @@ final class Expirer {
   }
 
   /** Call it every 100 ms, from one thread; never waits. */
-  void tick(Collection<ShardReplica> replicas) {
+  public void tick(Collection<? extends Shard> shards) {
     for (Duty duty : List.copyOf(duties.values())) {
       if (!duty.isCurrent()) {
-        duties.remove(duty.replica);
-        duty.store.expiry().sweepBy(null);
-        duty.replica.time().resign();
+        duties.remove(duty.shard);
+        duty.shard.sweepBy(null);
+        duty.shard.time().resign();
       }
     }
     memory.update(duties.values().stream().mapToLong(duty -> duty.sweep.memoryBytes()));
@@ -81,21 +107,19 @@ final class Expirer {
     if (!anyLate) {
       shared.debt().fade();
     }
-    for (ShardReplica replica : replicas) {
-      if (replica.store().expiry().clock().logged().inUse() && serves(replica)) {
-        duties.computeIfAbsent(replica, Duty::new).tick();
+    for (Shard shard : shards) {
+      if (shard.clock().logged().inUse() && shard.isServedHere()) {
+        duties.computeIfAbsent(shard, Duty::new).tick();
       }
     }
   }
 
-  private static boolean serves(ShardReplica replica) {
-    return replica.leads() && replica.group().serves(replica.shardId());
-  }
+
 
   /** The work for one shard, while this node leads it with the same engine. */
   private final class Duty {
-    private final ShardReplica replica;
-    private final ReplicaStore store;
+    private final Shard shard;
+    
     private final RunningClock clock;
     private final Sweep sweep;
 
@@ -104,23 +128,23 @@ final class Expirer {
     /** Never false again. */
     private volatile boolean failed;
 
-    Duty(ShardReplica replica) {
-      this.replica = replica;
-      this.store = replica.store();
-      this.clock = store.expiry().clock();
-      this.sweep = new Sweep(store.engine(), shared);
-      store.expiry().sweepBy(sweep);
+    Duty(Shard shard) {
+      this.shard = shard;
+      
+      this.clock = shard.clock();
+      this.sweep = new Sweep(shard.engine(), shared);
+      shard.sweepBy(sweep);
     }
 
     boolean isCurrent() {
-      return !failed && store.expiry().isSweptBy(sweep) && serves(replica);
+      return !failed && shard.isSweptBy(sweep) && shard.isServedHere();
     }
 
     void tick() {
-      replica.time().tick(() -> sweep.isIdle() && store.intents().isEmpty());
+      shard.time().tick(() -> sweep.isIdle() && !shard.hasIntents());
       // A damaged shard is about to be replaced; until then each scan would fail again.
       if (sweep.hasWork(clock.millis())
-          && store.health().damage() == null
+          && !shard.isDamaged()
           && sweeping.compareAndSet(false, true)) {
         schedule();
       }
@@ -143,20 +167,20 @@ final class Expirer {
         }
       } catch (CorruptionException cause) {
         failed = true;
-        store.health().damaged(cause);
+        shard.damaged(cause);
       } catch (EngineClosedException replaced) {
         failed = true;
       } catch (RuntimeException e) {
         failed = true;
         LOG.warn(
-            "shard {}: the search for expired keys failed, and begins again", replica.shardId(), e);
+            "shard {}: the search for expired keys failed, and begins again", shard.shardId(), e);
       }
       rest(start);
     }
 
     /** A locked key would keep the others from being deleted. A later step finds it again. */
     private List<Update> unlocked(List<Update> deletes) {
-      Locks locks = store.locks();
+      Locks locks = shard.locks();
       Map<Boolean, List<Update>> free =
           deletes.stream()
               .collect(
@@ -196,17 +220,12 @@ final class Expirer {
 
     /** Completes with whether it was applied. */
     private CompletableFuture<Boolean> propose(List<Update> deletes) {
-      return replica
+      return shard
           .time()
           .turn()
           .thenCompose(
-              come -> replica.propose(Command.updating(null, List.of(), deletes).at(clock.stamp())))
-          .handle(
-              (result, failure) -> {
-                // Followers count on from when they apply a stamp.
-                replica.tellCommitted();
-                return result instanceof CommandResult.Applied;
-              });
+ come -> shard.delete(Command.updating(null, List.of(), deletes).at(clock.stamp())))
+.handle((result, failure) -> result instanceof CommandResult.Applied);
     }
   }
 }

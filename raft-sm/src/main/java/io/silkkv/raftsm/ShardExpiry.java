@@ -1,0 +1,155 @@
+package io.silkkv.raftsm;
+
+import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.EngineException;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.raftsm.apply.RangePrecheck;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.Ingest;
+import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.expiry.ClockPauses;
+import io.silkkv.raftsm.expiry.Timekeeper;
+import io.silkkv.raftsm.group.Roster;
+import io.silkkv.raftsm.group.RosterEntry;
+import io.silkkv.raftsm.read.FollowerReads;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.IntentMemory;
+import io.silkkv.raftsm.transaction.Locks;
+import io.silkkv.raftsm.transaction.PinnedShard;
+import io.silkkv.raftsm.transaction.RecentChanges;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import io.silkkv.raftsm.apply.RunningClock;
+import io.silkkv.raftsm.expiry.Expirer;
+import io.silkkv.raftsm.expiry.Sweep;
+
+/**
+ * Connects a shard's {@link Timekeeper} and the {@link Expirer} to its store, and to the group that
+ * carries it now. Thread-safe.
+ */
+final class ShardExpiry implements Expirer.Shard, Timekeeper.Log {
+  private static final long CLOCK_RETRY_MILLIS = 10;
+
+  private final ShardReplica replica;
+  private final ReplicaStore store;
+  private final Timekeeper time;
+
+  ShardExpiry(ShardReplica replica, ReplicaStore store, Timekeeper.Means means) {
+    this.replica = replica;
+    this.store = store;
+    this.time =
+        new Timekeeper(store.expiry().clock(), this, means, store.expiry()::mayShowExpiredKeys);
+  }
+
+  /** Starts to move the TTL clock, and returns what tells the caller to come again. */
+  ProposalException countDowntime() {
+    time.catchUp();
+    return ProposalException.retryAfter(
+        Reason.NOT_READY,
+        CLOCK_RETRY_MILLIS,
+        "shard " + shardId() + " is counting the time that it was out of service");
+  }
+
+  @Override
+  public long shardId() {
+    return store.shardId();
+  }
+
+  @Override
+  public boolean isServedHere() {
+    return replica.leads() && replica.group().serves(shardId());
+  }
+
+  @Override
+  public Timekeeper time() {
+    return time;
+  }
+
+  @Override
+  public RunningClock clock() {
+    return store.expiry().clock();
+  }
+
+  @Override
+  public StorageEngine engine() {
+    return store.engine();
+  }
+
+  @Override
+  public Locks locks() {
+    return store.locks();
+  }
+
+  @Override
+  public boolean hasIntents() {
+    return !store.intents().isEmpty();
+  }
+
+  @Override
+  public void sweepBy(@Nullable Sweep sweep) {
+    store.expiry().sweepBy(sweep);
+  }
+
+  @Override
+  public boolean isSweptBy(Sweep sweep) {
+    return store.expiry().isSweptBy(sweep);
+  }
+
+  @Override
+  public boolean isDamaged() {
+    return store.health().damage() != null;
+  }
+
+  @Override
+  public void damaged(CorruptionException cause) {
+    store.health().damaged(cause);
+  }
+
+  @Override
+  public CompletableFuture<CommandResult> delete(Command deletes) {
+    return announced(replica.propose(deletes));
+  }
+
+  @Override
+  public Set<String> voters() {
+    return replica.members().voters();
+  }
+
+  @Override
+  public boolean leaderReady() {
+    return replica.group().leaderReady();
+  }
+
+  @Override
+  public boolean leaseHeld() {
+    return replica.group().gate().leaseHeld();
+  }
+
+  @Override
+  public CompletableFuture<?> propose(Command stamp) {
+    return announced(replica.group().propose(shardId(), stamp, null, null));
+  }
+
+  /** Followers count on from when they apply a timestamp, so they must hear of it at once. */
+  private CompletableFuture<CommandResult> announced(CompletableFuture<CommandResult> stamp) {
+    return stamp.whenComplete((result, failure) -> replica.tellCommitted());
+  }
+}

@@ -10,7 +10,7 @@ import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.group.GroupState;
-import io.silkkv.raftsm.group.RosterEntry;
+import io.silkkv.raftsm.group.ShardSetEntry;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.propose.ApplyWatchdog;
 import io.silkkv.raftsm.propose.HoldingSink;
@@ -90,20 +90,20 @@ public final class GroupReplica implements Group {
   /** The shards that it carries and has not released, by id. */
   @Override
   public List<Long> shards() {
-    return served().map(RosterEntry::shardId).sorted().toList();
+    return served().map(ShardSetEntry::shardId).sorted().toList();
   }
 
   /** Of those, the ones that are up to date here and need no log but this group's. */
   @Override
   public List<Long> held() {
-    return served().filter(this::isHeld).map(RosterEntry::shardId).sorted().toList();
+    return served().filter(this::isHeld).map(ShardSetEntry::shardId).sorted().toList();
   }
 
-  private Stream<RosterEntry> served() {
+  private Stream<ShardSetEntry> served() {
     return state.roster().entries().stream().filter(listed -> !listed.released());
   }
 
-  private boolean isHeld(RosterEntry listed) {
+  private boolean isHeld(ShardSetEntry listed) {
     ReplicaStore store = state.stores().find(listed.shardId());
     return store != null && state.serves(listed.shardId()) && store.hasFlushed(listed.since());
   }
@@ -111,19 +111,19 @@ public final class GroupReplica implements Group {
   /** Whether this replica has all data up to its applied index, and knows of no damage. */
   @Override
   public boolean whole() {
-    return state.isWhole();
+    return state.isIntact();
   }
 
   /** The shards that it has released and not dropped. */
   @Override
   public List<ReleasedShard> released() {
     return state.roster().entries().stream()
-        .filter(RosterEntry::released)
+        .filter(ShardSetEntry::released)
         .map(GroupReplica::released)
         .toList();
   }
 
-  private static ReleasedShard released(RosterEntry listed) {
+  private static ReleasedShard released(ShardSetEntry listed) {
     return new ReleasedShard(
         listed.shardId(),
         listed.handoverId(),
@@ -204,7 +204,7 @@ public final class GroupReplica implements Group {
   }
 
   /**
-   * Makes new writes and roster changes wait, at the leader. Entries in flight and reads go on.
+   * Makes new writes and shard set changes wait, at the leader. Entries in flight and reads go on.
    *
    * @param limit after which the hold ends by itself
    * @throws ProposalException unless this replica leads and has applied all earlier terms
@@ -229,7 +229,7 @@ public final class GroupReplica implements Group {
     }
 
     /**
-     * An index on a shard's clock that covers all its acknowledged writes. No other group takes
+     * A shard position that covers all its acknowledged writes. No other group takes
      * writes to the shard before the hold ends.
      *
      * @throws ProposalException when the group does not serve the shard, is giving it away, or has
@@ -405,7 +405,7 @@ public final class GroupReplica implements Group {
     return hosted().handOver(peerIds);
   }
 
-  /** Peers that can take over the lead now, the best first; empty at a replica that follows. */
+  /** Peers that can take over the leadership now, the best first; empty at a replica that follows. */
   @Override
   public List<String> successors() {
     return raft.member().successors();

@@ -1,7 +1,7 @@
 package io.silkkv.raftsm;
 
 /**
- * What one lane of proposals does.
+ * Statistics of one lane of proposals.
  *
  * @param waiting commands that wait for an entry
  * @param waitingBytes their bytes, encoded

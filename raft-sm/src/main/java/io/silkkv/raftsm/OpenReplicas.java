@@ -2,7 +2,7 @@ package io.silkkv.raftsm;
 
 import io.silkkv.raftsm.expiry.Timekeeper;
 import io.silkkv.raftsm.group.GroupState;
-import io.silkkv.raftsm.group.RosterEntry;
+import io.silkkv.raftsm.group.ShardSetEntry;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import java.util.HashMap;
 import java.util.List;
@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The open groups of a node, and a replica for each shard in their rosters. Thread-safe. */
+/** The open groups of a node, and a replica for each shard in their shard sets. Thread-safe. */
 final class OpenReplicas {
   private static final long GONE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final Timekeeper.Means time;
+  private final Timekeeper.Environment time;
   private final LongSupplier nanoTime;
 
   // Changed under the monitor, which is a leaf; read without it.
@@ -30,9 +30,9 @@ final class OpenReplicas {
 
   private record Gone(ShardReplica replica, long since) {}
 
-  private record Home(GroupReplica group, RosterEntry listed, ReplicaStore store) {}
+  private record Home(GroupReplica group, ShardSetEntry listed, ReplicaStore store) {}
 
-  OpenReplicas(Timekeeper.Means time) {
+  OpenReplicas(Timekeeper.Environment time) {
     this.time = time;
     this.nanoTime = time.nanoTime();
   }
@@ -55,20 +55,20 @@ final class OpenReplicas {
 
   synchronized void add(GroupReplica group) {
     groups.put(group.number(), group);
-    followRosters();
+    followShardSets();
   }
 
   synchronized void remove(long number) {
     groups.remove(number);
-    followRosters();
+    followShardSets();
   }
 
-  /** A shard in several rosters belongs to the group that took it last. */
-  synchronized void followRosters() {
+  /** A shard in several shard sets belongs to the group that took it last. */
+  synchronized void followShardSets() {
     Map<Long, Home> homes = new HashMap<>();
     for (GroupReplica group : groups.values()) {
       GroupState state = group.hosted().state();
-      for (RosterEntry listed : state.roster().entries()) {
+      for (ShardSetEntry listed : state.roster().entries()) {
         ReplicaStore store = state.stores().find(listed.shardId());
         if (store != null) {
           homes.merge(

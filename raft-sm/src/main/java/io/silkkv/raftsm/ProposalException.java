@@ -27,7 +27,7 @@ public final class ProposalException extends RuntimeException {
   }
 
   /** What lies behind {@link Reason#OVERLOADED}, where a node counts that apart. */
-  private enum Strain {
+  private enum Overload {
     OTHER,
     SHED,
     STALL
@@ -36,7 +36,7 @@ public final class ProposalException extends RuntimeException {
   private final Reason reason;
   private final boolean maybeApplied;
   private final long retryAfterMillis;
-  private final Strain strain;
+  private final Overload overload;
   private final @Nullable String leaderPeerId;
 
   private ProposalException(
@@ -45,7 +45,7 @@ public final class ProposalException extends RuntimeException {
       long retryAfterMillis,
       @Nullable String leaderPeerId,
       @Nullable Throwable cause) {
-    this(reason, message, retryAfterMillis, leaderPeerId, cause, Strain.OTHER);
+    this(reason, message, retryAfterMillis, leaderPeerId, cause, Overload.OTHER);
   }
 
   private ProposalException(
@@ -54,14 +54,14 @@ public final class ProposalException extends RuntimeException {
       long retryAfterMillis,
       @Nullable String leaderPeerId,
       @Nullable Throwable cause,
-      Strain strain) {
+      Overload overload) {
     // Often thrown and never a bug of the thrower: a stack trace would only cost time.
     super(message, cause, true, false);
     this.reason = reason;
     this.maybeApplied = reason == Reason.UNKNOWN_OUTCOME;
     this.retryAfterMillis = retryAfterMillis;
     this.leaderPeerId = leaderPeerId;
-    this.strain = strain;
+    this.overload = overload;
   }
 
   public static ProposalException of(Reason reason, String message) {
@@ -78,15 +78,15 @@ public final class ProposalException extends RuntimeException {
 
   /** The command would wait, or has waited, too long for its caller. */
   public static ProposalException shed(long retryMillis, String message) {
-    return new ProposalException(Reason.OVERLOADED, message, retryMillis, null, null, Strain.SHED);
+    return new ProposalException(Reason.OVERLOADED, message, retryMillis, null, null, Overload.SHED);
   }
 
   /** The engine is in a write stall. */
   public static ProposalException stalled(long retryMillis, String message) {
-    return new ProposalException(Reason.OVERLOADED, message, retryMillis, null, null, Strain.STALL);
+    return new ProposalException(Reason.OVERLOADED, message, retryMillis, null, null, Overload.STALL);
   }
 
-  /** The command would wait too long for its turn at the write rate of a shard or a group. */
+  /** The command would wait too long for its time slot at the write rate of a shard or a group. */
   public static ProposalException throttled(String name, WriteRate rate, long retryMillis) {
     String message = "the write rate of " + name + " is " + rate.describe() + "; retry later";
     return switch (rate.limit()) {
@@ -120,12 +120,12 @@ public final class ProposalException extends RuntimeException {
 
   /** Whether it is {@code OVERLOADED} because of the time that commands wait for the log. */
   public boolean isShed() {
-    return strain == Strain.SHED;
+    return overload == Overload.SHED;
   }
 
   /** Whether it is {@code OVERLOADED} because flushes or compactions are behind. */
   public boolean isStall() {
-    return strain == Strain.STALL;
+    return overload == Overload.STALL;
   }
 
   /** How long to wait before the next attempt; 0 means no advice. */

@@ -1,7 +1,7 @@
 package io.silkkv.raftsm;
 
 /**
- * How commands share log entries.
+ * The limits for batching commands into log entries.
  *
  * @param entriesInFlight log entries of one group that are under way at once, from 1 on; all but
  *     the first are full ones, unless the network takes most of their time

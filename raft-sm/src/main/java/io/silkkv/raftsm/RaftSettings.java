@@ -6,10 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How Raft runs on a node.
+ * The settings of Raft on a node.
  *
- * @param electionTimeoutMin shortest time without a leader's request before a follower stands for
- *     election; at least 500 ms. Heartbeats come at half of it
+ * @param electionTimeoutMin shortest time without a leader's request before a follower campaigns; at least 500 ms. Heartbeats come at half of it
  * @param electionTimeoutMax longest such time; at least 1.5 times the shortest
  * @param leaseRatio length of the read lease as a part of {@code electionTimeoutMin}; 0.1 to 0.9
  * @param readTimeout how long a read waits for a majority
@@ -62,25 +61,7 @@ public record RaftSettings(
     }
   }
 
-  /** Settings that keep no flushed log but the preserved entries. */
-  public RaftSettings(
-      Duration electionTimeoutMin,
-      Duration electionTimeoutMax,
-      double leaseRatio,
-      Duration readTimeout,
-      int entryBytes,
-      int segmentBytes,
-      long preservedEntries) {
-    this(
-        electionTimeoutMin,
-        electionTimeoutMax,
-        leaseRatio,
-        readTimeout,
-        entryBytes,
-        segmentBytes,
-        preservedEntries,
-        KeptLog.NONE);
-  }
+
 
   /** For machines with cores to spare. */
   public static RaftSettings defaults() {
@@ -100,34 +81,9 @@ public record RaftSettings(
     return Duration.ofNanos((long) (electionTimeoutMin.toNanos() * leaseRatio));
   }
 
-  /** These settings with other election timeouts, e.g. 2 s and 3 s where few cores are shared. */
-  public RaftSettings withElectionTimeouts(Duration min, Duration max) {
-    return new RaftSettings(
-        min, max, leaseRatio, readTimeout, entryBytes, segmentBytes, preservedEntries, keptLog);
-  }
 
-  /** These settings with another number of entries that outlive their flush, and no more. */
-  public RaftSettings withPreservedEntries(long entries) {
-    return new RaftSettings(
-        electionTimeoutMin,
-        electionTimeoutMax,
-        leaseRatio,
-        readTimeout,
-        entryBytes,
-        segmentBytes,
-        entries);
-  }
 
-  /** These settings with another size of log files. */
-  public RaftSettings withSegmentBytes(int bytes) {
-    return new RaftSettings(
-        electionTimeoutMin,
-        electionTimeoutMax,
-        leaseRatio,
-        readTimeout,
-        entryBytes,
-        bytes,
-        preservedEntries,
-        keptLog);
-  }
+
+
+
 }

@@ -1,12 +1,12 @@
 package io.silkkv.raftsm;
 
 /**
- * How a replica with damaged files is healed.
+ * The state of the repair of a replica with damaged files.
  *
  * @param phase what happens now
  * @param damage the file that cannot be read and why; empty when nothing is damaged
  * @param detail whom the copy comes from, or why none could be had
- * @param repairs how often this replica was healed since the process started
+ * @param repairs how often this replica was repaired since the process started
  */
 public record RepairStatus(Phase phase, String damage, String detail, int repairs) {
   /** Nothing was ever damaged. */

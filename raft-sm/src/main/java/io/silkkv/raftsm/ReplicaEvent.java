@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param kind what happened
  * @param shardId to the replica of which shard; the group's number for what concerns Raft or the
- *     roster
+ *     shard set
  * @param details names and values in a fixed order
  */
 public record ReplicaEvent(Kind kind, long shardId, Map<String, String> details) {

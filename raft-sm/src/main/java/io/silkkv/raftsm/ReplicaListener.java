@@ -3,7 +3,7 @@ package io.silkkv.raftsm;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** How replicas report what the process cannot survive, and what is worth remembering. */
+/** Receives the fatal errors, events and log statistics of a node's replicas. */
 @FunctionalInterface
 public interface ReplicaListener {
   /**
@@ -61,16 +61,10 @@ public interface ReplicaListener {
    *
    * @param bytes an estimate of what the sync wrote to the device, which for small entries is many
    *     times their size
+   * @param extended whether the fsync changed the length of a file, for which the file system
+   *     writes metadata too
    */
-  default void logWritten(long bytes) {}
-
-  /**
-   * The same, and whether the fsync changed the length of a file, for which the file system writes
-   * metadata too.
-   */
-  default void logWritten(long bytes, boolean extended) {
-    logWritten(bytes);
-  }
+  default void logWritten(long bytes, boolean extended) {}
 
   /** Called after that, with those of the bytes that are zeros ahead of the entries. */
   default void logPreallocated(long bytes) {}

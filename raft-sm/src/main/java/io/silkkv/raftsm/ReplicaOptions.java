@@ -4,7 +4,7 @@ import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.history.HistoryOptions;
 
 /**
- * How replicas work.
+ * The limits and resources of a node's replicas.
  *
  * @param sessions bounds of the session table; the same on all nodes
  * @param proposals how commands share log entries
@@ -23,11 +23,11 @@ public record ReplicaOptions(
     long unflushedLogBytes,
     HistoryOptions history,
     int diskReaders) {
-  private static final int DEFAULT_DISK_READERS = 4;
+  
 
-  /** 128 MiB of sessions, 256 MiB of un-flushed log. */
+  /** 128 MiB of sessions, 256 MiB of unflushed log, four disk readers. */
   public static final ReplicaOptions DEFAULT =
-      new ReplicaOptions(SessionOptions.DEFAULT, ProposalOptions.DEFAULT, 128L << 20, 256L << 20);
+      new ReplicaOptions(SessionOptions.DEFAULT, ProposalOptions.DEFAULT, 128L << 20, 256L << 20, HistoryOptions.DEFAULT, 4);
 
   /**
    * @throws IllegalArgumentException when the limit is not positive
@@ -37,24 +37,5 @@ public record ReplicaOptions(
       throw new IllegalArgumentException(
           "unflushedLogBytes, sessionBytes and diskReaders must be positive");
     }
-  }
-
-  /** With four disk readers. */
-  public ReplicaOptions(
-      SessionOptions sessions,
-      ProposalOptions proposals,
-      long sessionBytes,
-      long unflushedLogBytes,
-      HistoryOptions history) {
-    this(sessions, proposals, sessionBytes, unflushedLogBytes, history, DEFAULT_DISK_READERS);
-  }
-
-  /** With the default history. */
-  public ReplicaOptions(
-      SessionOptions sessions,
-      ProposalOptions proposals,
-      long sessionBytes,
-      long unflushedLogBytes) {
-    this(sessions, proposals, sessionBytes, unflushedLogBytes, HistoryOptions.DEFAULT);
   }
 }

@@ -1,5 +1,4 @@
 package io.silkkv.raftsm;
-import io.silkkv.raftsm.expiry.Expirer;
 
 import io.grpc.BindableService;
 import io.silkkv.engine.EngineResources;
@@ -8,9 +7,9 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.consensus.Consensus;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.expiry.Expirer;
 import io.silkkv.raftsm.expiry.Timekeeper;
 import io.silkkv.raftsm.expiry.WallClocks;
-import io.silkkv.raftsm.runtime.FairShare;
 import io.silkkv.raftsm.group.StagedSweeper;
 import io.silkkv.raftsm.history.NodeHistory;
 import io.silkkv.raftsm.host.GroupEnvironment;
@@ -20,6 +19,7 @@ import io.silkkv.raftsm.propose.EntrySpacing;
 import io.silkkv.raftsm.propose.ProposalThreads;
 import io.silkkv.raftsm.ratis.RatisConsensus;
 import io.silkkv.raftsm.repair.FetchedCopies;
+import io.silkkv.raftsm.runtime.FairShare;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.shard.EngineMerger;
 import io.silkkv.raftsm.shard.EngineOpener;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #start} brings back the groups that are on the disk; {@link #open} gives access to them
  * and adds new ones. Before {@link #close} the node hands over leadership with {@link
- * GroupReplica#transferLeadership}.
+ * GroupReplica#handOver}.
  */
 public final class ReplicaServer implements AutoCloseable {
   private final ReplicaServerOptions options;
@@ -94,8 +94,8 @@ public final class ReplicaServer implements AutoCloseable {
   /**
    * What surrounds the replicas. A simulation gives its own.
    *
-   * @param room bytes of the disk that received checkpoints may fill now; must not wait
-   * @param logRoom bytes of the logs' volume that may be kept for lagging members; must not wait
+   * @param space bytes of the disk that received checkpoints may fill now; must not wait
+   * @param logSpace bytes of the logs' volume that may be kept for lagging members; must not wait
    */
   record Surroundings(
       Platform platform,
@@ -104,8 +104,8 @@ public final class ReplicaServer implements AutoCloseable {
       EngineOpener opener,
       EngineMerger merger,
       PeerChannels channels,
-      LongSupplier room,
-      LongSupplier logRoom) {}
+      LongSupplier space,
+      LongSupplier logSpace) {}
 
   private ReplicaServer(
       ReplicaServerOptions options, ReplicaListener listener, Surroundings around) {
@@ -114,7 +114,7 @@ public final class ReplicaServer implements AutoCloseable {
     this.listener = listener;
     this.platform = around.platform();
     LongSupplier nanoTime = platform.nanoTime();
-    this.logLimits = new LogLimits(Runtime.getRuntime().maxMemory(), around.logRoom());
+    this.logLimits = new LogLimits(Runtime.getRuntime().maxMemory(), around.logSpace());
     this.sessionBytes = new FairShare(options.replicas().sessionBytes());
 
     this.threads = new ReplicaThreads(options.peerId(), platform, options.replicas().diskReaders());
@@ -136,9 +136,9 @@ public final class ReplicaServer implements AutoCloseable {
                 listener::fatal,
                 platform,
                 history::recorder),
-            around.room());
+            around.space());
     this.walls = new WallClocks(options.peerId(), around.channels()::channel, platform);
-    this.open = new OpenReplicas(new Timekeeper.Means(walls, nanoTime));
+    this.open = new OpenReplicas(new Timekeeper.Environment(walls, nanoTime));
     this.fetcher =
         new CheckpointFetcher(
             files,
@@ -146,7 +146,7 @@ public final class ReplicaServer implements AutoCloseable {
             options.transfer(),
             threads.of(ReplicaThreads.Work.CHECKPOINT_FETCH),
             meter,
-            around.room(),
+            around.space(),
             platform);
     this.checkpoints =
         new CheckpointService(
@@ -158,7 +158,7 @@ public final class ReplicaServer implements AutoCloseable {
                 meter,
                 platform),
             this::checkpointSource,
-            new Rosters(open));
+            new OpenGroupSource(open));
   }
 
   /**
@@ -168,39 +168,23 @@ public final class ReplicaServer implements AutoCloseable {
    * @param engineSettings options of the engines, which may change while they are open
    * @param listener told when the process cannot go on
    * @param channels reaches the gRPC ports of other nodes
-   * @param room bytes of the disk that received checkpoints may fill now; must not wait
+   * @param space bytes of the disk that received checkpoints may fill now; must not wait
+   * @param logSpace bytes of the logs' volume that may be kept for lagging members; must not wait
    * @param nanoTime a clock that never goes back
    * @throws java.net.BindException when the Raft port is taken
    * @throws io.silkkv.raftsm.log.LogDamagedException when entries of a replica that has no others
    *     are damaged
    * @throws IOException when what is on the disk cannot be used; the message or its cause names it
    */
+  @SuppressWarnings("checkstyle:ParameterNumber") 
   public static ReplicaServer start(
       ReplicaServerOptions options,
       EngineResources resources,
       EngineSettings engineSettings,
       ReplicaListener listener,
       PeerChannels channels,
-      LongSupplier room,
-      LongSupplier nanoTime)
-      throws IOException {
-    return start(options, resources, engineSettings, listener, channels, room, room, nanoTime);
-  }
-
-  /**
-   * Starts a node's replicas, whose logs may have a volume of their own.
-   *
-   * @param logRoom bytes of the logs' volume that may be kept for lagging members; must not wait
-   */
-  @SuppressWarnings("checkstyle:ParameterNumber") // Follows the other overload.
-  public static ReplicaServer start(
-      ReplicaServerOptions options,
-      EngineResources resources,
-      EngineSettings engineSettings,
-      ReplicaListener listener,
-      PeerChannels channels,
-      LongSupplier room,
-      LongSupplier logRoom,
+      LongSupplier space,
+      LongSupplier logSpace,
       LongSupplier nanoTime)
       throws IOException {
     LsmOpener engines =
@@ -215,8 +199,8 @@ public final class ReplicaServer implements AutoCloseable {
             engines,
             engines,
             channels,
-            room,
-            logRoom));
+            space,
+            logSpace));
   }
 
   static ReplicaServer start(
@@ -240,7 +224,7 @@ public final class ReplicaServer implements AutoCloseable {
 
     checkpoints.removeStale();
     history.load();
-    Consensus started = around.consensus().start(options, environment(), meter, around.logRoom());
+    Consensus started = around.consensus().start(options, environment(), meter, around.logSpace());
     consensus = started;
     ReplicaTicks ticks = new ReplicaTicks(started, open);
     started.everyTick("expiring checkpoints", checkpoints::tick);
@@ -271,7 +255,7 @@ public final class ReplicaServer implements AutoCloseable {
         logLimits,
         threads::of,
         threads::later,
-        open::followRosters,
+        open::followShardSets,
         platform.nanoTime(),
         platform.wallClock(),
         loggedBytes,
@@ -282,7 +266,7 @@ public final class ReplicaServer implements AutoCloseable {
     ReplicaStore store = stores.find(shardId);
     ShardReplica replica = open.shard(shardId);
     boolean served = replica != null && replica.group().serves(shardId);
-    // A copy of an early child would lack its mark.
+    // A copy of an early child would lack its marker.
     return store == null || (store.earlyChild().isEarly() && !served)
         ? null
         : new CheckpointSource(
@@ -445,7 +429,7 @@ public final class ReplicaServer implements AutoCloseable {
     return open.groups();
   }
 
-  /** The replica of a shard; null when no open group has it in its roster. */
+  /** The replica of a shard; null when no open group has it in its shard set. */
   public @Nullable ShardReplica replica(long shardId) {
     return open.shard(shardId);
   }

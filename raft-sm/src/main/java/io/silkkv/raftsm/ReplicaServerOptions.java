@@ -9,7 +9,7 @@ import java.util.UUID;
  * What a node's replicas need to know about the node.
  *
  * @param peerId this node's Raft peer id; belongs to the contents of its disk
- * @param dataDirectory the node's data directory; {@code witness} and {@code shards} are created in
+ * @param dataDirectory the node's data directory; {@code endMarker} and {@code shards} are created in
  *     it
  * @param raftHost address or name to bind the Raft port to
  * @param raftPort the Raft port, 1 to 65535
@@ -53,54 +53,6 @@ public record ReplicaServerOptions(
     }
   }
 
-  /** With the logs in the data directory. */
-  @SuppressWarnings("checkstyle:ParameterNumber")
-  public ReplicaServerOptions(
-      String peerId,
-      Path dataDirectory,
-      String raftHost,
-      int raftPort,
-      RaftSettings raft,
-      ReplicaOptions replicas,
-      TransferOptions transfer,
-      int expectedShards,
-      NodeTls tls) {
-    this(
-        peerId,
-        dataDirectory,
-        raftHost,
-        raftPort,
-        raft,
-        replicas,
-        transfer,
-        expectedShards,
-        tls,
-        dataDirectory);
-  }
-
-  /** The same without TLS. */
-  @SuppressWarnings("checkstyle:ParameterNumber")
-  public ReplicaServerOptions(
-      String peerId,
-      Path dataDirectory,
-      String raftHost,
-      int raftPort,
-      RaftSettings raft,
-      ReplicaOptions replicas,
-      TransferOptions transfer,
-      int expectedShards) {
-    this(
-        peerId,
-        dataDirectory,
-        raftHost,
-        raftPort,
-        raft,
-        replicas,
-        transfer,
-        expectedShards,
-        NodeTls.OFF);
-  }
-
   /** Where the Raft logs are. */
   public Path raftDirectory() {
     return logDirectory.resolve("raft");
@@ -122,11 +74,11 @@ public record ReplicaServerOptions(
   }
 
   /** What a replica had, see {@link io.silkkv.raftsm.ratis.log.LogEndMarker}. */
-  public Path witnessDirectory(UUID group) {
-    return witnessesDirectory().resolve(group.toString());
+  public Path endMarkerDirectory(UUID group) {
+    return endMarkersDirectory().resolve(group.toString());
   }
 
-  public Path witnessesDirectory() {
+  public Path endMarkersDirectory() {
     return dataDirectory.resolve("witness");
   }
 

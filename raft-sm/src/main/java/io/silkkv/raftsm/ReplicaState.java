@@ -3,7 +3,7 @@ package io.silkkv.raftsm;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica knows of itself at one moment; the parts are read one after the other.
+ * A replica's role, log positions and counters; the parts are read one after the other.
  *
  * @param role its part in the Raft group
  * @param ready whether it leads and has applied everything that earlier leaders committed
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param proposedCommands commands that this replica put into the log since this process started
  * @param proposedEntries log entries that they shared
  * @param barrierWaits waits of linearizable reads for a majority
- * @param repair how damage to its files is healed
+ * @param repair how damage to its files is repaired
  */
 public record ReplicaState(
     Role role,

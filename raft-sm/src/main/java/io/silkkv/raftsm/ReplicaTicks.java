@@ -2,10 +2,10 @@ package io.silkkv.raftsm;
 
 import io.silkkv.raftsm.consensus.Consensus;
 import io.silkkv.raftsm.expiry.WallClocks;
-import io.silkkv.raftsm.runtime.FairShare;
 import io.silkkv.raftsm.group.StagedSweeper;
 import io.silkkv.raftsm.host.LogLimits;
 import io.silkkv.raftsm.propose.EntrySpacing;
+import io.silkkv.raftsm.runtime.FairShare;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ record ReplicaTicks(Consensus consensus, OpenReplicas open) {
     spacing.update(perSecond, indexes, now);
   }
 
-  /** Also without lifetimes: the first may be followed by a power cut at once. */
+  /** Also without TTLs: the first may be followed by a power cut at once. */
   void followWallClocks(WallClocks walls) {
     Set<String> voters = new TreeSet<>();
 

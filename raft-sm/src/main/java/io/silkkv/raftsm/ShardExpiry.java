@@ -8,6 +8,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.apply.RangePrecheck;
+import io.silkkv.raftsm.apply.RunningClock;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
@@ -15,9 +16,11 @@ import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.expiry.ClockPauses;
+import io.silkkv.raftsm.expiry.Expirer;
+import io.silkkv.raftsm.expiry.Sweep;
 import io.silkkv.raftsm.expiry.Timekeeper;
-import io.silkkv.raftsm.group.Roster;
-import io.silkkv.raftsm.group.RosterEntry;
+import io.silkkv.raftsm.group.ShardSet;
+import io.silkkv.raftsm.group.ShardSetEntry;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.shard.ReplicaStore;
@@ -37,9 +40,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import io.silkkv.raftsm.apply.RunningClock;
-import io.silkkv.raftsm.expiry.Expirer;
-import io.silkkv.raftsm.expiry.Sweep;
 
 /**
  * Connects a shard's {@link Timekeeper} and the {@link Expirer} to its store, and to the group that
@@ -52,11 +52,11 @@ final class ShardExpiry implements Expirer.Shard, Timekeeper.Log {
   private final ReplicaStore store;
   private final Timekeeper time;
 
-  ShardExpiry(ShardReplica replica, ReplicaStore store, Timekeeper.Means means) {
+  ShardExpiry(ShardReplica replica, ReplicaStore store, Timekeeper.Environment environment) {
     this.replica = replica;
     this.store = store;
     this.time =
-        new Timekeeper(store.expiry().clock(), this, means, store.expiry()::mayShowExpiredKeys);
+        new Timekeeper(store.expiry().clock(), this, environment, store.expiry()::mayShowExpiredKeys);
   }
 
   /** Starts to move the TTL clock, and returns what tells the caller to come again. */
@@ -130,7 +130,7 @@ final class ShardExpiry implements Expirer.Shard, Timekeeper.Log {
 
   @Override
   public Set<String> voters() {
-    return replica.members().voters();
+    return replica.group().members().voters();
   }
 
   @Override

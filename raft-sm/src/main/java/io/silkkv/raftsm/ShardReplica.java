@@ -16,8 +16,8 @@ import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.expiry.ClockPauses;
 import io.silkkv.raftsm.expiry.Timekeeper;
-import io.silkkv.raftsm.group.Roster;
-import io.silkkv.raftsm.group.RosterEntry;
+import io.silkkv.raftsm.group.ShardSet;
+import io.silkkv.raftsm.group.ShardSetEntry;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.shard.ReplicaStore;
@@ -55,17 +55,17 @@ public final class ShardReplica implements Replica, AutoCloseable {
   private final ShardExpiry expiry;
   private final ShardProposer proposer;
 
-  /** Written by the server, when a roster has changed. */
+  /** Written by the server, when a shard set has changed. */
   private volatile GroupReplica group;
 
   
 
-  ShardReplica(ReplicaStore store, GroupReplica group, Timekeeper.Means means) {
+  ShardReplica(ReplicaStore store, GroupReplica group, Timekeeper.Environment environment) {
     this.store = store;
     this.group = group;
     this.name = "shard " + store.shardId();
-    this.reads = new FollowerReads(this::appliedIndex, READ_WAIT, means.nanoTime());
-    this.expiry = new ShardExpiry(this, store, means);
+    this.reads = new FollowerReads(this::appliedIndex, READ_WAIT, environment.nanoTime());
+    this.expiry = new ShardExpiry(this, store, environment);
     this.time = expiry.time();
     this.proposer = new ShardProposer(this, name, expiry);
     store.steps().tellApplied(reads::applied);
@@ -201,7 +201,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return now.leaderPeerId() != null && now.serves(shardId());
   }
 
-  /** The last entry of this shard that readers see, on the shard's own clock. */
+  /** The last entry of this shard that readers see, as a shard position. */
   @Override
   public long appliedIndex() {
     return store.applied().index();
@@ -292,7 +292,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
   @Override
   public ReplicaState state() {
     GroupReplica now = group;
-    Roster roster = now.hosted().state().roster();
+    ShardSet roster = now.hosted().state().roster();
     return now.state(
         inLog(roster, store::applied),
         inLog(roster, store::flushed),
@@ -303,42 +303,33 @@ public final class ShardReplica implements Replica, AutoCloseable {
   }
 
   /** Entries of other shards count as soon as the shard's own last one does. */
-  private long inLog(Roster roster, Supplier<LogPosition> reached) {
+  private long inLog(ShardSet roster, Supplier<LogPosition> reached) {
     long passed = roster.index();
-    RosterEntry listed = roster.entry(shardId());
+    ShardSetEntry listed = roster.entry(shardId());
     long index = reached.get().index();
     return listed == null || index >= listed.last().index()
         ? passed
         : Math.max(-1, index - listed.offset().index());
   }
 
-  /** See {@link GroupReplica#transferLeadership}. */
-  public CompletableFuture<Void> transferLeadership(String peerId) {
-    return group.transferLeadership(peerId);
-  }
 
-  /** See {@link GroupReplica#members}. */
-  public GroupMembers members() {
-    return group.members();
-  }
 
-  /** See {@link GroupReplica#caughtUp}. */
-  public void caughtUp() {
-    group.caughtUp();
-  }
+
+
+
 
   @Override
   public IntentMemory intentMemory() {
     return store.intentMemory();
   }
 
-  /** A read met damaged data: the replica is to be healed. */
+  /** A read met damaged data: the replica is to be repaired. */
   @Override
   public void damaged(CorruptionException cause) {
     store.health().damaged(cause);
   }
 
-  /** Makes everything that is applied now durable in files; completes with the shard's clock. */
+  /** Makes everything that is applied now durable in files; completes with the shard position. */
   @Override
   public CompletableFuture<LogPosition> flush() {
     return store.flushes().flush();

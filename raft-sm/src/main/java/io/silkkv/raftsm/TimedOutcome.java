@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link ShardReplica#propose} returns for a command that it has accepted. Retries share it,
+ * The future result of an accepted proposal, with the times of its log entry. Retries share it,
  * so its times may be before their own. Thread-safe.
  */
 public final class TimedOutcome extends CompletableFuture<CommandResult> {

@@ -1,8 +1,8 @@
 package io.silkkv.raftsm;
 
 /**
- * How long things waited: how many, together, and the longest of late. "Of late" is the current
- * stretch of {@value #WINDOW_SECONDS} seconds and the one before it, so that a peak stays visible
+ * Measures waiting times: their count, their sum, and the longest recent one. "Recent" is the current
+ * window of {@value #WINDOW_SECONDS} seconds and the one before it, so that a peak stays visible
  * for at least that long and does not stay for ever. Not thread-safe: its owner's lock guards it.
  */
 public final class WaitMeter {
@@ -31,7 +31,7 @@ public final class WaitMeter {
     longestInWindow = Math.max(longestInWindow, waited);
   }
 
-  /** The figures as of now. */
+  /** The statistics as of now. */
   public Waits figures(long nowNanos) {
     turn(nowNanos);
     return new Waits(count, totalNanos, Math.max(longestInWindow, longestBefore));

@@ -1,7 +1,7 @@
 package io.silkkv.raftsm;
 
 /**
- * How long things waited.
+ * Statistics of waiting times.
  *
  * @param count how many waits ended since the start
  * @param totalNanos how long they were together

@@ -1,6 +1,6 @@
 /**
- * Between the Raft log and the engine: applies the committed commands of one shard to its engine,
- * answers queries at an applied index, and takes and installs snapshots.
+ * The entry points of the module: a node's {@link io.silkkv.raftsm.ReplicaServer}, and its replicas
+ * of groups and shards. This package uses all others, and none of them uses it.
  */
 @NullMarked
 package io.silkkv.raftsm;

@@ -1,4 +1,5 @@
 package io.silkkv.raftsm;
+import io.silkkv.router.tls.NodeTls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -80,18 +81,9 @@ class CheckpointLeaderChangeTest {
     LocalFileSystem files = new LocalFileSystem(new IoCounters());
     resources = EngineResources.create(files, 64L << 20, 8L << 20, System::nanoTime, 1);
     RaftSettings settings =
-        RaftSettings.defaults()
-            .withElectionTimeouts(Duration.ofSeconds(60), Duration.ofSeconds(120));
+        TestSettings.withElectionTimeouts(RaftSettings.defaults(), Duration.ofSeconds(60), Duration.ofSeconds(120));
     ReplicaServerOptions options =
-        new ReplicaServerOptions(
-            "n1",
-            directory,
-            "127.0.0.1",
-            port,
-            settings,
-            ReplicaOptions.DEFAULT,
-            TransferOptions.DEFAULT,
-            1);
+        new ReplicaServerOptions("n1", directory, "127.0.0.1", port, settings, ReplicaOptions.DEFAULT, TransferOptions.DEFAULT, 1, NodeTls.OFF, directory);
     ReplicaListener listener =
         new ReplicaListener() {
           @Override

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 abstract class ConsensusContract {
   static final long GROUP = 2;
   static final List<String> NODES = List.of("n1", "n2", "n3", "n4");
-  static final RaftSettings SETTINGS = HostCluster.fast().withPreservedEntries(0);
+  static final RaftSettings SETTINGS = TestSettings.keepingNoLog();
 
   private static final List<String> FOUNDERS = NODES.subList(0, 3);
 
@@ -206,7 +206,7 @@ abstract class ConsensusContract {
   @Test
   void followersOfALeaderThatHangsUpDoNotWaitForTheirTimers() throws IOException {
     RaftSettings patient =
-        SETTINGS.withElectionTimeouts(SETTINGS.electionTimeoutMin(), Duration.ofDays(20));
+        TestSettings.withElectionTimeouts(SETTINGS, SETTINGS.electionTimeoutMin(), Duration.ofDays(20));
     start("n1", FOUNDERS);
     start("n2", FOUNDERS, patient);
     start("n3", FOUNDERS, patient);

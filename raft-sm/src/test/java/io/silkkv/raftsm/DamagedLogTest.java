@@ -1,4 +1,5 @@
 package io.silkkv.raftsm;
+import io.silkkv.raftsm.log.KeptLog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -50,14 +51,7 @@ class DamagedLogTest {
 
   /** Closed files come early, and hold few entries each. */
   private static RaftSettings smallFiles() {
-    return new RaftSettings(
-        Duration.ofSeconds(1),
-        Duration.ofMillis(1_500),
-        0.8,
-        Duration.ofSeconds(5),
-        3 << 20,
-        6 << 20,
-        128);
+    return new RaftSettings(Duration.ofSeconds(1), Duration.ofMillis(1_500), 0.8, Duration.ofSeconds(5), 3 << 20, 6 << 20, 128, KeptLog.NONE);
   }
 
   /** Fills some log files; nothing of it is flushed. */
@@ -138,7 +132,7 @@ class DamagedLogTest {
       assertThat(cluster.awaitLeader(SHARD)).isEqualTo(leader);
       cluster.awaitAllApplied(SHARD);
       assertThat(cluster.get(forgetful, SHARD, "precious")).isEqualTo(text("precious"));
-      cluster.replica(forgetful, SHARD).caughtUp();
+      cluster.replica(forgetful, SHARD).group().caughtUp();
       assertThat(cluster.events())
           .anyMatch(event -> event.startsWith(forgetful + " VOTES_AGAIN 2"));
       // Now its vote is worth something again.
@@ -152,7 +146,7 @@ class DamagedLogTest {
 
   @Test
   @Tag("soak")
-  void aDamagedByteInAClosedFileIsMendedByTheOthersWhileTheyGoOn() throws Exception {
+  void aDamagedByteInAClosedFileIsRepairedByTheOthersWhileTheyGoOn() throws Exception {
     try (ReplicaCluster cluster =
         new ReplicaCluster(directory, smallFiles(), EngineOptions.DEFAULTS, List.of(SHARD))
             .startAll()) {
@@ -170,9 +164,9 @@ class DamagedLogTest {
       assertThat(cluster.content(forgetful, SHARD)).isEqualTo(cluster.content(leader, SHARD));
       assertThat(cluster.events())
           .anyMatch(event -> event.startsWith(forgetful + " LOG_CUT 2 {state=DAMAGED"));
-      Path shelf = directory.resolve(forgetful + "/shards/" + SHARD + "/damaged-log");
-      assertThat(Files.readAllBytes(shelf.resolve("1-" + damaged.getFileName()))).isEqualTo(asItIs);
-      cluster.replica(forgetful, SHARD).caughtUp();
+      Path quarantine = directory.resolve(forgetful + "/shards/" + SHARD + "/damaged-log");
+      assertThat(Files.readAllBytes(quarantine.resolve("1-" + damaged.getFileName()))).isEqualTo(asItIs);
+      cluster.replica(forgetful, SHARD).group().caughtUp();
       // Its vote counts again, and its log is whole.
       cluster.stop(leader);
       assertThat(cluster.awaitLeader(SHARD)).isNotEqualTo(leader);

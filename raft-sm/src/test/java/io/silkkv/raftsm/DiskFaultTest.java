@@ -83,8 +83,8 @@ class DiskFaultTest {
 
   @Test
   @Tag("soak")
-  void aCheckpointThatFindsNoRoomAtSourceOrReceiverIsInstalledOnceThereIs() throws Exception {
-    RaftSettings settings = HostCluster.fast().withPreservedEntries(0).withSegmentBytes(6 << 20);
+  void aCheckpointThatFindsNoSpaceAtSourceOrReceiverIsInstalledOnceThereIs() throws Exception {
+    RaftSettings settings = TestSettings.keepingNoLog(6 << 20);
     try (ReplicaCluster cluster = cluster(settings)) {
       String leader = cluster.awaitLeader(SHARD);
       String away = cluster.others(leader).get(0);
@@ -96,7 +96,7 @@ class DiskFaultTest {
       leading.flush().get();
       await(() -> assertThat(leading.state().logStartIndex()).isGreaterThan(50));
 
-      // The source has no room for so much as the names of the files.
+      // The source has no space for so much as the names of the files.
       faults.add(
           call -> call.operation() == Operation.LINK && call.path().toString().contains("checkpo"));
       cluster.start(away);
@@ -112,13 +112,13 @@ class DiskFaultTest {
       assertThat(of(away).resolve("incoming")).doesNotExist();
 
       // It is known to be.
-      cluster.room(1_000);
+      cluster.space(1_000);
       faults.clear();
-      awaitFailedInstall(cluster, away, "room for 1000; make room");
+      awaitFailedInstall(cluster, away, "space for 1000; free space");
       cluster.put(SHARD, "meanwhile", value(1, 10));
       assertThat(cluster.fatals()).isEmpty();
 
-      cluster.room(Long.MAX_VALUE);
+      cluster.space(Long.MAX_VALUE);
       await(() -> assertThat(cluster.replica(away, SHARD).state().installedCheckpoints()).isOne());
       assertAllEqual(cluster);
       for (String name : cluster.names()) {

@@ -48,7 +48,7 @@ class FollowerReadsClusterTest {
       for (int i = 0; i < 60; i++) {
         if (i == 30) {
           String next = cluster.others(leader).get(0);
-          cluster.replica(leader, SHARD).transferLeadership(next).get();
+          cluster.replica(leader, SHARD).group().transferLeadership(next).get();
           leader = next;
         }
         byte[] value = Integer.toString(i).getBytes(UTF_8);

@@ -100,7 +100,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aFullDiskDestroysVotesAndTheReplicasComeBackWhenThereIsRoom() throws Exception {
+  void aFullDiskDestroysVotesAndTheReplicasComeBackWhenThereIsSpace() throws Exception {
     try (ReplicaCluster cluster =
         new ReplicaCluster(directory, HostCluster.fast(), EngineOptions.DEFAULTS, List.of(SHARD))
             .startAll()) {
@@ -115,14 +115,14 @@ class FullDiskTest {
           directory.resolve(victim + "/raft/" + new UUID(0x51, SHARD) + "/current/raft-meta");
       try (Filler filler = new Filler(directory)) {
         assertThat(filler.full.await(60, TimeUnit.SECONDS)).isTrue();
-        CompletableFuture<Void> unused = cluster.replica(leader, SHARD).transferLeadership(victim);
+        CompletableFuture<Void> unused = cluster.replica(leader, SHARD).group().transferLeadership(victim);
         Awaitility.await()
             .pollInterval(Duration.ofMillis(5))
             .untilAsserted(() -> assertThat(vote).isEmptyFile());
         cluster.stop(victim);
       }
 
-      // Its vote is lost, and there is room again.
+      // Its vote is lost, and there is free space again.
       cluster.start(victim);
       cluster.put(SHARD, "after", text(1_000));
       cluster.awaitAllApplied(SHARD);
@@ -132,7 +132,7 @@ class FullDiskTest {
           assertThat(cluster.get(name, SHARD, "key" + i)).isEqualTo(text(i));
         }
         assertThat(cluster.get(name, SHARD, "after")).isEqualTo(text(1_000));
-        assertThat(cluster.replica(name, SHARD).members().voters())
+        assertThat(cluster.replica(name, SHARD).group().members().voters())
             .containsExactlyInAnyOrderElementsOf(cluster.names());
       }
       assertThat(vote).isNotEmptyFile();

@@ -1,4 +1,5 @@
 package io.silkkv.raftsm;
+import io.silkkv.router.tls.NodeTls;
 
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
@@ -59,8 +60,7 @@ public final class HostCluster implements AutoCloseable {
   }
 
   public static RaftSettings fast() {
-    return RaftSettings.defaults()
-        .withElectionTimeouts(Duration.ofMillis(1000), Duration.ofMillis(1500));
+    return TestSettings.withElectionTimeouts(RaftSettings.defaults(), Duration.ofMillis(1000), Duration.ofMillis(1500));
   }
 
   RaftGroupId group() {
@@ -81,15 +81,7 @@ public final class HostCluster implements AutoCloseable {
 
   ReplicaServerOptions options(String name) {
     int port = ports.get(names().indexOf(name));
-    return new ReplicaServerOptions(
-        name,
-        directory.resolve(name),
-        "127.0.0.1",
-        port,
-        settings.apply(name),
-        ReplicaOptions.DEFAULT,
-        TransferOptions.DEFAULT,
-        1);
+    return new ReplicaServerOptions(name, directory.resolve(name), "127.0.0.1", port, settings.apply(name), ReplicaOptions.DEFAULT, TransferOptions.DEFAULT, 1, NodeTls.OFF, directory.resolve(name));
   }
 
   public HostCluster startAll() throws IOException {
@@ -164,7 +156,7 @@ public final class HostCluster implements AutoCloseable {
   }
 
   ReadGate gate(String name) {
-    return hosts.get(name).gate(group());
+    return hosts.get(name).transport().gate(group());
   }
 
   public String awaitLeader() {

@@ -123,8 +123,8 @@ class LostFilesTest {
         .pollDelay(Duration.ZERO)
         .ignoreExceptions()
         .until(() -> cluster.content(victim, SHARD).equals(content));
-    assertThat(cluster.replica(victim, SHARD).members().voters()).hasSize(3);
-    cluster.replica(victim, SHARD).caughtUp();
+    assertThat(cluster.replica(victim, SHARD).group().members().voters()).hasSize(3);
+    cluster.replica(victim, SHARD).group().caughtUp();
     cluster.stop(victim);
     assertThat(startsBanned()).as("banned after its repair").isFalse();
   }
@@ -154,7 +154,7 @@ class LostFilesTest {
           Files.createDirectories(data.resolve("shards/2/vote-ban")).resolve("accept-loss"));
       assertThat(startsBanned()).isFalse();
       cluster.put(SHARD, "after", new byte[1]);
-      assertThat(cluster.replica(victim, SHARD).members())
+      assertThat(cluster.replica(victim, SHARD).group().members())
           .isEqualTo(new GroupMembers(Set.of(victim), true));
       cluster.stop(victim);
       assertThat(startsBanned()).isFalse();
@@ -191,7 +191,7 @@ class LostFilesTest {
   }
 
   private void create(String... names) throws IOException {
-    RaftSettings settings = HostCluster.fast().withPreservedEntries(0);
+    RaftSettings settings = TestSettings.keepingNoLog();
     cluster =
         new ReplicaCluster(
             List.of(names), directory, settings, EngineOptions.DEFAULTS, List.of(SHARD));

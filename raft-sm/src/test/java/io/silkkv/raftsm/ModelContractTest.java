@@ -1,4 +1,5 @@
 package io.silkkv.raftsm;
+import io.silkkv.router.tls.NodeTls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,15 +43,7 @@ class ModelContractTest extends ConsensusContract {
     Disk disk =
         disks.compute(name, (same, old) -> old == null ? Disk.blank(name) : old.afterKill());
     var options =
-        new ReplicaServerOptions(
-            name,
-            Path.of("/data"),
-            name,
-            1,
-            settings,
-            ReplicaOptions.DEFAULT,
-            TransferOptions.DEFAULT,
-            1);
+        new ReplicaServerOptions(name, Path.of("/data"), name, 1, settings, ReplicaOptions.DEFAULT, TransferOptions.DEFAULT, 1, NodeTls.OFF, Path.of("/data"));
     SimulatedServer machine = new SimulatedServer(host, disk, () -> {});
     ReplicaServer server =
         machine.startReplicas(

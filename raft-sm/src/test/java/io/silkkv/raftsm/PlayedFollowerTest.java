@@ -50,7 +50,7 @@ class PlayedFollowerTest {
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
-    RaftSettings settings = HostCluster.fast().withPreservedEntries(0).withSegmentBytes(6 << 20);
+    RaftSettings settings = TestSettings.keepingNoLog(6 << 20);
     cluster = new ReplicaCluster(directory, settings, EngineOptions.DEFAULTS, List.of(SHARD));
     List<String> real = cluster.others(PLAYED);
     for (String name : real) {
@@ -69,7 +69,7 @@ class PlayedFollowerTest {
     // The new leader knows nothing of the follower.
     String old = cluster.awaitLeader(SHARD);
     String next = real.get(real.indexOf(old) == 0 ? 1 : 0);
-    cluster.replica(old, SHARD).transferLeadership(next).get();
+    cluster.replica(old, SHARD).group().transferLeadership(next).get();
     await(() -> next.equals(cluster.awaitLeader(SHARD)));
     ReplicaState leader = cluster.replica(next, SHARD).state();
     logStart = leader.logStartIndex();
@@ -138,7 +138,7 @@ class PlayedFollowerTest {
   }
 
   @Test
-  void aFollowerThatHasCommittedTheEntryOfALostAcknowledgementCanBeGivenTheLead()
+  void aFollowerThatHasCommittedTheEntryOfALostAcknowledgementCanBeGivenTheLeadership()
       throws IOException {
     Follower follower = new Follower(logEnd - 3, 0);
     follower.loseLastAcknowledgement();

@@ -177,7 +177,7 @@ class RaftHostFaultTest {
   }
 
   @Test
-  void electionsThatCouldNotWriteTheirVoteBeginAgainWhenThereIsRoom() throws Exception {
+  void electionsThatCouldNotWriteTheirVoteBeginAgainWhenThereIsSpace() throws Exception {
     try (HostCluster cluster = new HostCluster(directory, HostCluster.fast()).startAll()) {
       String leader = cluster.awaitLeader();
       assertThat(cluster.write(leader, "a").isSuccess()).isTrue();

@@ -71,7 +71,7 @@ class RaftHostTest {
   }
 
   @Test
-  void theLibrarysFiguresAndTheMeterCanBeRead() throws Exception {
+  void theLibrarysStatisticsAndTheMeterCanBeRead() throws Exception {
     String leader = cluster.awaitLeader();
     assertThat(cluster.write(leader, "x".repeat(10_000)).isSuccess()).isTrue();
     assertThat(RaftMetrics.read())

@@ -1,4 +1,5 @@
 package io.silkkv.raftsm;
+import io.silkkv.router.tls.NodeTls;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -59,7 +60,7 @@ final class ReplicaCluster implements AutoCloseable {
   private final List<String> events = new ArrayList<>();
 
   /** What received checkpoints may fill of the disk of each node. */
-  private final AtomicLong room = new AtomicLong(Long.MAX_VALUE);
+  private final AtomicLong space = new AtomicLong(Long.MAX_VALUE);
 
   /** How far the nano clock of the replica servers is ahead. */
   private final AtomicLong skipped = new AtomicLong();
@@ -171,8 +172,8 @@ final class ReplicaCluster implements AutoCloseable {
     skipped.addAndGet(time.toNanos());
   }
 
-  void room(long bytes) {
-    room.set(bytes);
+  void space(long bytes) {
+    space.set(bytes);
   }
 
   void start(String name) throws IOException {
@@ -198,23 +199,8 @@ final class ReplicaCluster implements AutoCloseable {
             System::nanoTime,
             1);
     ReplicaServer server =
-        ReplicaServer.start(
-            new ReplicaServerOptions(
-                name,
-                directory.resolve(name),
-                "127.0.0.1",
-                raftPorts.get(name),
-                settings,
-                ReplicaOptions.DEFAULT,
-                TransferOptions.DEFAULT,
-                expectedShards),
-            resources,
-            new EngineSettings(engine),
-            new Listener(name),
-            peer ->
-                Optional.ofNullable(channels.get(peer)).orElseThrow(IllegalArgumentException::new),
-            room::get,
-            () -> System.nanoTime() + skipped.get());
+        ReplicaServer.start(new ReplicaServerOptions(name, directory.resolve(name), "127.0.0.1", raftPorts.get(name), settings, ReplicaOptions.DEFAULT, TransferOptions.DEFAULT, expectedShards, NodeTls.OFF, directory.resolve(name)), resources, new EngineSettings(engine), new Listener(name), peer ->
+                Optional.ofNullable(channels.get(peer)).orElseThrow(IllegalArgumentException::new), space::get, space::get, () -> System.nanoTime() + skipped.get());
     Server grpc =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(server.transferService())

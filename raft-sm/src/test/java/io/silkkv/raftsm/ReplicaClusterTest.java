@@ -80,7 +80,7 @@ class ReplicaClusterTest {
       assertThat(cluster.get(leader, 2, "k1")).isEqualTo(value(1, 100));
 
       String next = cluster.others(leader).get(0);
-      replica.transferLeadership(next).get();
+      replica.group().transferLeadership(next).get();
       assertThat(replica.holdsLease()).isFalse();
       assertThat(cluster.awaitLeader(2)).isEqualTo(next);
       assertThat(cluster.get(next, 2, "k49")).isEqualTo(value(49, 100));
@@ -215,7 +215,7 @@ class ReplicaClusterTest {
 
   @Test
   void replicaThatMissedPurgedLogComesBackThroughACheckpoint() throws Exception {
-    RaftSettings settings = HostCluster.fast().withPreservedEntries(0).withSegmentBytes(6 << 20);
+    RaftSettings settings = TestSettings.keepingNoLog(6 << 20);
     try (ReplicaCluster cluster =
         new ReplicaCluster(directory, settings, SMALL, List.of(2L)).startAll()) {
       cluster.put(2, "first", value(0, 10));

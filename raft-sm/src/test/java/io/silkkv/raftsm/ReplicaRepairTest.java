@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Damaged files of one of three real replicas, and how it gets sound ones. */
+/** Damaged files of one of three real replicas, and how it gets intact ones. */
 class ReplicaRepairTest {
   private static final long SHARD = 2;
 
@@ -93,7 +93,7 @@ class ReplicaRepairTest {
         });
   }
 
-  private static void awaitHealed(ReplicaCluster cluster, String node) {
+  private static void awaitRepaired(ReplicaCluster cluster, String node) {
     Awaitility.await()
         .ignoreExceptions()
         .untilAsserted(
@@ -115,7 +115,7 @@ class ReplicaRepairTest {
 
   @Test
   @Tag("soak")
-  void aFollowerWithAFlippedByteInATableIsHealedAndLosesNothing() throws Exception {
+  void aFollowerWithAFlippedByteInATableIsRepairedAndLosesNothing() throws Exception {
     try (ReplicaCluster cluster = cluster(HostCluster.fast(), SCRUBBING)) {
       fill(cluster);
       String hurt = cluster.others(cluster.awaitLeader(SHARD)).get(0);
@@ -126,13 +126,13 @@ class ReplicaRepairTest {
         cluster.put(SHARD, "k" + i, value(i));
       }
 
-      awaitHealed(cluster, hurt);
+      awaitRepaired(cluster, hurt);
       assertThat(readAll(cluster, hurt)).isNull();
       assertAllEqual(cluster);
       assertThat(cluster.events())
           .anyMatch(event -> event.startsWith(hurt + " DAMAGED 2 {cause=corrupt file "))
           .anyMatch(event -> event.startsWith(hurt + " REPAIRED 2 {from="));
-      // What was healed is what a restart finds.
+      // What was repaired is what a restart finds.
       cluster.stop(hurt);
       cluster.start(hurt);
       assertAllEqual(cluster);
@@ -141,7 +141,7 @@ class ReplicaRepairTest {
   }
 
   @Test
-  void aLeaderThatNeedsADamagedBlockToApplyHandsOverAndIsHealed() throws Exception {
+  void aLeaderThatNeedsADamagedBlockToApplyHandsOverAndIsRepaired() throws Exception {
     try (ReplicaCluster cluster = cluster(HostCluster.fast(), SMALL)) {
       fill(cluster);
       String hurt = cluster.awaitLeader(SHARD);
@@ -151,7 +151,7 @@ class ReplicaRepairTest {
       cluster.awaitAllApplied(SHARD);
       String leader = cluster.awaitLeader(SHARD);
       if (!leader.equals(hurt)) {
-        cluster.replica(leader, SHARD).transferLeadership(hurt).get();
+        cluster.replica(leader, SHARD).group().transferLeadership(hurt).get();
       }
       assertThat(cluster.awaitLeader(SHARD)).isEqualTo(hurt);
 
@@ -163,7 +163,7 @@ class ReplicaRepairTest {
               new WriteBatch().put(Slice.utf8("k1"), Slice.utf8("changed")));
       assertThat(cluster.write(SHARD, command)).isInstanceOf(CommandResult.Applied.class);
 
-      awaitHealed(cluster, hurt);
+      awaitRepaired(cluster, hurt);
       assertThat(cluster.awaitLeader(SHARD)).isNotEqualTo(hurt);
       assertAllEqual(cluster);
       assertThat(cluster.get(hurt, SHARD, "k1")).isEqualTo(Slice.utf8("changed").toByteArray());
@@ -172,8 +172,8 @@ class ReplicaRepairTest {
 
   @Test
   @Tag("soak")
-  void aReplicaWhoseManifestIsLostIsHealedAlthoughItsLogBeginsLater() throws Exception {
-    RaftSettings settings = HostCluster.fast().withPreservedEntries(0).withSegmentBytes(6 << 20);
+  void aReplicaWhoseManifestIsLostIsRepairedAlthoughItsLogBeginsLater() throws Exception {
+    RaftSettings settings = TestSettings.keepingNoLog(6 << 20);
     try (ReplicaCluster cluster = cluster(settings, SMALL)) {
       byte[] large = new byte[64 << 10];
       for (int i = 0; i < 200; i++) {
@@ -188,7 +188,7 @@ class ReplicaRepairTest {
 
       cluster.start(hurt);
 
-      awaitHealed(cluster, hurt);
+      awaitRepaired(cluster, hurt);
       cluster.put(SHARD, "last", large);
       assertAllEqual(cluster);
       assertThat(directory.resolve(hurt + "/shards/" + SHARD + "/damaged")).doesNotExist();

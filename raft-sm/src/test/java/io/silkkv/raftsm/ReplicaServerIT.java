@@ -121,7 +121,7 @@ class ReplicaServerIT {
     String leader = cluster.awaitLeader(SHARD);
     String next = follower();
     cluster.awaitAllApplied(SHARD);
-    replica(leader).transferLeadership(next).get();
+    replica(leader).group().transferLeadership(next).get();
     assertThat(cluster.awaitLeader(SHARD)).isEqualTo(next);
     assertThat(repeat(commands)).isEqualTo(first);
 
@@ -159,7 +159,7 @@ class ReplicaServerIT {
       String leader = cluster.awaitLeader(SHARD);
       String next = cluster.names().get(moves % 3);
       if (!next.equals(leader)) {
-        replica(leader).transferLeadership(next).exceptionally(notNow -> null).get();
+        replica(leader).group().transferLeadership(next).exceptionally(notNow -> null).get();
       }
       moves++;
     }

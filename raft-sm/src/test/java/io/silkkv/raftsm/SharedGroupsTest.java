@@ -77,7 +77,7 @@ class SharedGroupsTest {
     cluster =
         new ReplicaCluster(
             directory,
-            HostCluster.fast().withPreservedEntries(0),
+            TestSettings.keepingNoLog(),
             EngineOptions.DEFAULTS,
             List.of());
     cluster.expectShards(10_000);
@@ -377,7 +377,7 @@ class SharedGroupsTest {
 
   @Tag("soak")
   @Test
-  void aLostRosterComesFromItsSecondCopyOrFromAPeer() throws Exception {
+  void aLostShardSetComesFromItsSecondCopyOrFromAPeer() throws Exception {
     found(70, ALL, 71, 72);
     write(71, "a");
     purgeLog(70, 72);
@@ -387,7 +387,7 @@ class SharedGroupsTest {
     assertThat(cluster.server("n3").group(70).held()).containsExactly(71L, 72L);
     assertThat(happened("n3 VOTE_BANNED 70")).isFalse();
 
-    loseRosters(70);
+    loseShardSets(70);
     restart();
     assertThat(happened("n3 VOTE_BANNED 70")).isTrue();
     awaitHeld(70, 71);
@@ -410,7 +410,7 @@ class SharedGroupsTest {
     write(81, "b");
     awaitKeys(81, "b");
 
-    // One shard is flushed beyond the roster.
+    // One shard is flushed beyond the shard set.
     write(82, "b");
     cluster.replica("n3", 82).flush().join();
     lose("raft");
@@ -427,16 +427,16 @@ class SharedGroupsTest {
 
   @Tag("soak")
   @Test
-  void anOnlyReplicaNeedsItsRosterOnceTheLogIsPurged() throws Exception {
+  void anOnlyReplicaNeedsItsShardSetOnceTheLogIsPurged() throws Exception {
     found(90, ALONE, 91);
     write(91, "a");
-    loseRosters(90);
+    loseShardSets(90);
     restart();
     awaitKeys(91, "a");
 
     purgeLog(90, 91);
     cluster.server("n3").sweep(shard -> false);
-    loseRosters(90);
+    loseShardSets(90);
     assertRefusesThenAcceptLoss(90);
     restart();
     assertThatThrownBy(leader(90).change(++mapVersion, new Found(List.of(91L)))::join)
@@ -625,7 +625,7 @@ class SharedGroupsTest {
     FileUtils.deleteFully(directory.resolve("n3").resolve(path));
   }
 
-  private void loseRosters(long group) throws IOException {
+  private void loseShardSets(long group) throws IOException {
     lose("shards/" + group + "/roster");
     lose("witness/" + cluster.groupSpec(group, ALL).groupId() + "/roster");
   }

@@ -92,8 +92,8 @@ public final class SimulatedServer {
       EngineSettings engine,
       ReplicaListener listener,
       PeerChannels channels,
-      LongSupplier room,
-      LongSupplier logRoom)
+      LongSupplier space,
+      LongSupplier logSpace)
       throws IOException {
     LsmOpener engines =
         new LsmOpener(engine, resources, options.shardDirectory(ShardMap.META_SHARD_ID));
@@ -106,8 +106,8 @@ public final class SimulatedServer {
             new Stepped(engines, () -> flushOne(resources), () -> writeRate),
             engines,
             channels,
-            room,
-            logRoom);
+            space,
+            logSpace);
     return ReplicaServer.start(options, listener, around);
   }
 
@@ -122,7 +122,7 @@ public final class SimulatedServer {
   }
 
   /** Opens engines for which whoever waits for a flush does it: there is no other thread. */
-  private record Stepped(LsmOpener engines, Runnable flushOne, LongSupplier mostRate)
+  private record Stepped(LsmOpener engines, Runnable flushOne, LongSupplier maxRate)
       implements EngineOpener {
     @Override
     public StorageEngine open(Path directory, EngineListener listener) {
@@ -135,7 +135,7 @@ public final class SimulatedServer {
                 try {
                   Object result = method.invoke(engine, arguments);
                   if (method.getName().equals("writeRate")) {
-                    return Math.min((Long) result, mostRate.getAsLong());
+                    return Math.min((Long) result, maxRate.getAsLong());
                   }
                   return result instanceof CompletableFuture<?> flush
                       ? Flush.of(flush, flushOne)

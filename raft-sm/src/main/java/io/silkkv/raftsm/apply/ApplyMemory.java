@@ -13,16 +13,16 @@ public final class ApplyMemory {
   private static final int HEAP_PARTS = 8;
 
   /** What one entry may touch in a shard, and a copy of that for watchers. */
-  private static final long TURN_BYTES = 4 * UpdateResolver.TOUCHED_BYTES;
+  private static final long PERMIT_BYTES = 4 * UpdateResolver.TOUCHED_BYTES;
 
   private final IntentMemory intents;
-  private final Semaphore turns;
+  private final Semaphore permits;
 
   public ApplyMemory(long heapBytes) {
     long part = heapBytes / HEAP_PARTS;
     this.intents = new IntentMemory(part);
-    this.turns =
-        new Semaphore((int) Math.min(Integer.MAX_VALUE, Math.max(1, part / TURN_BYTES)), true);
+    this.permits =
+        new Semaphore((int) Math.min(Integer.MAX_VALUE, Math.max(1, part / PERMIT_BYTES)), true);
   }
 
   /** For the heap of this process. */
@@ -39,12 +39,12 @@ public final class ApplyMemory {
    * other groups do. The caller must not hold the mutex of its store: the others may be waiting for
    * the memory that a flush of that store frees.
    */
-  public <T extends @Nullable Object> T inTurn(Supplier<T> apply) {
-    turns.acquireUninterruptibly();
+  public <T extends @Nullable Object> T withPermit(Supplier<T> apply) {
+    permits.acquireUninterruptibly();
     try {
       return apply.get();
     } finally {
-      turns.release();
+      permits.release();
     }
   }
 }

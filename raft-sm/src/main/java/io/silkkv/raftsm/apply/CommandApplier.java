@@ -55,10 +55,7 @@ public final class CommandApplier {
   /** What it has added to {@link #memory}. */
   private long intentBytes;
 
-  /** For a shard that shares the heap with no other. */
-  public CommandApplier(StorageEngine engine, ShardState state) {
-    this(engine, state, ApplyMemory.ofThisProcess().intents().newShard());
-  }
+
 
   /**
    * @param memory counts the shard's intents until {@link #close}

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A read that {@link CommandApplier} is expected to make.
  *
- * @param mostValueBytes it needs the value too, unless that is longer
+ * @param maxValueBytes it needs the value too, unless that is longer
  */
-public record Lookup(StorageEngine engine, Slice key, long mostValueBytes) {
+public record Lookup(StorageEngine engine, Slice key, long maxValueBytes) {
   /** Whether a command may read at all. Allocates nothing, since every blind put is asked. */
   public static boolean anyIn(Command command) {
     for (int i = 0; i < command.updates().size(); i++) {

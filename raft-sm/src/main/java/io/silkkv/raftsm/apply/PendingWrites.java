@@ -169,7 +169,7 @@ final class PendingWrites {
     return stored == null || VersionedValue.isOver(stored.expiresAt(), clock) ? null : stored;
   }
 
-  /** 0 when the key has no lifetime, or is absent. */
+  /** 0 when the key has no TTL, or is absent. */
   long expiresAt(Slice key) {
     KeyState state = state(key);
     return isLive(state) ? state.expiresAt() : 0;

@@ -35,9 +35,9 @@ final class RangeChecks {
   /**
    * The index of the first range condition that fails; the number of conditions if none does.
    *
-   * @param hopeless those that fail without a search
+   * @param knownToFail those that fail without a search
    */
-  int firstFailed(List<Condition> conditions, Predicate<NoneNewer> hopeless) {
+  int firstFailed(List<Condition> conditions, Predicate<NoneNewer> knownToFail) {
     List<Map.Entry<Integer, NoneNewer>> ranges = new ArrayList<>();
     for (int i = 0; i < conditions.size(); i++) {
       if (conditions.get(i) instanceof NoneNewer range) {
@@ -48,7 +48,7 @@ final class RangeChecks {
     ranges.sort(Comparator.comparingLong(each -> each.getValue().sequence()));
     int first = conditions.size();
     for (Map.Entry<Integer, NoneNewer> each : ranges) {
-      if (each.getKey() < first && (hopeless.test(each.getValue()) || !holds(each.getValue()))) {
+      if (each.getKey() < first && (knownToFail.test(each.getValue()) || !holds(each.getValue()))) {
         first = each.getKey();
       }
     }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A leader's look at old range conditions, before it logs them and off the thread that applies.
+ * Checks old range conditions at the leader, before it logs them and off the thread that applies.
  *
  * <p>The cost of a range condition grows with what was written since its sequence, and no replica
  * may give up on it. So the leader logs one that holds with the present sequence, which means the

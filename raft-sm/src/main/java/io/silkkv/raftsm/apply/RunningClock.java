@@ -8,11 +8,11 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A {@link ShardClock} as one replica counts it on between stamps, with its monotonic clock. A
- * stamp is applied after it was made, so a follower is never ahead of its leader. When it takes
- * over, the election has counted, and only the delay of one stamp is lost. No two machines' clocks
- * are compared. It always counts from the newest stamp: from an older one, the drift between its
- * clock and the leader's would add up, and end lifetimes early when it takes over.
+ * A {@link ShardClock} as one replica counts it on between timestamps, with its monotonic clock. A
+ * timestamp is applied after it was made, so a follower is never ahead of its leader. When it takes
+ * over, the election has counted, and only the delay of one timestamp is lost. No two machines' clocks
+ * are compared. It always counts from the newest timestamp: from an older one, the drift between its
+ * clock and the leader's would add up, and end TTLs early when it takes over.
  *
  * <p>Thread-safe. The monitor is a leaf.
  */
@@ -71,7 +71,7 @@ public final class RunningClock {
     return new TimeStamp(run.id, run.after, run.millisAt(nanoTime.getAsLong()));
   }
 
-  /** A stamp that counts only if no other comes between it and an earlier state of the clock. */
+  /** A timestamp that counts only if no other comes between it and an earlier state of the clock. */
   public synchronized TimeStamp stampRightAfter(ShardClock earlier) {
     return new TimeStamp(runs.nextLong(), earlier.stamps(), millis());
   }
@@ -116,7 +116,7 @@ public final class RunningClock {
     logged = clock;
   }
 
-  /** How long ago the last stamp of a clock was made, at least; no limit when it has none. */
+  /** How long ago the last timestamp of a clock was made, at least; no limit when it has none. */
   public synchronized long millisSince(ShardClock clock) {
     if (!clock.inUse()) {
       return Long.MAX_VALUE;
@@ -125,8 +125,8 @@ public final class RunningClock {
   }
 
   /**
-   * Counts the time between its parents' last stamps and the making of a new shard. Does nothing if
-   * the shard has stamps of its own already.
+   * Counts the time between its parents' last timestamps and the making of a new shard. Does nothing if
+   * the shard has timestamps of its own already.
    *
    * @param stamps of the parents together
    */

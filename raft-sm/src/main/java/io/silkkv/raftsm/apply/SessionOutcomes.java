@@ -145,18 +145,18 @@ final class SessionOutcomes {
   }
 
   /** Forgets the lowest sequences until at most so many are left. */
-  void keep(int most) {
-    while (results.size() > most) {
+  void keep(int max) {
+    while (results.size() > max) {
       forgetBelow(results.firstKey() + 1);
     }
   }
 
   /** Forgets the lowest sequence, if there are more than so many. */
-  void forgetOneOver(int most) {
-    keep(Math.max(most, results.size() - 1));
+  void forgetOneOver(int max) {
+    keep(Math.max(max, results.size() - 1));
   }
 
-  /** At once and not one by one, because finding the largest session takes a look at all. */
+  /** At once and not one by one, because finding the largest session visits all of them. */
   void forgetHalf() {
     keep(results.size() / 2);
   }

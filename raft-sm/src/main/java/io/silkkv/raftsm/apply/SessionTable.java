@@ -142,7 +142,7 @@ public final class SessionTable {
    *
    * <p>Their clocks are unrelated, so sessions and tombstones keep their age. A session that is
    * closed in one table is closed. Recent clients stay even if there are too many: new ones are
-   * turned away until there is room.
+   * turned away until there is a free place.
    */
   public static SessionTable merged(SessionTable left, SessionTable right) {
     SessionTable table = new SessionTable(left.options);
@@ -208,7 +208,7 @@ public final class SessionTable {
 
   /**
    * How much memory the table may take, from the present entry on. Half of it is for clients: those
-   * that were idle for five minutes make room, and new ones are turned away. What clients do not
+   * that were idle for five minutes are evicted, and new ones are turned away. What clients do not
    * take, but half of it at least, is for outcomes.
    *
    * @param bytes 0 for no bound
@@ -250,18 +250,18 @@ public final class SessionTable {
 
   /** Drops tombstones, as far as they may go, until they fit beside so many sessions. */
   private void trimTombstones(int places) {
-    long room = (limitBytes / 2 - places * SESSION_BYTES) / TOMBSTONE_BYTES;
-    unsettled.dropUpTo(logMillis - PLACE_KEPT_MILLIS, Math.min(room, maxUnsettled() - 1));
-    settled.dropUpTo(logMillis, Math.min(room - unsettled.size(), options.maxSessions()));
+    long capacity = (limitBytes / 2 - places * SESSION_BYTES) / TOMBSTONE_BYTES;
+    unsettled.dropUpTo(logMillis - PLACE_KEPT_MILLIS, Math.min(capacity, maxUnsettled() - 1));
+    settled.dropUpTo(logMillis, Math.min(capacity - unsettled.size(), options.maxSessions()));
   }
 
   private void forgetResultsOverLimit() {
-    long room = Math.max(limitBytes / 2, limitBytes - clientBytes());
-    if (resultCount * RESULT_BYTES <= room) {
+    long capacity = Math.max(limitBytes / 2, limitBytes - clientBytes());
+    if (resultCount * RESULT_BYTES <= capacity) {
       return;
     }
     // Somewhat more than needed, so that the search is not made for every command.
-    long target = room / RESULT_BYTES / 8 * 7;
+    long target = capacity / RESULT_BYTES / 8 * 7;
     while (resultCount > target) {
       SessionOutcomes largest = largest();
       if (largest.load() < FEW_RESULTS) {
@@ -349,7 +349,7 @@ public final class SessionTable {
     if (session != null) {
       session.outcomes.discard();
     } else if (isClosed(close.clientId()) || !admit()) {
-      // Safe without room too: a write that is still to come would be applied for the first time.
+      // Safe without a tombstone too: a write that is still to come would be applied for the first time.
       return;
     }
     assert !isClosed(close.clientId()) : "invariant 4: " + close;

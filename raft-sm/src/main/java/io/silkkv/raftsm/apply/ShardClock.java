@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The time by which a shard's keys expire. Only the log moves it, so all replicas agree. Between
- * two stamps it never moves further than real time did.
+ * two timestamps it never moves further than real time did.
  *
- * <p>That holds within a run of stamps, which come from one monotonic clock. A new run must begin
- * at the newest stamp, as its replica saw it applied ({@link RunningClock}). A replica that missed
- * stamps, such as a deposed leader, may be ahead of them, and would end their lifetimes early.
+ * <p>That holds within a run of timestamps, which come from one monotonic clock. A new run must begin
+ * at the newest timestamp, as its replica saw it applied ({@link RunningClock}). A replica that missed
+ * timestamps, such as a deposed leader, may be ahead of them, and would end their TTLs early.
  *
- * @param run of the newest stamp
- * @param stamps how many were accepted; 0 until a key of the shard gets a lifetime
+ * @param run of the newest timestamp
+ * @param stamps how many were accepted; 0 until a key of the shard gets a TTL
  * @param origins count the time in which no replica ran
  */
 public record ShardClock(long run, long stamps, long millis, WallOrigins origins) {
@@ -28,7 +28,7 @@ public record ShardClock(long run, long stamps, long millis, WallOrigins origins
     return stamps > 0;
   }
 
-  /** The clock after a stamp; null when the stamp cannot be trusted. */
+  /** The clock after a timestamp; null when the timestamp cannot be trusted. */
   @Nullable ShardClock after(TimeStamp stamp) {
     boolean follows = stamp.after() == stamps || (inUse() && stamp.run() == run);
     return follows

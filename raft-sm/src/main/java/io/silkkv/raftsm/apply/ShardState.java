@@ -18,7 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a shard knows beside its data: which writes of which clients it applied, its clock, its
+ * A shard's replicated state beside its keys: which writes of which clients it applied, its clock, its
  * transactions, and where its keys end since it was split. Stored with every flush and in
  * checkpoints:
  *
@@ -92,7 +92,7 @@ public final class ShardState {
     return state;
   }
 
-  /** How much later its lifetimes end by the clock of the shard that it is merged into. */
+  /** How much later its TTLs end by the clock of the shard that it is merged into. */
   public long shiftTo(ShardState merged) {
     return clock.inUse() ? merged.clock.millis() - clock.millis() : 0;
   }
@@ -130,7 +130,7 @@ public final class ShardState {
     }
   }
 
-  /** Moves the clock; false when the stamp cannot be trusted. */
+  /** Moves the clock; false when the timestamp cannot be trusted. */
   boolean advance(TimeStamp stamp) {
     ShardClock next = clock.after(stamp);
     if (next != null) {
@@ -140,7 +140,7 @@ public final class ShardState {
     return next != null;
   }
 
-  /** Whether the group with the shard's number was founded, and so needs its stored roster. */
+  /** Whether the group with the shard's number was founded, and so needs its stored shard set. */
   public boolean shared() {
     return shared;
   }

@@ -22,7 +22,7 @@ import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.Intents;
 import io.silkkv.raftsm.transaction.Parts;
 import io.silkkv.raftsm.transaction.PreparedWrite;
-import io.silkkv.raftsm.transaction.Receipt;
+import io.silkkv.raftsm.transaction.VersionReceipt;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -106,7 +106,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
     List<Stretch> ranges = new ArrayList<>();
     for (Condition condition : command.conditions()) {
       if (condition instanceof Condition.NoneNewer range) {
-        ranges.add(range.stretch());
+        ranges.add(range.interval());
       }
     }
     List<Long> values =
@@ -123,7 +123,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
         writes(draft.mutations(), step.places(), result),
         place(values, step.counters()),
         expiresAt,
-        step.places() == null ? null : new Receipt(Versions.NONE, home(command)));
+        step.places() == null ? null : new VersionReceipt(Versions.NONE, home(command)));
   }
 
   /** Puts get their places. A change that has yielded no mutation has no version in the result. */
@@ -236,14 +236,14 @@ record StepApplier(Intents intents, SessionTable sessions) {
       commit(intent, step, pending);
       intent = intents.get(step.attempt());
     }
-    Receipt receipt = intent == null ? null : intent.receipt();
+    VersionReceipt receipt = intent == null ? null : intent.receipt();
     return receipt == null ? ENDED : new CommandResult.Ended(0, receipt.versions(), receipt.home());
   }
 
   private void commit(Intent intent, Commit step, PendingWrites pending) {
     long firstVersion = pending.sequence() + 1;
     intent.mutations(pending::stored).forEach(pending::add);
-    intents.put(intent.mark(firstVersion));
+    intents.put(intent.commitMarker(firstVersion));
     SessionStamp session = intent.session();
     if (session != null) {
       // The session may be gone, or have the outcome from the other half of a split.
@@ -256,10 +256,10 @@ record StepApplier(Intents intents, SessionTable sessions) {
     }
   }
 
-  /** Only the mark of the home shard has a home key, so no other shard acts on it. */
+  /** Only the commit marker of the home shard has a home key, so no other shard acts on it. */
   private void settle(Settle.Call call) {
     Intent mark = intents.get(call.attempt());
-    Receipt receipt = mark == null || !mark.committed() ? null : mark.receipt();
+    VersionReceipt receipt = mark == null || !mark.committed() ? null : mark.receipt();
     SessionStamp session = mark == null ? null : mark.session();
     if (receipt != null && receipt.home() != null && session != null) {
       sessions.settle(session, call.attempt(), call.versions());
@@ -267,7 +267,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
     }
   }
 
-  /** A mark goes too: no part says no to a committed attempt until all have applied it. */
+  /** A commit marker goes too: no part says no to a committed attempt until all have applied it. */
   private CommandResult abort(Abort step, @Nullable SessionStamp session) {
     Intent intent = intents.get(step.attempt());
     intents.remove(step.attempt());

@@ -78,10 +78,10 @@ public final class ByteReader {
   }
 
   /** A varint of at most a limit. */
-  public int varint(int most) {
+  public int varint(int max) {
     long value = varint();
-    if (value > most) {
-      throw corrupt("the number " + value + " is above " + most);
+    if (value > max) {
+      throw corrupt("the number " + value + " is above " + max);
     }
     return (int) value;
   }

@@ -78,32 +78,32 @@ public record Command(
 
   /** Makes the shard watched for at least so long, by the clock of its sessions. */
   public static Command watching(long millis) {
-    if (millis < 1 || millis > Update.MAX_LIFETIME_MILLIS) {
+    if (millis < 1 || millis > Update.MAX_TTL_MILLIS) {
       throw new IllegalArgumentException("a shard is watched for 1 to 2^42 ms, not " + millis);
     }
     return new Command(null, List.of(), new WriteBatch(), null, List.of(), null, millis);
   }
 
-  /** The same with a leader's time. */
+  /** This command with a leader's timestamp. */
   public Command at(TimeStamp stamp) {
     return new Command(
         session, conditions, mutations, close, updates, stamp, watchMillis, step, reportsTouches);
   }
 
-  /** The same as a step of a transaction. Only a prepare has conditions and mutations. */
+  /** This command as a step of a transaction. Only a prepare has conditions and mutations. */
   public Command as(TransactionStep role) {
     return new Command(
         session, conditions, mutations, close, updates, time, watchMillis, role, false);
   }
 
-  /** The same with other conditions. */
+  /** This command with other conditions. */
   public Command when(List<Condition> others) {
     return new Command(
         session, others, mutations, close, updates, time, watchMillis, step, reportsTouches);
   }
 
   /**
-   * The same write, whose outcome tells the version of each change even if a touch finds no key,
+   * This write, with an outcome that tells the version of each change even if a touch finds no key,
    * and so takes no sequence. That outcome is {@link CommandResult.Written}.
    */
   public Command reportingTouches() {
@@ -150,7 +150,7 @@ public record Command(
   }
 
   /**
-   * Whether it begins a lifetime, which must count from the present and not from the last entry.
+   * Whether it begins a TTL, which must count from the present and not from the last entry.
    */
   public boolean needsTime() {
     return !updates.isEmpty() && updates.stream().anyMatch(update -> update.lifetimeMillis() > 0);
@@ -187,7 +187,7 @@ public record Command(
     return false;
   }
 
-  /** The same, with each condition on version 0 as one on the absence of its key. */
+  /** This command, with each condition on version 0 as one on the absence of its key. */
   public Command withVersionZeroAsAbsent() {
     List<Condition> meant =
         conditions.stream()

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What became of a command that the log holds. Every replica finds the same. */
+/** The result of applying a logged command. Every replica computes the same. */
 public sealed interface CommandResult {
   /**
    * All conditions held and the mutations are applied.
@@ -39,7 +39,7 @@ public sealed interface CommandResult {
   }
 
   /**
-   * A transaction is committed, and its versions are still in the marks of its attempt. {@link
+   * A transaction is committed, and its versions are still in the commit markers of its attempt. {@link
    * TransactionStep.Settle} replaces this outcome by {@link Written}.
    */
   record Unsettled(Attempt attempt, List<Long> counters) implements CommandResult {
@@ -144,7 +144,7 @@ public sealed interface CommandResult {
    *
    * @param reads how many keys that the attempt had read were locked here until an abort
    * @param versions that a commit has given here; null unless the attempt wants them and the shard
-   *     has its mark
+   *     has its commit marker
    * @param home after a commit, the key by which to settle it; null unless this shard waits for
    *     that
    */

@@ -96,11 +96,11 @@ public sealed interface Condition {
       }
     }
 
-    public Stretch stretch() {
+    public Stretch interval() {
       return new Stretch(key, end);
     }
 
-    /** The same condition, once it is known to hold at a later sequence. */
+    /** This condition, once it is known to hold at a later sequence. */
     public NoneNewer heldAt(long later) {
       return new NoneNewer(key, end, later);
     }

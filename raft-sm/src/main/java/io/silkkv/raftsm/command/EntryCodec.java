@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *           | 2:u8 key            (present)
  *           | 3:u8 key version:varint (version equals)
  *           | 4:u8 key value      (value equals)
- *           | 5:u8 stretch sequence:varint (none newer; {@link Stretch})
+ *           | 5:u8 interval sequence:varint (none newer; {@link Stretch})
  * extended  = flags:u8 (8, bit 0: session, bit 4: stamp, bit 5: step, bit 6: origins,
  *             bit 7: reports touches)
  *             the rest of a command  [stamp [origins]]  watch-millis:varint  count:varint  update*  [step]
@@ -59,7 +59,7 @@ public final class EntryCodec {
   /** A release that knows no splits refuses them by this, and does not become different. */
   static final int SPLIT_VERSION = 2;
 
-  /** The same for entries that close a session. */
+  /** Likewise makes older releases refuse an entry that closes a session. */
   static final int CLOSE_VERSION = 3;
 
   static final int SHARDS_VERSION = 4;

@@ -61,7 +61,7 @@ public sealed interface RosterChange {
   }
 
   /**
-   * The group goes on with a shard that another released, at this position of the shard's clock.
+   * The group goes on with a shard that another released, at this shard position.
    */
   record Adopt(long shardId, long term, long index) implements RosterChange {
     @Override

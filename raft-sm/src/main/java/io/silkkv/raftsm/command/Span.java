@@ -3,7 +3,7 @@ package io.silkkv.raftsm.command;
 import io.silkkv.engine.api.Slice;
 
 /**
- * The first and the last key of one part of a transaction. They lay in one shard when the attempt
+ * The key span of one part of a transaction. They lay in one shard when the attempt
  * began. Steps find a part by these keys, whatever has split or merged since.
  *
  * @param endsBefore whether {@code last} is left out. A part that ends with a range has no last key
@@ -47,7 +47,7 @@ public record Span(Slice first, Slice last, boolean endsBefore) {
     return (long) first.length() + Stretch.storedEnd(last).length();
   }
 
-  /** The same with bytes of its own. */
+  /** A copy with bytes of its own. */
   public Span copy() {
     Slice own = first.copy();
     return new Span(own, first.equals(last) ? own : Stretch.copyEnd(last), endsBefore);

@@ -30,7 +30,7 @@ import java.util.List;
  *         | 12:u8 count:varint (attempt key versions)*            (settle; {@link Versions})
  * attempt = coordinator:u64  number:varint  nonce:u64
  * spans   = count:varint  (key key)*                  (first and last; an empty last is the first)
- * bounds  = count:varint  (0:u8 key key | 1:u8 stretch)*    (spans that may end before a key)
+ * bounds  = count:varint  (0:u8 key key | 1:u8 interval)*    (spans that may end before a key)
  * keys    = count:varint  key*
  * </pre>
  */

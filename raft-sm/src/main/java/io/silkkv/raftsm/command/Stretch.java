@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The keys from start to before end.
  *
  * <pre>
- * stretch = start:key end:key      (an empty end is {@link #BEHIND_ALL_KEYS})
+ * interval = start:key end:key      (an empty end is {@link #BEHIND_ALL_KEYS})
  * </pre>
  */
 public record Stretch(Slice start, Slice end) {
@@ -36,7 +36,7 @@ public record Stretch(Slice start, Slice end) {
     return first.compareTo(behind) < 0 ? new Stretch(first, behind) : null;
   }
 
-  /** The same with bytes of its own. */
+  /** A copy with bytes of its own. */
   public Stretch copy() {
     return new Stretch(start.copy(), copyEnd(end));
   }

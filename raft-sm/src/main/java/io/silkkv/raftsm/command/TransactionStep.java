@@ -49,7 +49,7 @@ public sealed interface TransactionStep {
       /**
        * Like {@link #BUDGETED}, but all other parts have voted yes, and this one has all
        * increments. So its yes is the commit: the shard writes at once, takes no lock, and leaves a
-       * mark.
+       * commit marker.
        */
       DECIDING
     }
@@ -73,7 +73,7 @@ public sealed interface TransactionStep {
     }
 
     /**
-     * The same for an attempt of which only part 0, the root, keeps all spans. Any other part keeps
+     * This prepare for an attempt of which only part 0, the root, keeps all spans. Any other part keeps
      * the root's and its own, so the bytes of an attempt are linear in the number of its parts.
      */
     public Prepare rooted() {
@@ -81,7 +81,7 @@ public sealed interface TransactionStep {
       return new Prepare(attempt, kept, part, counters, reads, mode, partCount, places);
     }
 
-    /** The same for an attempt that wants versions. Each of its parts must say so. */
+    /** This prepare for an attempt that wants versions. Each of its parts must say so. */
     public Prepare placed(List<Integer> inBatch) {
       return new Prepare(attempt, spans, part, counters, reads, mode, partCount, inBatch);
     }
@@ -129,7 +129,7 @@ public sealed interface TransactionStep {
   }
 
   /**
-   * All parts have voted yes. Writes what the shard has prepared, and leaves a mark, which goes on
+   * All parts have voted yes. Writes what the shard has prepared, and leaves a commit marker, which goes on
    * saying yes.
    *
    * @param counters of all parts, for the session
@@ -179,7 +179,7 @@ public sealed interface TransactionStep {
 
   /**
    * Gives the deduplication records of committed calls the versions of all their shards, and drops
-   * their marks here. The other marks must stay until then, so that any node can gather the
+   * their commit markers here. The other commit markers must stay until then, so that any node can gather the
    * versions again. A call whose home key the shard has given away is left out.
    */
   record Settle(List<Call> calls) implements TransactionStep {
@@ -205,7 +205,7 @@ public sealed interface TransactionStep {
     }
   }
 
-  /** Drops the marks of attempts whose commit every shard has applied. */
+  /** Drops the commit markers of attempts whose commit every shard has applied. */
   record Forget(List<Attempt> attempts, Slice key) implements TransactionStep {
     public Forget {
       attempts = List.copyOf(attempts);

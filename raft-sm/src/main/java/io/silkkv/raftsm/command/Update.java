@@ -6,11 +6,11 @@ import io.silkkv.engine.api.WriteBatch;
 /** An edit that depends on the shard's clock or data. Applying it yields a mutation or none. */
 public sealed interface Update {
   /** About 140 years. Sums with the clock never overflow. */
-  long MAX_LIFETIME_MILLIS = 1L << 42;
+  long MAX_TTL_MILLIS = 1L << 42;
 
   Slice key();
 
-  /** The lifetime that it gives; 0 for none. */
+  /** The TTL that it gives; 0 for none. */
   default long lifetimeMillis() {
     return 0;
   }
@@ -26,28 +26,28 @@ public sealed interface Update {
   /** Sets a key to a value for a time. */
   record PutFor(Slice key, Slice value, long lifetimeMillis) implements Update {
     public PutFor {
-      checkLifetime(lifetimeMillis, 1);
+      checkTtl(lifetimeMillis, 1);
     }
   }
 
-  /** Sets the value of a key, which keeps its lifetime; an absent one gets none. */
+  /** Sets the value of a key, which keeps its TTL; an absent one gets none. */
   record Replace(Slice key, Slice value) implements Update {}
 
-  /** Gives a key a new lifetime; nothing when it is absent. */
+  /** Gives a key a new TTL; nothing when it is absent. */
   record Touch(Slice key, long lifetimeMillis) implements Update {
     public Touch {
-      checkLifetime(lifetimeMillis, 1);
+      checkTtl(lifetimeMillis, 1);
     }
   }
 
   /**
-   * Adds to the decimal number in a key, which keeps its lifetime. An absent key counts as 0.
+   * Adds to the decimal number in a key, which keeps its TTL. An absent key counts as 0.
    *
    * @param lifetimeMillis of a key that this creates; 0 for none
    */
   record Increment(Slice key, long delta, long lifetimeMillis) implements Update {
     public Increment {
-      checkLifetime(lifetimeMillis, 0);
+      checkTtl(lifetimeMillis, 0);
     }
   }
 
@@ -66,9 +66,9 @@ public sealed interface Update {
     }
   }
 
-  private static void checkLifetime(long millis, long least) {
-    if (millis < least || millis > MAX_LIFETIME_MILLIS) {
-      throw new IllegalArgumentException("a TTL must be " + least + " to 2^42 ms, not " + millis);
+  private static void checkTtl(long millis, long min) {
+    if (millis < min || millis > MAX_TTL_MILLIS) {
+      throw new IllegalArgumentException("a TTL must be " + min + " to 2^42 ms, not " + millis);
     }
   }
 }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * The versions that the changes of a batch gave to their keys, by the place of each change in the
- * batch. Deduplication records and marks keep them, so they stay packed. Immutable.
+ * batch. Deduplication records and commit markers keep them, so they stay packed. Immutable.
  *
  * <pre>
  * versions = length:varint  run*
@@ -24,7 +24,7 @@ public final class Versions {
   public static final Versions NONE = new Versions(new byte[0]);
 
   /** Far more than a batch has. Bounds the memory that damaged bytes can ask for. */
-  private static final int MOST_PLACES = 1 << 22;
+  private static final int MAX_PLACES = 1 << 22;
 
   private final byte[] runs;
 
@@ -51,12 +51,7 @@ public final class Versions {
     return new Versions(out.finish());
   }
 
-  /** Of a command whose changes each took one sequence, up to the last. */
-  public static Versions consecutive(long last, int count) {
-    return count == 0
-        ? NONE
-        : new Versions(new ByteWriter(0).varint(0).varint(count).varint(last - count + 1).finish());
-  }
+
 
   /** Of all shards of a batch. */
   public static Versions union(Collection<Versions> pieces) {
@@ -81,8 +76,8 @@ public final class Versions {
     ByteReader in = new ByteReader("versions of a batch", runs, runs.length);
     int place = 0;
     while (in.remaining() > 0) {
-      place += in.varint(MOST_PLACES - place);
-      int count = in.varint(MOST_PLACES - place);
+      place += in.varint(MAX_PLACES - place);
+      int count = in.varint(MAX_PLACES - place);
       long first = in.varint();
       for (int i = 0; i < count; i++) {
         byPlace.put(place++, first + i);

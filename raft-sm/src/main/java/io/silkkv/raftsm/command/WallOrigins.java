@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * </pre>
  */
 public record WallOrigins(Map<String, Long> byPeer) {
-  /** Of a shard without lifetimes. */
+  /** Of a shard without TTLs. */
   public static final WallOrigins NONE = new WallOrigins(Map.of());
 
   public WallOrigins {

@@ -22,13 +22,13 @@ public interface Consensus extends AutoCloseable {
   @FunctionalInterface
   interface Starter {
     /**
-     * @param logRoom bytes of the logs' volume that may be kept for lagging members; must not wait
+     * @param logSpace bytes of the logs' volume that may be kept for lagging members; must not wait
      */
     Consensus start(
         ReplicaServerOptions options,
         GroupEnvironment environment,
         ReplicationMeter meter,
-        LongSupplier logRoom)
+        LongSupplier logSpace)
         throws IOException;
   }
 

@@ -53,7 +53,7 @@ public final class FollowerAcks {
 
   /**
    * A request with this call id exists since {@code nanos}, and has a ticket of {@link
-   * Confirmations}.
+   * PendingReads}.
    */
   synchronized void sending(long callId, long nanos, long ticket) {
     int slot = (int) (callId % REMEMBERED);

@@ -12,12 +12,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a follower has heard of its leader, and the early election once that leader has hung up.
+ * Tracks a follower's last contact with its leader, and starts an early election once that leader has closed its stream.
  *
  * <p>Silence may be a pause, so the library waits a random time beyond the shortest election
  * timeout. A leader whose stream has ended, and that opens no other, is most likely dead. Its
- * followers then stand as soon as that timeout has passed, one after the other. The library's own
- * timer could fire at the same moment, and the election has its trial round, so a wrong guess
+ * followers then campaign as soon as that timeout has passed, one after the other. The library's own
+ * timer could fire at the same moment, and the election begins with a pre-vote, so a wrong guess
  * endangers no lease and deposes no leader that a majority hears.
  *
  * <p>One per group. Thread-safe, without locks.
@@ -26,8 +26,8 @@ public final class LeaderWatch {
   /** Voters heard the last request a little later, or count from the end of its fsync. */
   private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Between two followers: the first one's trial must reach the second in this time. */
-  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  /** Between two followers: the first one's pre-vote must reach the second in this time. */
+  private static final long STAGGER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** A candidate that has this voter's pre-vote is left alone for so long. */
   private static final long ELECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
@@ -51,11 +51,11 @@ public final class LeaderWatch {
     Collection<String> voters();
 
     /**
-     * Begins an election with its trial round, if this member follows and may stand.
+     * Begins an election with its pre-vote, if this member follows and may campaign.
      *
      * @param due asked last, while the member takes no request
      */
-    void stand(BooleanSupplier due);
+    void campaign(BooleanSupplier due);
 
     /**
      * Lets this member forget its leader, as a candidate does. Ratis takes a granted pre-vote for a
@@ -160,9 +160,9 @@ public final class LeaderWatch {
       var unused = timer.schedule(forget, wait, TimeUnit.NANOSECONDS);
       // By group, so that one survivor does not get all the leaderships.
       int rank = Math.floorMod(place + group, rivals.size());
-      long first = heard.at + promiseNanos + MARGIN_NANOS + rank * TURN_NANOS;
-      // Periods differ, so two that have split a vote do not meet again.
-      standAt(first, (rivals.size() + rank) * TURN_NANOS, heard);
+      long first = heard.at + promiseNanos + MARGIN_NANOS + rank * STAGGER_NANOS;
+      // Periods differ, so two that have split a vote do not collide again.
+      campaignAt(first, (rivals.size() + rank) * STAGGER_NANOS, heard);
     }
   }
 
@@ -171,16 +171,16 @@ public final class LeaderWatch {
   }
 
   /** Repeats, as others may have heard the leader later; in the end the library's timer remains. */
-  private void standAt(long at, long period, Heard heard) {
+  private void campaignAt(long at, long period, Heard heard) {
     if (at - heard.at > 2 * promiseNanos) {
       return;
     }
     Runnable attempt =
         () -> {
           if (isVacantSince(heard)) {
-            follower.stand(
+            follower.campaign(
                 () -> isVacantSince(heard) && nanoTime.getAsLong() - supportedAt >= ELECTION_NANOS);
-            standAt(nanoTime.getAsLong() + period, period, heard);
+            campaignAt(nanoTime.getAsLong() + period, period, heard);
           }
         };
     var unused = timer.schedule(attempt, at - nanoTime.getAsLong(), TimeUnit.NANOSECONDS);

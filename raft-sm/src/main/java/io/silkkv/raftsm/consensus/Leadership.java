@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.function.Predicate;
 
 /**
- * What a {@link ReadGate} asks about its Raft group: the border to the Raft library. Thread-safe.
+ * A read-only view of a Raft member's role, term and voters, which the Raft library implements. Thread-safe.
  */
 public interface Leadership {
   /** This node's peer id. */

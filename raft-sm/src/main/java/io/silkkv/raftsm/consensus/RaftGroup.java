@@ -37,10 +37,10 @@ public interface RaftGroup extends ProposalSink {
 
   long committedIndex();
 
-  /** See {@link StallWatch#stalled}. */
+  /** See {@link StallDetector#stalled}. */
   Duration stalled();
 
-  /** See {@link StallWatch#hasJustFailedToReplicate}. */
+  /** See {@link StallDetector#hasJustFailedToReplicate}. */
   boolean hasJustFailedToReplicate();
 
   /** The first entry that is kept; -1 while there is none. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *       a later leader exists. The rest proves that none did when the read began.
  *   <li>{@link #confirm} succeeds only if a majority has accepted requests of the read's term that
  *       were sent after the call, and this node still leads in that term. Tickets decide the order,
- *       never a clock; see {@link Confirmations}.
+ *       never a clock; see {@link PendingReads}.
  *   <li>The lease counts from when a request was created, not from its reply, and only if the
  *       follower accepted it in the current term. It is shorter than the time for which that follower
  *       then refuses to vote. It does not count across a suspend of the machine.
@@ -74,9 +74,9 @@ public final class ReadGate {
   private record Pause(long term, long until) {}
 
   private final Leadership view;
-  private final Confirmations confirmations;
+  private final PendingReads pendingReads;
   private final LongSupplier nanoTime;
-  private final Suspends suspends;
+  private final SuspendDetector suspends;
   private final LongSupplier leaseNanos;
 
   /** Written under the lock, read without it. */
@@ -105,16 +105,16 @@ public final class ReadGate {
   public ReadGate(
       UUID group,
       Leadership view,
-      RollCall rollCall,
+      LeaderCheck leaderCheck,
       LongSupplier leaseNanos,
       Duration timeout,
       LongSupplier nanoTime,
       InstantSource wall) {
     this.view = view;
-    this.confirmations = new Confirmations(group, view, rollCall, timeout, nanoTime);
+    this.pendingReads = new PendingReads(group, view, leaderCheck, timeout, nanoTime);
     this.leaseNanos = leaseNanos;
     this.nanoTime = nanoTime;
-    this.suspends = new Suspends(wall, nanoTime);
+    this.suspends = new SuspendDetector(wall, nanoTime);
     this.pause = new Pause(-1, nanoTime.getAsLong());
   }
 
@@ -185,14 +185,14 @@ public final class ReadGate {
     if (alone() && view.term() == term) {
       return CompletableFuture.completedFuture(Outcome.CONFIRMED);
     }
-    return confirmations.await(term, thread);
+    return pendingReads.await(term, thread);
   }
 
   /**
    * No lease for a while. To be called before leadership is handed over, because the next leader is
    * then elected without waiting for the lease to end. {@link #confirm} goes on working. A later
    * term has its lease at once: who accepts its requests has left the election, and refuses the
-   * order to stand.
+   * order to campaign.
    */
   public synchronized void suspendLease(long term, Duration length) {
     pause = new Pause(Math.max(term, pause.term), nanoTime.getAsLong() + length.toNanos());
@@ -230,7 +230,7 @@ public final class ReadGate {
 
   /** Gives up calls that have waited too long or whose term is over. Call every 100 ms or so. */
   public void tick() {
-    confirmations.tick();
+    pendingReads.tick();
   }
 
   /** A new appender serves a follower, because a term began or an old appender failed. */
@@ -238,12 +238,12 @@ public final class ReadGate {
     synchronized (this) {
       appenders.put(acks.peerId(), new Appender(acks, tellCommitted));
     }
-    confirmations.register(acks, triggerHeartbeat);
+    pendingReads.register(acks, triggerHeartbeat);
   }
 
   /** An appender is about to send a request, which exists since {@code nanos}. */
   public void onSending(FollowerAcks acks, long callId, long nanos) {
-    acks.sending(callId, nanos, confirmations.drawTicket());
+    acks.sending(callId, nanos, pendingReads.drawTicket());
   }
 
   /** A follower accepted a request as coming from its leader. */
@@ -262,7 +262,7 @@ public final class ReadGate {
         proof = p;
       }
     }
-    confirmations.onAcknowledged(acks, ticket);
+    pendingReads.onAcknowledged(acks, ticket);
   }
 
   private boolean alone() {

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the stamps that a leader logs of its own accord, so that a view finds a moment in which no
- * key of the shard expires. A stamp waits only for pauses that are older than it, so views cannot
+ * Delays the timestamps that a leader logs of its own accord, so that a view finds a moment in which no
+ * key of the shard expires. A timestamp waits only for pauses that are older than it, so views cannot
  * keep keys from expiring. No result relies on a pause.
  *
  * <p>Thread-safe. The monitor is a leaf.
@@ -18,7 +18,7 @@ public final class ClockPauses {
   @GuardedBy("this")
   private final Map<Long, Long> began = new HashMap<>();
 
-  /** Of all stamps that wait. */
+  /** Of all timestamps that wait. */
   @GuardedBy("this")
   private @Nullable Turn next;
 
@@ -29,7 +29,7 @@ public final class ClockPauses {
     began.put(id, beganNanos);
   }
 
-  /** May propose stamps; never waits. */
+  /** May propose timestamps; never waits. */
   public void resume(long id) {
     Turn due;
     synchronized (this) {
@@ -43,8 +43,8 @@ public final class ClockPauses {
     due.come.complete(null);
   }
 
-  /** Completes when a stamp that is wanted now may be made. */
-  public synchronized CompletableFuture<Void> turn(long nowNanos) {
+  /** Completes when a timestamp that is wanted now may be made. */
+  public synchronized CompletableFuture<Void> whenUnpaused(long nowNanos) {
     if (next == null && !began.isEmpty()) {
       next = new Turn(nowNanos, new CompletableFuture<>());
     }

@@ -1,14 +1,13 @@
 package io.silkkv.raftsm.expiry;
-import org.jspecify.annotations.Nullable;
-import io.silkkv.engine.api.StorageEngine;
-import io.silkkv.raftsm.runtime.FairShare;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.raftsm.apply.RunningClock;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Update;
+import io.silkkv.raftsm.runtime.FairShare;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Locks;
@@ -22,12 +21,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the time of the shards that this node leads, and deletes their expired keys. A shard
- * without lifetimes gets no entry and no scan. The shards take turns on a few threads; each has one
+ * without TTLs gets no entry and no scan. The shards take turns on a few threads; each has one
  * batch of deletes in flight at most. Thread-safe.
  */
 public final class Expirer {
@@ -78,10 +78,10 @@ public final class Expirer {
   private final LongAdder expiredKeys;
 
   /** Confined to the thread that ticks. */
-  private final Map<Shard, Duty> duties = new LinkedHashMap<>();
+  private final Map<Shard, ShardTask> tasks = new LinkedHashMap<>();
 
   /** Guarded by its own monitor. */
-  private final Pace pace = new Pace();
+  private final SweepPacer pace = new SweepPacer();
 
   /** Written by the thread that ticks. */
   private volatile boolean anyLate;
@@ -95,21 +95,21 @@ public final class Expirer {
 
   /** Call it every 100 ms, from one thread; never waits. */
   public void tick(Collection<? extends Shard> shards) {
-    for (Duty duty : List.copyOf(duties.values())) {
-      if (!duty.isCurrent()) {
-        duties.remove(duty.shard);
-        duty.shard.sweepBy(null);
-        duty.shard.time().resign();
+    for (ShardTask task : List.copyOf(tasks.values())) {
+      if (!task.isCurrent()) {
+        tasks.remove(task.shard);
+        task.shard.sweepBy(null);
+        task.shard.time().resign();
       }
     }
-    memory.update(duties.values().stream().mapToLong(duty -> duty.sweep.memoryBytes()));
-    anyLate = duties.values().stream().anyMatch(duty -> duty.sweep.isLate());
+    memory.update(tasks.values().stream().mapToLong(task -> task.sweep.memoryBytes()));
+    anyLate = tasks.values().stream().anyMatch(task -> task.sweep.isLate());
     if (!anyLate) {
       shared.debt().fade();
     }
     for (Shard shard : shards) {
       if (shard.clock().logged().inUse() && shard.isServedHere()) {
-        duties.computeIfAbsent(shard, Duty::new).tick();
+        tasks.computeIfAbsent(shard, ShardTask::new).tick();
       }
     }
   }
@@ -117,7 +117,7 @@ public final class Expirer {
 
 
   /** The work for one shard, while this node leads it with the same engine. */
-  private final class Duty {
+  private final class ShardTask {
     private final Shard shard;
     
     private final RunningClock clock;
@@ -128,7 +128,7 @@ public final class Expirer {
     /** Never false again. */
     private volatile boolean failed;
 
-    Duty(Shard shard) {
+    ShardTask(Shard shard) {
       this.shard = shard;
       
       this.clock = shard.clock();
@@ -222,7 +222,7 @@ public final class Expirer {
     private CompletableFuture<Boolean> propose(List<Update> deletes) {
       return shard
           .time()
-          .turn()
+          .whenUnpaused()
           .thenCompose(
  come -> shard.delete(Command.updating(null, List.of(), deletes).at(clock.stamp())))
 .handle((result, failure) -> result instanceof CommandResult.Applied);

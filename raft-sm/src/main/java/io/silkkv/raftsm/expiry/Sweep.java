@@ -51,7 +51,7 @@ public final class Sweep {
   private static final long OVERDUE_MILLIS = 1_000;
 
   /**
-   * A sweep is not late while fewer than one in this many of the keys that it meets are expired.
+   * A sweep is not late while fewer than one in this many of the keys that it reads are expired.
    */
   private static final int LATE_ONE_IN = 8;
 
@@ -73,7 +73,7 @@ public final class Sweep {
   private volatile double sweptPerSecond = STEP_KEYS;
 
   /** Up to when {@link #sweptPerSecond} has counted the time, by the nano clock. */
-  private volatile long turnNanos;
+  private volatile long countedNanos;
 
   /** The time of the last step. Keys that expired before it may be missing from {@link #keys}. */
   private volatile long steppedAt;
@@ -112,7 +112,7 @@ public final class Sweep {
     return keys.bytes();
   }
 
-  /** Whether the shard is known to have no key with a lifetime. */
+  /** Whether the shard is known to have no key with a TTL. */
   public boolean isIdle() {
     return scanFrom == null && keys.earliest() == Long.MAX_VALUE;
   }
@@ -135,7 +135,7 @@ public final class Sweep {
   public List<Update> step(long now) {
     steppedAt = now;
     if (!late) {
-      turnNanos = node.nanoTime().getAsLong();
+      countedNanos = node.nanoTime().getAsLong();
     }
     Search search = new Search(now);
     search.lookUpDueKeys();
@@ -181,12 +181,12 @@ public final class Sweep {
       long now = node.nanoTime().getAsLong();
       double before = sweptPerSecond;
       // A step weighs by its time, so that the average is one of about the last second.
-      sweptPerSecond = (before + sweptKeys) / (1 + (now - turnNanos) / 1e9);
-      turnNanos = now;
+      sweptPerSecond = (before + sweptKeys) / (1 + (now - countedNanos) / 1e9);
+      countedNanos = now;
     }
   }
 
-  /** Looks at the keys again once a time has passed. */
+  /** Checks the keys again once a time has passed. */
   public void retry(List<Update> deletes, long after) {
     deletes.forEach(delete -> keys.add(delete.key(), after));
   }

@@ -20,12 +20,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a shard's logged clock close to real time, at its leader: it makes the stamps, counts
+ * Keeps a shard's logged clock close to real time, at its leader: it makes the timestamps, counts
  * downtime, and tells when calls must wait for that.
  *
- * <p>Each stamp renews the {@link WallOrigins} if they have moved. When the leader's wall clock
+ * <p>Each timestamp renews the {@link WallOrigins} if they have moved. When the leader's wall clock
  * runs away from its origin, the clock is <em>in doubt</em>: the replica was stopped or suspended,
- * or somebody has set the time. Then nothing is stamped or judged until the {@link Witnesses} have
+ * or somebody has set the time. Then nothing is stamped or judged until the {@link VoterClocks} have
  * spoken.
  *
  * <p>Thread-safe; nothing here waits.
@@ -44,14 +44,14 @@ public final class Timekeeper {
 
   private final RunningClock clock;
   private final Log log;
-  private final Means means;
+  private final Environment environment;
   private final BooleanSupplier mayShowExpiredKeys;
   private final ClockPauses pauses = new ClockPauses();
 
-  /** Held from the making of a stamp of its own until the outcome. */
+  /** Held from the making of a timestamp of its own until the outcome. */
   private final AtomicBoolean stamping = new AtomicBoolean();
 
-  /** Whom the next stamp of its own wakes. One is enough: all reads of a node wait together. */
+  /** Whom the next timestamp of its own wakes. One is enough: all reads of a node wait together. */
   private final AtomicReference<@Nullable Runnable> waiter = new AtomicReference<>();
 
   /** By the nano clock; null without a doubt. Written by whoever is stamping. */
@@ -61,7 +61,7 @@ public final class Timekeeper {
   private volatile int grace = FIRST_GRACE_TICKS;
 
   /** What the shards of a node share. */
-  public record Means(WallClocks walls, LongSupplier nanoTime) {}
+  public record Environment(WallClocks walls, LongSupplier nanoTime) {}
 
   /** The group that carries the shard now. */
   public interface Log {
@@ -76,12 +76,12 @@ public final class Timekeeper {
   }
 
   /**
-   * @param mayShowExpiredKeys false only if no key has expired since the last stamp
+   * @param mayShowExpiredKeys false only if no key has expired since the last timestamp
    */
-  public Timekeeper(RunningClock clock, Log log, Means means, BooleanSupplier mayShowExpiredKeys) {
+  public Timekeeper(RunningClock clock, Log log, Environment environment, BooleanSupplier mayShowExpiredKeys) {
     this.clock = clock;
     this.log = log;
-    this.means = means;
+    this.environment = environment;
     this.mayShowExpiredKeys = mayShowExpiredKeys;
   }
 
@@ -91,14 +91,14 @@ public final class Timekeeper {
   }
 
   /**
-   * Whether a read that began at a time of the nano clock must wait for a stamp that hides a key.
+   * Whether a read that began at a time of the nano clock must wait for a timestamp that hides a key.
    * It has no grace: an expired session must not come alive because the log stands still.
    */
   public boolean holdsReadOf(long expiresAt, long beganNanos) {
     return VersionedValue.isOver(expiresAt, clock.millisAt(beganNanos));
   }
 
-  /** A command with the stamp that it needs; null when it must wait for {@link #catchUp}. */
+  /** A command with the timestamp that it needs; null when it must wait for {@link #catchUp}. */
   public @Nullable Command timed(Command command) {
     if (!command.needsTime() && command.time() == null) {
       if (!command.dependsOnTime()) {
@@ -120,7 +120,7 @@ public final class Timekeeper {
   /**
    * Call it every 100 ms while the replica leads, from one thread.
    *
-   * @param idle whether the shard is known to have no key with a lifetime
+   * @param idle whether the shard is known to have no key with a TTL
    */
   public void tick(BooleanSupplier idle) {
     ShardClock logged = clock.logged();
@@ -131,7 +131,7 @@ public final class Timekeeper {
     } else if (!idle.getAsBoolean()) {
       catchUp();
     } else if (!logged.origins().isEmpty()) {
-      // Without origins the shard needs no stamps, and no call ever waits for one.
+      // Without origins the shard needs no timestamps, and no call ever waits for one.
       propose(() -> clock.stampRightAfter(logged).with(WallOrigins.NONE));
     }
     if (!log.leaseHeld()) {
@@ -156,33 +156,33 @@ public final class Timekeeper {
   }
 
   private boolean isInDoubt() {
-    return clock.isInDoubt(means.walls().self(), means.walls().own());
+    return clock.isInDoubt(environment.walls().self(), environment.walls().own());
   }
 
   public ClockPauses pauses() {
     return pauses;
   }
 
-  /** Completes when the leader may log a stamp of its own accord. */
-  public CompletableFuture<Void> turn() {
-    return pauses.turn(means.nanoTime().getAsLong());
+  /** Completes when the leader may log a timestamp of its own accord. */
+  public CompletableFuture<Void> whenUnpaused() {
+    return pauses.whenUnpaused(environment.nanoTime().getAsLong());
   }
 
-  /** Logs the present time, unless that is under way or waits for witnesses. */
+  /** Logs the present time, unless that is under way or waits for the voters' clocks. */
   public void catchUp() {
-    CompletableFuture<Void> turn = turn();
-    // While the clock is behind, all reads wait for this stamp: those of the view that pauses too.
-    if (turn.isDone() || isBehind()) {
+    CompletableFuture<Void> whenUnpaused = whenUnpaused();
+    // While the clock is behind, all reads wait for this timestamp: those of the view that pauses too.
+    if (whenUnpaused.isDone() || isBehind()) {
       logPresent();
     } else {
-      var unused = turn.thenRun(this::logPresent);
+      var unused = whenUnpaused.thenRun(this::logPresent);
     }
   }
 
   /**
-   * The same with a callback.
+   * As {@link #catchUp()}, with a callback.
    *
-   * @param logged runs on the applying thread after the next stamp, unless a later call replaces it
+   * @param logged runs on the applying thread after the next timestamp, unless a later call replaces it
    */
   public void catchUp(Runnable logged) {
     waiter.set(logged);
@@ -200,25 +200,25 @@ public final class Timekeeper {
         });
   }
 
-  /** False while it waits for witnesses. */
+  /** False while it waits for the voters' clocks. */
   private boolean countDowntime() {
-    long now = means.nanoTime().getAsLong();
+    long now = environment.nanoTime().getAsLong();
     long since = Objects.requireNonNullElse(doubtSince, now);
     doubtSince = since;
     ShardClock logged = clock.logged();
     long counted = clock.millis();
-    OptionalLong time = witnesses(logged).time(counted, TimeUnit.NANOSECONDS.toMillis(now - since));
+    OptionalLong time = voterClocks(logged).time(counted, TimeUnit.NANOSECONDS.toMillis(now - since));
     return time.isPresent() && clock.skipTo(time.getAsLong(), logged);
   }
 
   private TimeStamp stamp() {
     TimeStamp stamp = clock.stamp();
-    WallOrigins origins = witnesses(clock.logged()).origins(stamp.millis());
+    WallOrigins origins = voterClocks(clock.logged()).origins(stamp.millis());
     return origins == null ? stamp : stamp.with(origins);
   }
 
-  private Witnesses witnesses(ShardClock logged) {
-    return new Witnesses(means.walls(), log.voters(), logged.origins());
+  private VoterClocks voterClocks(ShardClock logged) {
+    return new VoterClocks(environment.walls(), log.voters(), logged.origins());
   }
 
   private void propose(Supplier<@Nullable TimeStamp> next) {

@@ -25,15 +25,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves a roster through the log, and offers each shard its steps. A store that cannot take one is
- * left behind; the others go on. A store moves before its roster entry, so that readers never find
+ * Moves a shard set through the log, and offers each shard its steps. A store that cannot take one is
+ * left behind; the others go on. A store moves before its shard set entry, so that readers never find
  * it behind by mistake. Not thread-safe.
  */
 final class EntryApplier {
   private static final CommandResult MOVED = new CommandResult.Moved();
   private static final CommandResult DONE = new CommandResult.Applied(0);
 
-  private final Roster roster;
+  private final ShardSet roster;
   private final ShardStores.Claims stores;
   private final Map<Long, ReplicaStore> earlyChildren;
   private final Owner owner;
@@ -43,8 +43,8 @@ final class EntryApplier {
     /** A store did not take a step. It can once it reaches an index. */
     void missed(long shardId, long needs);
 
-    /** The disk had no room for the merge that makes a shard. */
-    void lacksRoom(long shardId);
+    /** The disk had no space for the merge that makes a shard. */
+    void lacksSpace(long shardId);
 
     /** Whether nobody waits, so that tables may be rewritten. */
     boolean hasTime();
@@ -60,7 +60,7 @@ final class EntryApplier {
    * @param earlyChildren by the id of the parent, whose steps they are offered until its next split
    */
   EntryApplier(
-      Roster roster,
+      ShardSet roster,
       ShardStores.Claims stores,
       Map<Long, ReplicaStore> earlyChildren,
       Owner owner) {
@@ -71,10 +71,10 @@ final class EntryApplier {
   }
 
   /**
-   * Applies the entry that follows the roster.
+   * Applies the entry that follows the shard set.
    *
    * @param loggedBytes its size, when it is to be counted as written; else 0
-   * @return a result for each command, or one for the entry: {@code Moved} for what the roster
+   * @return a result for each command, or one for the entry: {@code Moved} for what the shard set
    *     refuses, null where a store did not take its step now
    */
   List<@Nullable CommandResult> apply(LogEntry entry, Position at, long loggedBytes)
@@ -114,7 +114,7 @@ final class EntryApplier {
     Map<Long, Iterator<CommandResult>> outcomes = new HashMap<>();
     parts.forEach(
         (shardId, commands) -> {
-          RosterEntry listed = roster.served(shardId);
+          ShardSetEntry listed = roster.served(shardId);
           List<CommandResult> outcome;
           if (listed == null) {
             outcome = Collections.nCopies(commands.size(), MOVED);
@@ -149,7 +149,7 @@ final class EntryApplier {
 
   /** No result for a shard that has left: only its next owner knows whether this is a repeat. */
   private @Nullable CommandResult ingest(LogEntry.Ingestion entry, Position at) {
-    RosterEntry listed = roster.served(entry.shardId());
+    ShardSetEntry listed = roster.served(entry.shardId());
     if (listed == null) {
       return null;
     }
@@ -164,11 +164,11 @@ final class EntryApplier {
 
   private @Nullable CommandResult soloSplit(LogEntry.SoloSplit entry, Position at)
       throws IOException {
-    RosterEntry listed = listed(roster.group());
+    ShardSetEntry listed = listed(roster.group());
     Split split = entry.split();
     ReplicaStore parent = stores.get(listed.shardId());
     boolean first = parent.holds(split.at());
-    if (first && !stores.newShards().layDown(parent, listed.last().index(), split.newShardId())) {
+    if (first && !stores.newShards().stageSoloChild(parent, listed.last().index(), split.newShardId())) {
       passed(listed, at);
       return null;
     }
@@ -190,9 +190,9 @@ final class EntryApplier {
     } else if (change instanceof RosterChange.Merge merge) {
       merge(merge, at);
     } else if (change instanceof RosterChange.Release release) {
-      RosterEntry listed = listed(release.shardId());
+      ShardSetEntry listed = listed(release.shardId());
       skip(
-          new RosterEntry(
+          new ShardSetEntry(
               listed.shardId(),
               listed.offset(),
               listed.since(),
@@ -202,7 +202,7 @@ final class EntryApplier {
     } else if (change instanceof RosterChange.Adopt adopt) {
       Position released = new Position(adopt.term(), adopt.index());
       skip(
-          new RosterEntry(
+          new ShardSetEntry(
               adopt.shardId(), released.plus(new Position(0, 1)), released.index(), released, 0),
           at);
       // Not at the release: calls wait from there to here, and the logs need the disk.
@@ -212,8 +212,8 @@ final class EntryApplier {
     }
   }
 
-  /** Later rosters do not list the shard, but its steps stay in the log until it has flushed. */
-  private void drop(RosterEntry listed, Position at) {
+  /** Later shard sets do not list the shard, but its steps stay in the log until it has flushed. */
+  private void drop(ShardSetEntry listed, Position at) {
     ReplicaStore store = stores.get(listed.shardId());
     if (store.reaches(listed.last().index()) && store.flushed().index() < listed.last().index()) {
       // A store reports its own failures.
@@ -223,7 +223,7 @@ final class EntryApplier {
   }
 
   private void found(List<Long> shardIds, Position at) {
-    RosterEntry founder = listed(roster.group());
+    ShardSetEntry founder = listed(roster.group());
     ReplicaStore store = stores.get(founder.shardId());
     store.steps().share(founder.step(at));
     store.flushes().flushSoon();
@@ -234,12 +234,12 @@ final class EntryApplier {
     for (long shardId : shardIds) {
       if (shardId != founder.shardId()) {
         stores.get(shardId).open(true);
-        roster.put(RosterEntry.of(shardId, Position.NONE));
+        roster.put(ShardSetEntry.of(shardId, Position.NONE));
       }
     }
   }
 
-  private void divide(LogEntry.Change entry, RosterEntry listed, Split split, Position at)
+  private void divide(LogEntry.Change entry, ShardSetEntry listed, Split split, Position at)
       throws IOException {
     long before = listed.last().index();
     ReplicaStore child = stores.get(split.newShardId());
@@ -255,7 +255,7 @@ final class EntryApplier {
                 listed.step(at));
     passed(listed, at);
     offer(
-        new RosterEntry(split.newShardId(), listed.offset(), before, listed.last(), 0),
+        new ShardSetEntry(split.newShardId(), listed.offset(), before, listed.last(), 0),
         ShardEntry.trim(entry.leaderMillis(), entry.sessionBytes(), split.at()),
         at);
     if (made) {
@@ -271,11 +271,11 @@ final class EntryApplier {
         && !child.earlyMerge().complete(left.index(), right.index(), at.term(), at.index())
         && owner.hasTime()
         && !stores.newShards().merge(left, right, child, at.term(), at.index())) {
-      owner.lacksRoom(merge.newShardId());
+      owner.lacksSpace(merge.newShardId());
     }
     roster.remove(merge.left());
     roster.remove(merge.right());
-    roster.put(new RosterEntry(merge.newShardId(), Position.ZERO, at.index(), at, 0));
+    roster.put(new ShardSetEntry(merge.newShardId(), Position.ZERO, at.index(), at, 0));
     if (!owner.hasTime() && !child.reaches(at.index())) {
       owner.missed(merge.newShardId(), -1);
     }
@@ -286,7 +286,7 @@ final class EntryApplier {
   }
 
   @CanIgnoreReturnValue
-  private @Nullable List<CommandResult> offer(RosterEntry listed, ShardEntry entry, Position at) {
+  private @Nullable List<CommandResult> offer(ShardSetEntry listed, ShardEntry entry, Position at) {
     List<CommandResult> results =
         stores.get(listed.shardId()).steps().apply(entry, listed.step(at));
     ReplicaStore child = earlyChildren.get(listed.shardId());
@@ -297,20 +297,20 @@ final class EntryApplier {
     return results;
   }
 
-  private void skip(RosterEntry listed, Position at) {
+  private void skip(ShardSetEntry listed, Position at) {
     stores.get(listed.shardId()).steps().skip(listed.step(at));
     passed(listed, at);
   }
 
-  private void passed(RosterEntry listed, Position at) {
-    RosterEntry next = listed.after(at);
+  private void passed(ShardSetEntry listed, Position at) {
+    ShardSetEntry next = listed.after(at);
     if (!stores.get(listed.shardId()).reaches(next.last().index())) {
       owner.missed(listed.shardId(), listed.last().index());
     }
     roster.put(next);
   }
 
-  private RosterEntry listed(long shardId) {
+  private ShardSetEntry listed(long shardId) {
     return Objects.requireNonNull(roster.entry(shardId));
   }
 }

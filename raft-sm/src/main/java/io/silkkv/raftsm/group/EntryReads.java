@@ -19,7 +19,7 @@ final class EntryReads {
   private static final Logger LOG = LoggerFactory.getLogger(EntryReads.class);
 
   /** As much as an entry may touch. A few bytes of log can name gigabytes of values. */
-  private static final long MOST_VALUE_BYTES = 4 << 20;
+  private static final long MAX_VALUE_BYTES = 4 << 20;
 
   private final List<Lookup> lookups;
   private final AtomicInteger taken = new AtomicInteger();
@@ -74,7 +74,7 @@ final class EntryReads {
       try {
         read(lookups.get(i));
       } catch (EngineException unreadable) {
-        LOG.debug("apply will meet this fault again, if it needs the key", unreadable);
+        LOG.debug("apply will hit this fault again, if it needs the key", unreadable);
       } finally {
         unfinished.countDown();
       }
@@ -84,9 +84,9 @@ final class EntryReads {
   private void read(Lookup lookup) {
     KeyMetadata found = lookup.engine().metadata(lookup.key());
     int bytes = found == null ? 0 : found.valueBytes();
-    if (bytes > 0 && bytes <= lookup.mostValueBytes()) {
+    if (bytes > 0 && bytes <= lookup.maxValueBytes()) {
       valueBytes.addAndGet(bytes);
-      if (valueBytesOfGroup.addAndGet(bytes) <= MOST_VALUE_BYTES) {
+      if (valueBytesOfGroup.addAndGet(bytes) <= MAX_VALUE_BYTES) {
         var unused = lookup.engine().stored(lookup.key());
       }
     }

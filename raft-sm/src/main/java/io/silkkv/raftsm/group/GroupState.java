@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group's replica without Raft: its roster as of the last applied entry, and the stores of its
+ * A group's replica without Raft: its shard set as of the last applied entry, and the stores of its
  * shards. Applying never waits for a repair. Who serves a shard asks {@link #serves} first.
  *
- * <p>Thread-safe. The lock covers one entry or one copy of the roster; stores are locked inside it.
+ * <p>Thread-safe. The lock covers one entry or one copy of the shard set; stores are locked inside it.
  */
 public final class GroupState implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupState.class);
@@ -54,11 +54,11 @@ public final class GroupState implements AutoCloseable {
   @GuardedBy("lock")
   private EntryApplier applier;
 
-  /** Claimed shards without a roster entry, and an index from which on they had none. */
+  /** Claimed shards without a shard set entry, and an index from which on they had none. */
   @GuardedBy("lock")
   private final Map<Long, Long> left = new HashMap<>();
 
-  /** By the id of the parent. Added under the lock, and gone before the roster passes the split. */
+  /** By the id of the parent. Added under the lock, and gone before the shard set passes the split. */
   private final Map<Long, ReplicaStore> earlyChildren = new ConcurrentHashMap<>();
 
   @GuardedBy("storing")
@@ -66,13 +66,13 @@ public final class GroupState implements AutoCloseable {
 
   /** What peers were given last. */
   @GuardedBy("lock")
-  private @Nullable Roster offered;
+  private @Nullable ShardSet offered;
 
   // Written under the lock, read without it.
-  private volatile Roster roster;
+  private volatile ShardSet roster;
   private volatile boolean closed;
 
-  /** The last entry that Raft has passed. Beyond the roster only when entries before were lost. */
+  /** The last entry that Raft has passed. Beyond the shard set only when entries before were lost. */
   private volatile long passed;
 
   /** Confined to the thread that ticks. */
@@ -98,7 +98,7 @@ public final class GroupState implements AutoCloseable {
    * @param passed the entry after which the log goes on
    */
   public GroupState(
-      StartingRoster start, long passed, LogTail log, GroupListener listener, Setup setup) {
+      StartingShardSet start, long passed, LogTail log, GroupListener listener, Setup setup) {
     this.stores = start.stores();
     this.log = log;
     this.listener = listener;
@@ -115,13 +115,13 @@ public final class GroupState implements AutoCloseable {
   }
 
   /** A shard that was never written to needs no files from anybody. */
-  static void openStores(Roster roster, ShardStores.Claims stores) {
-    for (RosterEntry listed : roster.entries()) {
+  static void openStores(ShardSet roster, ShardStores.Claims stores) {
+    for (ShardSetEntry listed : roster.entries()) {
       ReplicaStore store = stores.get(listed.shardId());
       store.open(listed.last().index() < 0);
-      // A release that knows no marks may have applied the split.
+      // A release that knows no early markers may have applied the split.
       if (store.flushed().index() >= listed.since()) {
-        store.earlyChild().deleteMark();
+        store.earlyChild().deleteMarker();
       }
     }
   }
@@ -154,7 +154,7 @@ public final class GroupState implements AutoCloseable {
         if (entry instanceof LogEntry.Change) {
           snapshots.store();
           // A replay for this change begins right before it.
-          snapshots.mark(roster);
+          snapshots.addCandidate(roster);
         }
         results = applier.apply(entry, at, replayed ? 0 : bytes);
         snapshots.applied(roster, bytes);
@@ -173,12 +173,12 @@ public final class GroupState implements AutoCloseable {
   }
 
   /** As of now; it changes while it is read. */
-  public Roster roster() {
+  public ShardSet roster() {
     return roster;
   }
 
   /** As of now, between two entries. */
-  public Roster copy() {
+  public ShardSet copy() {
     synchronized (lock) {
       return roster.copy();
     }
@@ -203,23 +203,23 @@ public final class GroupState implements AutoCloseable {
   }
 
   /** Whether all data up to the applied index is here, and no damage is known. */
-  public boolean isWhole() {
+  public boolean isIntact() {
     return roster.index() >= 0 && isCurrent() && unsound().isEmpty();
   }
 
-  /** Whether the roster has seen all entries that Raft has passed. */
+  /** Whether the shard set has seen all entries that Raft has passed. */
   public boolean isCurrent() {
     return passed <= roster.index();
   }
 
   /** Whether the group serves a shard, and its store has all that is applied. */
   public boolean serves(long shardId) {
-    RosterEntry listed = isCurrent() ? roster.served(shardId) : null;
+    ShardSetEntry listed = isCurrent() ? roster.served(shardId) : null;
     return listed != null && isUpToDate(listed);
   }
 
-  /** Whether the store of a roster entry has taken its last step. */
-  public boolean isUpToDate(RosterEntry listed) {
+  /** Whether the store of a shard set entry has taken its last step. */
+  public boolean isUpToDate(ShardSetEntry listed) {
     ReplicaStore store = stores.find(listed.shardId());
     return store != null && store.reaches(listed.last().index());
   }
@@ -227,7 +227,7 @@ public final class GroupState implements AutoCloseable {
   /** The stores that are damaged or behind. */
   public List<ReplicaStore> unsound() {
     List<ReplicaStore> found = new ArrayList<>();
-    for (RosterEntry listed : roster.entries()) {
+    for (ShardSetEntry listed : roster.entries()) {
       ReplicaStore store = stores.find(listed.shardId());
       if (store != null
           && (store.health().damage() != null || !store.reaches(listed.last().index()))) {
@@ -237,9 +237,9 @@ public final class GroupState implements AutoCloseable {
     return found;
   }
 
-  /** Whether a merged shard has no data because the disk had no room for it. Never waits. */
-  public boolean waitsForRoom(ReplicaStore store) {
-    return replays.waitsForRoom(store);
+  /** Whether a merged shard has no data because the disk had no space for it. Never waits. */
+  public boolean waitsForSpace(ReplicaStore store) {
+    return replays.waitsForSpace(store);
   }
 
   /** Whether stores are catching up from the log. */
@@ -248,23 +248,23 @@ public final class GroupState implements AutoCloseable {
   }
 
   /**
-   * A roster for a peer that catches up: the same one for as long as it is of use, so that the
+   * A shard set for a peer that catches up: the same one for as long as it is of use, so that the
    * shards which an interrupted attempt has fetched still count.
    *
    * @return null when this replica has not applied that far
    */
-  public @Nullable Roster offer(long minIndex) {
+  public @Nullable ShardSet offer(long minIndex) {
     synchronized (lock) {
-      long least = Math.max(minIndex, Math.max(roster.changedAt(), snapshots.durable().index()));
-      if (offered == null || offered.index() < least) {
+      long min = Math.max(minIndex, Math.max(roster.changedAt(), snapshots.durable().index()));
+      if (offered == null || offered.index() < min) {
         offered = roster.copy();
       }
       return isCurrent() && offered.index() >= minIndex ? offered : null;
     }
   }
 
-  /** Goes on from a peer's roster. Shards that are not flushed up to it here are then behind. */
-  public void install(Roster received) throws IOException {
+  /** Goes on from a peer's shard set. Shards that are not flushed up to it here are then behind. */
+  public void install(ShardSet received) throws IOException {
     synchronized (storing) {
       if (closed) {
         throw new IOException("group " + received.group() + " is closed");
@@ -289,7 +289,7 @@ public final class GroupState implements AutoCloseable {
     }
   }
 
-  /** How often a peer's roster took this replica forward. */
+  /** How often a peer's shard set took this replica forward. */
   public long installs() {
     return installs.get();
   }
@@ -300,8 +300,8 @@ public final class GroupState implements AutoCloseable {
     }
   }
 
-  /** Offers a store, which has all steps up to a roster, those since; returns how many entries. */
-  public long catchUp(long shardId, Roster from) {
+  /** Offers a store, which has all steps up to a shard set, those since; returns how many entries. */
+  public long catchUp(long shardId, ShardSet from) {
     try {
       return replays.runFor(shardId, from);
     } catch (IOException | RuntimeException | Error failure) {
@@ -311,10 +311,10 @@ public final class GroupState implements AutoCloseable {
   }
 
   /**
-   * Offers an early child the steps of its parent: those since a roster, and then each new one.
+   * Offers an early child the steps of its parent: those since a shard set, and then each new one.
    * Does nothing unless the split is still to come.
    */
-  public void mirror(RosterChange.Divide divide, ReplicaStore child, Roster from) {
+  public void mirror(RosterChange.Divide divide, ReplicaStore child, ShardSet from) {
     long parent = divide.shardId();
     synchronized (lock) {
       if (closed || !serves(parent) || !stores.get(parent).holds(divide.split().at())) {
@@ -363,10 +363,10 @@ public final class GroupState implements AutoCloseable {
       }
       synchronized (lock) {
         if (snapshots.isFlushed(roster)) {
-          snapshots.mark(roster);
+          snapshots.addCandidate(roster);
         }
       }
-      Snapshots.Mark next = snapshots.next(roster.index());
+      Snapshots.Candidate next = snapshots.next(roster.index());
       try {
         if (next != null) {
           snapshots.advance(next);
@@ -374,7 +374,7 @@ public final class GroupState implements AutoCloseable {
         storeFailed = false;
       } catch (IOException e) {
         if (!storeFailed) {
-          LOG.warn("group {}: its log stays until the roster can be stored", roster.group(), e);
+          LOG.warn("group {}: its log stays until the shard set can be stored", roster.group(), e);
         }
         storeFailed = true;
       }

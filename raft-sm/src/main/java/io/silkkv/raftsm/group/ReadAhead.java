@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Brings what committed entries will look up into the block cache, with many reads at once. Apply
  * reads one key after another, so without this a follower falls behind a leader that prefetches in
  * parallel. The leader needs it too, for the entries that no call has prefetched, and for blocks
- * that were evicted since. Only an entry that misses the cache makes it wake a thread, or look at
+ * that were evicted since. Only an entry that misses the cache makes it wake a thread, or decode
  * later entries.
  *
  * <p>Confined to the thread that applies, which must hold no lock of the group or its stores.
@@ -36,11 +36,11 @@ public final class ReadAhead {
   private static final int LOOKUPS_PER_READER = 8;
 
   // The most log that is decoded ahead.
-  private static final int MOST_ENTRIES = 1_024;
-  private static final long MOST_ENTRY_BYTES = 1 << 20;
+  private static final int MAX_ENTRIES = 1_024;
+  private static final long MAX_ENTRY_BYTES = 1 << 20;
 
   /** A probe copies the value that it finds. After so much, an entry's keys count as uncached. */
-  private static final long MOST_PROBED_BYTES = 256 << 10;
+  private static final long MAX_PROBED_BYTES = 256 << 10;
 
   /** A probe costs as much as a cached lookup, so after this many hits in a row it only samples. */
   private static final int HITS_BEFORE_SAMPLING = 1_024;
@@ -81,7 +81,7 @@ public final class ReadAhead {
    *
    * @param committed the last entry that may be read from the log
    */
-  void before(LogEntry entry, long index, Roster roster, LongSupplier committed) {
+  void before(LogEntry entry, long index, ShardSet roster, LongSupplier committed) {
     finishUpTo(index - 1);
     if (window.isEmpty() && readers.threads > 0) {
       List<Lookup> cold = uncached(entry, index, roster);
@@ -112,12 +112,12 @@ public final class ReadAhead {
         }
       }
     } catch (EngineException unreadable) {
-      LOG.debug("apply will meet this fault again, if it needs the key", unreadable);
+      LOG.debug("apply will hit this fault again, if it needs the key", unreadable);
     }
     return false;
   }
 
-  private void extend(Roster roster, long committed) {
+  private void extend(ShardSet roster, long committed) {
     try {
       for (long next = window.getLast().index + 1; next <= committed && hasRoom(); next++) {
         LogEntry entry = log.entry(next).content();
@@ -130,8 +130,8 @@ public final class ReadAhead {
 
   private boolean hasRoom() {
     return windowLookups < (long) LOOKUPS_PER_READER * readers.threads
-        && window.size() < MOST_ENTRIES
-        && windowBytes < MOST_ENTRY_BYTES;
+        && window.size() < MAX_ENTRIES
+        && windowBytes < MAX_ENTRY_BYTES;
   }
 
   private void plan(LogEntry entry, long index, List<Lookup> lookups) {
@@ -153,11 +153,11 @@ public final class ReadAhead {
     }
   }
 
-  private List<Lookup> uncached(LogEntry entry, long index, Roster roster) {
+  private List<Lookup> uncached(LogEntry entry, long index, ShardSet roster) {
     List<Lookup> cold = new ArrayList<>();
     long probedBytes = 0;
     for (ShardCommand each : commands(entry)) {
-      RosterEntry listed = Lookup.anyIn(each.command()) ? roster.served(each.shardId()) : null;
+      ShardSetEntry listed = Lookup.anyIn(each.command()) ? roster.served(each.shardId()) : null;
       ReplicaStore store = listed == null ? null : stores.find(each.shardId());
       if (listed == null || store == null || !willApply(store, listed, index)) {
         continue;
@@ -168,7 +168,7 @@ public final class ReadAhead {
             continue;
           }
           Probe probe =
-              probedBytes < MOST_PROBED_BYTES
+              probedBytes < MAX_PROBED_BYTES
                   ? lookup.engine().probe(lookup.key())
                   : new Probe.Unknown();
           if (probe instanceof Probe.Found found) {
@@ -186,7 +186,7 @@ public final class ReadAhead {
   }
 
   /** A store passes over the steps that it has already, and over all after one that it missed. */
-  private static boolean willApply(ReplicaStore store, RosterEntry listed, long index) {
+  private static boolean willApply(ReplicaStore store, ShardSetEntry listed, long index) {
     return store.reaches(listed.last().index()) && !store.reaches(index + listed.offset().index());
   }
 

@@ -17,17 +17,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Offers stores the steps that they missed, by going through the group's log once more with a
- * roster of its own. That heals a shard whose files came from a peer, or whose last group had not
+ * shard set of its own. That repairs a shard whose files came from a peer, or whose last group had not
  * released it here yet, and it builds merged shards. Stores that missed nothing ignore it. A merge
- * for which the disk has no room stays missed, and is tried again after a pause.
+ * for which the disk has no space stays missed, and is tried again after a pause.
  *
  * <p>Thread-safe. One replay runs at a time; its monitor is the outermost lock.
  */
 final class Replays {
   private static final Logger LOG = LoggerFactory.getLogger(Replays.class);
 
-  /** The first outlasts the patience of the repair, which may get the shard from a peer. */
-  private static final Backoff ROOM_PAUSES =
+  /** The first outlasts the grace period of the repair, which may get the shard from a peer. */
+  private static final Backoff SPACE_PAUSES =
       new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
 
   private final ShardStores.Claims stores;
@@ -43,15 +43,15 @@ final class Replays {
   private final Map<Long, Gap> gaps = new ConcurrentHashMap<>();
 
   /**
-   * @param from a roster from before the first step that was missed
+   * @param from a shard set from before the first step that was missed
    * @param needs what the store must reach before it can take that step
    */
-  private record Gap(Roster from, long needs) {}
+  private record Gap(ShardSet from, long needs) {}
 
   /** By the id of a merged shard that has no data yet. Written under the monitor. */
   private final Map<Long, Shortage> shortages = new ConcurrentHashMap<>();
 
-  /** The disk has had no room for a merge so many times, last at a moment. */
+  /** The disk has had no space for a merge so many times, last at a moment. */
   private record Shortage(int failures, long nanos) {}
 
   /**
@@ -75,8 +75,8 @@ final class Replays {
     this.nanoTime = setup.nanoTime();
   }
 
-  /** An applier whose misses are made up for, from a roster that it has passed. */
-  EntryApplier applier(Roster roster, Supplier<Roster> passed, boolean hasTime) {
+  /** An applier whose misses are made up for, from a shard set that it has passed. */
+  EntryApplier applier(ShardSet roster, Supplier<ShardSet> passed, boolean hasTime) {
     return new EntryApplier(
         roster,
         stores,
@@ -88,7 +88,7 @@ final class Replays {
           }
 
           @Override
-          public void lacksRoom(long shardId) {
+          public void lacksSpace(long shardId) {
             shortages.merge(
                 shardId,
                 new Shortage(1, nanoTime.getAsLong()),
@@ -133,24 +133,24 @@ final class Replays {
         || (store.reaches(gap.needs())
             && !store.steps().isPaused()
             && !stores.waitsForTable(store)
-            && !pausesForRoom(store));
+            && !pausesForSpace(store));
   }
 
-  /** Whether a store is empty because the disk had no room for its merge. Never waits. */
-  boolean waitsForRoom(ReplicaStore store) {
+  /** Whether a store is empty because the disk had no space for its merge. Never waits. */
+  boolean waitsForSpace(ReplicaStore store) {
     return shortages.containsKey(store.shardId()) && !store.reaches(0);
   }
 
-  private boolean pausesForRoom(ReplicaStore store) {
+  private boolean pausesForSpace(ReplicaStore store) {
     Shortage last = shortages.get(store.shardId());
     return last != null
         && !store.reaches(0)
-        && nanoTime.getAsLong() - last.nanos() < ROOM_PAUSES.after(last.failures()).toNanos();
+        && nanoTime.getAsLong() - last.nanos() < SPACE_PAUSES.after(last.failures()).toNanos();
   }
 
   /** Replays for the stores that can go on. */
   synchronized void runDue() throws IOException {
-    Roster from = null;
+    ShardSet from = null;
     for (Map.Entry<Long, Gap> each : new TreeMap<>(gaps).entrySet()) {
       Gap gap = each.getValue();
       if (isDue(each.getKey(), gap)
@@ -165,19 +165,19 @@ final class Replays {
     }
   }
 
-  /** Replays for a store that has all steps up to a roster; returns how many entries. */
-  synchronized long runFor(long shardId, Roster from) throws IOException {
+  /** Replays for a store that has all steps up to a shard set; returns how many entries. */
+  synchronized long runFor(long shardId, ShardSet from) throws IOException {
     gaps.remove(shardId);
     return run(from);
   }
 
   @CanIgnoreReturnValue
-  private long run(Roster from) throws IOException {
-    Roster roster = from.copy();
+  private long run(ShardSet from) throws IOException {
+    ShardSet roster = from.copy();
     var readAhead = new ReadAhead(stores, log, readers);
     long entries = 0;
     while (roster.index() < appliedIndex.getAsLong()) {
-      Roster durable = snapshots.durable();
+      ShardSet durable = snapshots.durable();
       if (roster.index() < durable.index()) {
         // Nothing before a snapshot is missed, and its log may be gone.
         roster = durable.copy();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how much of a group's log is still needed. A <em>snapshot</em> holds no data: it is the
- * {@link Roster} of a past log position. A restart replays the log from there, and what lies before
+ * {@link ShardSet} of a past log position. A restart replays the log from there, and what lies before
  * may be purged.
  *
  * <p>Invariants:
@@ -48,9 +48,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The monitor is a leaf; the file lock is taken outside of it.
  */
 public final class Snapshots {
-  private static final int MOST_MARKS = 32;
-  private static final int MARKS_PER_LIMIT = 16;
-  private static final long MARK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int MAX_CANDIDATES = 32;
+  private static final int CANDIDATES_PER_LIMIT = 16;
+  private static final long CANDIDATE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int FLUSHES_AT_ONCE = 4;
 
   /**
@@ -59,7 +59,7 @@ public final class Snapshots {
   private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final ShardStores.Claims stores;
-  private final RosterFiles files;
+  private final ShardSetFiles files;
   private final long limitBytes;
   private final LongSupplier limitEntries;
   private final LongSupplier nanoTime;
@@ -71,13 +71,13 @@ public final class Snapshots {
   /** For each running flush of a dropped shard, the log index of the drop. */
   private final Queue<Long> dropping = new ConcurrentLinkedQueue<>();
 
-  /** Rosters that may become the snapshot, oldest first. */
+  /** Oldest first. */
   @GuardedBy("this")
-  private final List<Mark> marks = new ArrayList<>();
+  private final List<Candidate> candidates = new ArrayList<>();
 
   /** The last change, with the time of the first of those that share its flushes. */
   @GuardedBy("this")
-  private @Nullable Mark change;
+  private @Nullable Candidate change;
 
   /** Of log, applied since the start. */
   @GuardedBy("this")
@@ -88,7 +88,7 @@ public final class Snapshots {
   private long applied = -1;
 
   // Written under the file lock, read without it.
-  private volatile Mark durable;
+  private volatile Candidate durable;
   private volatile boolean stored;
 
   /** Written by the thread that ticks. */
@@ -96,21 +96,21 @@ public final class Snapshots {
 
   private record Waiver(Set<Long> shards, LongSupplier upTo) {}
 
-  /** A roster that nobody changes, after so many bytes of log. */
-  record Mark(Roster roster, long bytes, long nanos) {}
+  /** A copy of the shard set that may become the snapshot, after so many bytes of log. */
+  record Candidate(ShardSet roster, long bytes, long nanos) {}
 
-  Snapshots(StartingRoster start, ShardStores.Claims stores, GroupState.Setup setup) {
+  Snapshots(StartingShardSet start, ShardStores.Claims stores, GroupState.Setup setup) {
     this.stores = stores;
     this.files = start.files();
     this.stored = start.stored();
     this.limitBytes = setup.unflushedLogBytes();
     this.limitEntries = setup.unflushedEntries();
     this.nanoTime = setup.nanoTime();
-    this.durable = new Mark(start.roster().copy(), 0, nanoTime.getAsLong());
+    this.durable = new Candidate(start.roster().copy(), 0, nanoTime.getAsLong());
   }
 
-  /** The roster that a restart begins with, or an earlier one. */
-  public Roster durable() {
+  /** The shard set that a restart begins with, or an earlier one. */
+  public ShardSet durable() {
     return durable.roster();
   }
 
@@ -126,51 +126,51 @@ public final class Snapshots {
 
   /** Whether a store lacks steps that no log on this node has. */
   public boolean hasPassed(ReplicaStore store) {
-    RosterEntry listed = durable().entry(store.shardId());
+    ShardSetEntry listed = durable().entry(store.shardId());
     return listed != null && !store.reaches(listed.last().index());
   }
 
-  /** An entry was applied to a roster. */
-  synchronized void applied(Roster live, long entryBytes) {
+  /** An entry was applied to a shard set. */
+  synchronized void applied(ShardSet live, long entryBytes) {
     assert live.index() > applied : "entry " + live.index() + " comes after " + applied;
     bytes += entryBytes;
     applied = live.index();
-    Mark last = newest();
+    Candidate last = newest();
     if (live.changedAt() == live.index()) {
-      Mark now = mark(live);
+      Candidate now = addCandidate(live);
       change =
           change == null || now.nanos() - change.nanos() >= SETTLE_NANOS
               ? now
-              : new Mark(now.roster(), bytes, change.nanos());
-    } else if (bytes - last.bytes() >= limitBytes / MARKS_PER_LIMIT
-        || live.index() - last.roster().index() > limitEntries.getAsLong() / MARKS_PER_LIMIT
-        || nanoTime.getAsLong() - last.nanos() >= MARK_NANOS) {
-      mark(live);
+              : new Candidate(now.roster(), bytes, change.nanos());
+    } else if (bytes - last.bytes() >= limitBytes / CANDIDATES_PER_LIMIT
+        || live.index() - last.roster().index() > limitEntries.getAsLong() / CANDIDATES_PER_LIMIT
+        || nanoTime.getAsLong() - last.nanos() >= CANDIDATE_NANOS) {
+      addCandidate(live);
     }
   }
 
-  /** Remembers a roster, which nobody changes meanwhile. */
+  /** Copies the live shard set, which nobody may change meanwhile. */
   @CanIgnoreReturnValue
-  synchronized Mark mark(Roster live) {
-    assert marks.isEmpty() || newest().roster().index() <= live.index() : "invariant 5";
-    if (marks.size() == MOST_MARKS) {
-      marks.remove(
+  synchronized Candidate addCandidate(ShardSet live) {
+    assert candidates.isEmpty() || newest().roster().index() <= live.index() : "invariant 5";
+    if (candidates.size() == MAX_CANDIDATES) {
+      candidates.remove(
           (int)
               Collections.min(
-                  IntStream.range(1, MOST_MARKS - 1).boxed().toList(),
+                  IntStream.range(1, MAX_CANDIDATES - 1).boxed().toList(),
                   Comparator.comparingLong(this::bytesAround)));
     }
-    Mark mark = new Mark(live.copy(), bytes, nanoTime.getAsLong());
-    marks.add(mark);
-    return mark;
+    Candidate candidate = new Candidate(live.copy(), bytes, nanoTime.getAsLong());
+    candidates.add(candidate);
+    return candidate;
   }
 
-  private synchronized long bytesAround(int mark) {
-    return marks.get(mark + 1).bytes() - marks.get(mark - 1).bytes();
+  private synchronized long bytesAround(int candidate) {
+    return candidates.get(candidate + 1).bytes() - candidates.get(candidate - 1).bytes();
   }
 
-  synchronized Mark newest() {
-    return marks.isEmpty() ? durable : marks.get(marks.size() - 1);
+  synchronized Candidate newest() {
+    return candidates.isEmpty() ? durable : candidates.get(candidates.size() - 1);
   }
 
   /** No snapshot reaches this log index before the flush has ended, however it ends. */
@@ -184,13 +184,13 @@ public final class Snapshots {
     return !dropping.isEmpty() && dropping.stream().anyMatch(drop -> drop <= index);
   }
 
-  /** Whether a roster could become the snapshot. Never waits. */
-  boolean isFlushed(Roster roster) {
+  /** Whether a shard set could become the snapshot. Never waits. */
+  boolean isFlushed(ShardSet roster) {
     if (roster.index() <= durable().index() || isHeldBefore(roster.index())) {
       return false;
     }
     Waiver now = waiver;
-    for (RosterEntry listed : roster.entries()) {
+    for (ShardSetEntry listed : roster.entries()) {
       ReplicaStore store = stores.find(listed.shardId());
       if (store == null) {
         return false;
@@ -208,25 +208,25 @@ public final class Snapshots {
   }
 
   /** The newest that can become the snapshot, up to an index; null when there is none. */
-  synchronized @Nullable Mark next(long upTo) {
+  synchronized @Nullable Candidate next(long upTo) {
     ReplicaStore solo = stored ? null : stores.find(files.group());
     if (solo != null) {
-      Roster flushed = Roster.solo(files.group(), Position.of(solo.flushed()));
+      ShardSet flushed = ShardSet.solo(files.group(), Position.of(solo.flushed()));
       if (!solo.shared() && flushed.index() <= upTo && isFlushed(flushed)) {
-        return new Mark(flushed, bytes, nanoTime.getAsLong());
+        return new Candidate(flushed, bytes, nanoTime.getAsLong());
       }
     }
-    Mark found = null;
-    for (Mark mark : marks) {
-      if (isFlushed(mark.roster())) {
-        found = mark;
+    Candidate found = null;
+    for (Candidate candidate : candidates) {
+      if (isFlushed(candidate.roster())) {
+        found = candidate;
       }
     }
     return found == null && change != null && isFlushed(change.roster()) ? change : found;
   }
 
   /** Makes a candidate the snapshot, unless a later one is. The caller answers for invariant 1. */
-  void advance(Mark next) throws IOException {
+  void advance(Candidate next) throws IOException {
     synchronized (fileLock) {
       if (next.roster().index() > durable().index()) {
         if (stored || next.roster().founded() || stores.get(files.group()).shared()) {
@@ -238,20 +238,20 @@ public final class Snapshots {
       }
     }
     synchronized (this) {
-      marks.removeIf(mark -> mark.roster().index() <= next.roster().index());
+      candidates.removeIf(candidate -> candidate.roster().index() <= next.roster().index());
       if (change != null && change.roster().index() <= next.roster().index()) {
         change = null;
       }
     }
   }
 
-  /** The same for a roster that a peer gave. */
-  void install(Roster roster) throws IOException {
-    advance(new Mark(roster, durable.bytes() + unflushedBytes(), nanoTime.getAsLong()));
+  /** Makes a peer's shard set the snapshot, unless a later one is. */
+  void install(ShardSet roster) throws IOException {
+    advance(new Candidate(roster, durable.bytes() + unflushedBytes(), nanoTime.getAsLong()));
   }
 
   /**
-   * From now on the roster has its files: the engine of a solo group is about to stop telling it.
+   * From now on the shard set has its files: the engine of a solo group is about to stop telling it.
    */
   public void store() throws IOException {
     if (!stored) {
@@ -283,31 +283,31 @@ public final class Snapshots {
   }
 
   /**
-   * The stores that hold back the oldest roster which should be flushed by now: the one before it
-   * would keep too long a log. Its own age says little, because marks may lie far apart.
+   * The stores that hold back the oldest shard set which should be flushed by now: the one before it
+   * would keep too long a log. Its own age says little, because candidates may lie far apart.
    */
   private synchronized List<ReplicaStore> due() {
     long entries = limitEntries.getAsLong();
-    Mark before = durable;
-    for (Mark mark : marks) {
+    Candidate before = durable;
+    for (Candidate candidate : candidates) {
       if (bytes - before.bytes() >= limitBytes
           || applied - before.roster().index() >= entries - entries / 4) {
-        List<ReplicaStore> found = unflushed(mark.roster());
+        List<ReplicaStore> found = unflushed(candidate.roster());
         if (!found.isEmpty()) {
           return found;
         }
       }
-      before = mark;
+      before = candidate;
     }
     return change != null && nanoTime.getAsLong() - change.nanos() >= SETTLE_NANOS
         ? unflushed(change.roster())
         : List.of();
   }
 
-  /** Without those that are behind: no flush helps them, and a later roster may not need them. */
-  private List<ReplicaStore> unflushed(Roster roster) {
+  /** Without those that are behind: no flush helps them, and a later shard set may not need them. */
+  private List<ReplicaStore> unflushed(ShardSet roster) {
     List<ReplicaStore> found = new ArrayList<>();
-    for (RosterEntry listed : roster.entries()) {
+    for (ShardSetEntry listed : roster.entries()) {
       ReplicaStore store = stores.find(listed.shardId());
       long last = listed.last().index();
       if (store != null && store.reaches(last) && store.flushed().index() < last) {

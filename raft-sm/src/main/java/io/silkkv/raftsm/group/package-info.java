@@ -1,5 +1,5 @@
 /**
- * What a Raft group replicates: the roster of its shards, how an entry reaches their stores, and
+ * What a Raft group replicates: the shard set of its shards, how an entry reaches their stores, and
  * how much of the log they still need. Knows nothing of Ratis.
  */
 @NullMarked

@@ -2,7 +2,7 @@ package io.silkkv.raftsm.history;
 
 import io.silkkv.v1.HistoryRecord;
 
-/** What a shard's store tells its history. Thread-safe. */
+/** Receives the changes of a shard's store, for its watch history. Thread-safe. */
 public interface ChangeRecorder {
   /** For stores that nobody can watch. */
   ChangeRecorder NONE = new ChangeRecorder() {};

@@ -135,10 +135,10 @@ final class HistoryFile {
     long end = size;
     long offset = Objects.requireNonNull(marks.floorEntry(sequence)).getValue();
     List<Block> found = new ArrayList<>();
-    long room = bytes;
+    long capacity = bytes;
     try (ReadableFile in = files.open(path)) {
       ByteBuffer chunk = ByteBuffer.allocate(0);
-      while (room > 0 && end - offset >= Block.HEADER_BYTES) {
+      while (capacity > 0 && end - offset >= Block.HEADER_BYTES) {
         chunk = atLeast(Block.HEADER_BYTES, chunk, in, offset, end);
         long length = Block.sizeAt(chunk, chunk.position());
         if (length > end - offset) {
@@ -152,7 +152,7 @@ final class HistoryFile {
         mark(block.after(), offset);
         if (block.upTo() > sequence) {
           found.add(block);
-          room -= length;
+          capacity -= length;
         }
         chunk.position(chunk.position() + block.size());
         offset += length;

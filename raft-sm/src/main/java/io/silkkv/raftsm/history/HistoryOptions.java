@@ -12,7 +12,7 @@ public record HistoryOptions(Duration age, long bytes) {
   /** Ten minutes, or 1 GiB. */
   public static final HistoryOptions DEFAULT = new HistoryOptions(Duration.ofMinutes(10), 1L << 30);
 
-  /** Files go whole, so each is a small part of the limits. */
+  /** Only entire files are deleted, so each is a small part of the limits. */
   long fileBytes() {
     return Math.min(8 << 20, bytes / 16);
   }

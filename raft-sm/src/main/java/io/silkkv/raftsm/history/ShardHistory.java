@@ -188,15 +188,15 @@ final class ShardHistory implements ChangeRecorder {
     }
     List<Block> found = new ArrayList<>();
     long next = after;
-    long room = bytes;
-    for (int i = first; i >= 0 && i < recent.size() && room > 0; i++) {
+    long capacity = bytes;
+    for (int i = first; i >= 0 && i < recent.size() && capacity > 0; i++) {
       Block block = recent.get(i);
       if (block.upTo() <= next || block.after() > next) {
         break;
       }
       found.add(block);
       next = block.upTo();
-      room -= block.size();
+      capacity -= block.size();
     }
     return found;
   }

@@ -19,10 +19,10 @@ import java.util.function.LongSupplier;
 /**
  * What the groups of a node share.
  *
- * @param served whether a peer fetches the shard or the roster of a number from here, or did a
+ * @param served whether a peer fetches the shard or the shard set of a number from here, or did a
  *     moment ago
  * @param later runs tasks that may block after a delay
- * @param rostersChanged runs after each change of a roster, before the event; must be quick
+ * @param shardSetsChanged runs after each change of a shard set, before the event; must be quick
  * @param loggedBytes counts entries that are written to the logs
  * @param compressesEntries whether a leader compresses its entries; must not wait
  */
@@ -36,7 +36,7 @@ public record GroupEnvironment(
     LogLimits logLimits,
     Function<ReplicaThreads.Work, Executor> threads,
     Function<Duration, Executor> later,
-    Runnable rostersChanged,
+    Runnable shardSetsChanged,
     LongSupplier nanoTime,
     InstantSource wallClock,
     LongAdder loggedBytes,

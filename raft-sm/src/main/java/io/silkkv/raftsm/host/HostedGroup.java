@@ -11,16 +11,16 @@ import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.RosterEntry;
-import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.group.ShardSetEntry;
+import io.silkkv.raftsm.group.StartingShardSet;
 import io.silkkv.raftsm.prepare.Preparations;
 import io.silkkv.raftsm.repair.CheckpointDownload;
 import io.silkkv.raftsm.repair.GroupFetch;
 import io.silkkv.raftsm.repair.GroupRepair;
-import io.silkkv.raftsm.repair.Newcomers;
-import io.silkkv.raftsm.repair.WholePeers;
+import io.silkkv.raftsm.repair.IntactPeers;
+import io.silkkv.raftsm.repair.Learners;
 import io.silkkv.raftsm.shard.ReplicaStore;
-import io.silkkv.raftsm.transfer.Progress;
+import io.silkkv.raftsm.transfer.ReplicaProgress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -50,14 +50,14 @@ public final class HostedGroup {
   private final long number;
   private final VoteBan ban;
   private final BooleanSupplier mayPurge;
-  private final ReplicaNews news;
+  private final ReplicaNotifier notifier;
   private final ReplayedLog replayed;
   private final ApplyLag lag;
   private final GroupMember member;
   private final GroupEnvironment environment;
   private final GroupState state;
-  private final WholePeers peers;
-  private final Newcomers newcomers;
+  private final IntactPeers peers;
+  private final Learners learners;
   private final GroupRepair repair;
   private final CheckpointDownload download;
   private final Preparations preparations;
@@ -67,7 +67,7 @@ public final class HostedGroup {
    * @param mayPurge whether the library can do without its log so far; may block
    */
   public HostedGroup(
-      StartingRoster start,
+      StartingShardSet start,
       long passed,
       LogTail log,
       GroupMember member,
@@ -75,16 +75,16 @@ public final class HostedGroup {
       BooleanSupplier mayPurge,
       GroupEnvironment environment) {
     this.number = start.roster().group();
-    this.news = new ReplicaNews(number, environment.listener(), environment.rostersChanged());
-    this.state = new GroupState(start, passed, log, news, environment.stateSetup());
+    this.notifier = new ReplicaNotifier(number, environment.listener(), environment.shardSetsChanged());
+    this.state = new GroupState(start, passed, log, notifier, environment.stateSetup());
     this.replayed = new ReplayedLog(environment.loggedBytes());
     this.lag = new ApplyLag(member);
     this.ban = ban;
     this.mayPurge = mayPurge;
     this.member = member;
     this.environment = environment;
-    this.peers = new WholePeers(number, member, environment.copies(), lag);
-    this.newcomers = new Newcomers(number, member, environment.copies());
+    this.peers = new IntactPeers(number, member, environment.copies(), lag);
+    this.learners = new Learners(number, member, environment.copies());
     this.repair =
         new GroupRepair(
             state,
@@ -125,10 +125,10 @@ public final class HostedGroup {
   }
 
   /** Never waits. */
-  public Progress progress() {
+  public ReplicaProgress progress() {
     long index = state.roster().index();
-    return new Progress(
-        state.isWhole() ? index : -1,
+    return new ReplicaProgress(
+        state.isIntact() ? index : -1,
         repair.status().phase() != RepairStatus.Phase.HEALTHY,
         state.roster().founded() && state.isCurrent() ? state.passed() : -1,
         preparations.prepared());
@@ -136,10 +136,10 @@ public final class HostedGroup {
 
   /** As {@link GroupMember#changeMembers}; new voters also need all shards. */
   public CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters) {
-    return newcomers.change(expected, voters, state.roster().index());
+    return learners.change(expected, voters, state.roster().index());
   }
 
-  /** See {@link WholePeers#handOver}. */
+  /** See {@link IntactPeers#handOver}. */
   public CompletableFuture<Void> handOver(List<String> peerIds) {
     return peers.handOver(peerIds);
   }
@@ -187,7 +187,7 @@ public final class HostedGroup {
   /** Another replica leads than before, or this one. */
   public void ledBy(String peerId) {
     lag.leaderChanged();
-    news.ledBy(peerId);
+    notifier.ledBy(peerId);
     download.leaderIs(peerId);
   }
 
@@ -198,7 +198,7 @@ public final class HostedGroup {
 
   /** A configuration is applied. */
   public void votersAre(long index, Stream<String> peerIds) {
-    news.votersAre(index, peerIds);
+    notifier.votersAre(index, peerIds);
   }
 
   /** For a replica that its leader cannot serve from the log. */
@@ -208,7 +208,7 @@ public final class HostedGroup {
 
   /** The library goes on behind a received checkpoint. */
   public void installed(long index) {
-    news.installed(index);
+    notifier.installed(index);
   }
 
   /** This replica has applied all that a leader had committed after it started. */
@@ -232,14 +232,14 @@ public final class HostedGroup {
     lag.tick(committedIndex, appliedIndex, writeRates());
     state.tick(() -> !holdsLog() && mayPurge.getAsBoolean());
     repair.tick();
-    newcomers.tick();
+    learners.tick();
     preparations.tick();
   }
 
   /** By shard, those that are limited. */
   private Map<Long, Long> writeRates() {
     Map<Long, Long> limited = new TreeMap<>();
-    for (RosterEntry listed : state.roster().entries()) {
+    for (ShardSetEntry listed : state.roster().entries()) {
       ReplicaStore store = state.stores().find(listed.shardId());
       long rate = store == null ? ApplyLag.UNLIMITED : store.engine().writeRate();
       if (rate != ApplyLag.UNLIMITED) {
@@ -258,7 +258,7 @@ public final class HostedGroup {
     return state.snapshots().unflushedBytes() < HELD_LOG_BYTES
         && environment.logLimits().allowHolding(state)
         && (served.test(number)
-            || state.roster().entries().stream().mapToLong(RosterEntry::shardId).anyMatch(served));
+            || state.roster().entries().stream().mapToLong(ShardSetEntry::shardId).anyMatch(served));
   }
 
   /** What was flushed before a stop is not replayed after it. */

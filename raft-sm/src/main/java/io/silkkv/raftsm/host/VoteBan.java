@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Remembers on disk that a replica lost entries that it may have acknowledged: it neither votes nor
- * stands for election until it has caught up with a leader. Two replicas that acknowledged an entry
+ * campaigns until it has caught up with a leader. Two replicas that acknowledged an entry
  * and one of them that forgot it could otherwise elect a leader without it.
  *
  * <pre>

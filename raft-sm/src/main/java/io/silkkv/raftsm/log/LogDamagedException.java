@@ -26,7 +26,7 @@ public final class LogDamagedException extends IOException {
             + group
             + " has no other replica, and "
             + what
-            + ". Mount the volume or put a sound copy back. Or go on without what is lost:"
+            + ". Mount the volume or put an intact copy back. Or go on without what is lost:"
             + " create the empty file "
             + accept
             + " and start again");
@@ -51,7 +51,7 @@ public final class LogDamagedException extends IOException {
             + file
             + ": "
             + reason
-            + ". While the other replicas are sound, move the whole data directory away and start"
+            + ". While the other replicas are healthy, move the whole data directory away and start"
             + " this node as a new peer (cluster.join=true). When there are no others, write the two"
             + " lines `term=N` and `votedFor=` into the file, with an N above all terms in the log");
   }
@@ -62,7 +62,7 @@ public final class LogDamagedException extends IOException {
         "the members of a group are lost: "
             + file
             + " is damaged, and its log does not name them. Move the whole data directory away and"
-            + " start this node as a new peer (cluster.join=true), or put a sound copy of that file"
+            + " start this node as a new peer (cluster.join=true), or put an intact copy of that file"
             + " in its place");
   }
 }

@@ -2,7 +2,7 @@ package io.silkkv.raftsm.prepare;
 
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.group.GroupState;
-import io.silkkv.raftsm.group.Roster;
+import io.silkkv.raftsm.group.ShardSet;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
 import java.io.IOException;
@@ -40,7 +40,7 @@ record SplitPreparation(
         .thenComposeAsync(none -> parent().flushes().flush(), executor)
         .thenComposeAsync(
             flushed -> {
-              Roster from = state.copy();
+              ShardSet from = state.copy();
               return parent().flushes().flush().thenRunAsync(() -> openChild(from), executor);
             },
             executor);
@@ -50,7 +50,7 @@ record SplitPreparation(
     return Objects.requireNonNull(state.stores().find(divide.shardId()), "the parent has left");
   }
 
-  private void openChild(Roster from) {
+  private void openChild(ShardSet from) {
     if (state.isClosed() || !isAhead()) {
       return;
     }

@@ -20,26 +20,26 @@ import org.slf4j.LoggerFactory;
  * Finds candidates whose election is over without a result. When a candidate cannot write its vote,
  * because the disk is full, the library ends the election's thread and leaves the replica a
  * candidate: it waits for others, for ever. If they are in the same state, the group would have no
- * leader even when there is room again.
+ * leader even when there is free space again.
  *
  * <p>Such a replica is told of a candidate of the next term with an empty log, in its own name. It
  * does not vote for it, but becomes a follower, as it would for any candidate of a later term, and
- * stands for election again when no leader comes.
+ * campaigns again when no leader comes.
  *
- * <p>Confined to the thread that looks; the executor is told the rest.
+ * <p>Confined to the thread that polls; the executor is told the rest.
  */
 final class DeadElections {
   private static final Logger LOG = LoggerFactory.getLogger(DeadElections.class);
 
-  /** A second of looks: between two rounds an election does without its thread for a moment. */
-  private static final int LOOKS = 10;
+  /** A second of polls: between two rounds an election does without its thread for a moment. */
+  private static final int POLLS = 10;
 
   private final RaftServer server;
   private final RaftTransport transport;
   private final Executor executor;
 
   /** How often in a row a group was found to be a candidate. */
-  private final Map<RaftGroupId, Integer> looks = new HashMap<>();
+  private final Map<RaftGroupId, Integer> polls = new HashMap<>();
 
   DeadElections(RaftServer server, RaftTransport transport, Executor executor) {
     this.server = server;
@@ -48,15 +48,15 @@ final class DeadElections {
   }
 
   /** To be called for each group, every 100 ms. */
-  void look(RaftServer.Division division) {
+  void poll(RaftServer.Division division) {
     RaftGroupId group = division.getMemberId().getGroupId();
-    // A replica that must not stand for election is a candidate without one on purpose. One that
+    // A replica that must not campaign is a candidate without one on purpose. One that
     // was removed from its group may have ended as a candidate.
     DivisionInfo info = division.getInfo();
     if (!info.isCandidate() || !info.isAlive() || transport.votesForbidden(group)) {
-      looks.remove(group);
-    } else if (looks.merge(group, 1, Integer::sum) >= LOOKS && !isHeld(division)) {
-      looks.remove(group);
+      polls.remove(group);
+    } else if (polls.merge(group, 1, Integer::sum) >= POLLS && !isHeld(division)) {
+      polls.remove(group);
       try {
         executor.execute(() -> again(division));
       } catch (RejectedExecutionException later) {

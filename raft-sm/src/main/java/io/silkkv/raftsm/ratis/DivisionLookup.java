@@ -10,7 +10,7 @@ import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.group.StartingShardSet;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.host.ReplicaThreads;
@@ -18,8 +18,8 @@ import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.ratis.log.LogBudget;
 import io.silkkv.raftsm.ratis.log.LogEnd;
 import io.silkkv.raftsm.ratis.log.LogPurger;
+import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.LogSyncs;
-import io.silkkv.raftsm.ratis.log.LogWatch;
 import io.silkkv.raftsm.ratis.log.Segment;
 import io.silkkv.raftsm.ratis.transport.CacheEviction;
 import io.silkkv.raftsm.ratis.transport.CachedEntries;
@@ -60,7 +60,6 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
 
 /**
  * Finds the Ratis division of a state machine, and its log. Ratis makes both after the state

@@ -1,8 +1,8 @@
 package io.silkkv.raftsm.ratis;
-import io.silkkv.raftsm.ratis.log.LogDirectory;
+
+import static io.silkkv.raftsm.ratis.FlushedSnapshot.termIndexOf;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import static io.silkkv.raftsm.ratis.FlushedSnapshot.termIndexOf;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.command.CommandResult;
@@ -12,16 +12,17 @@ import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.group.StartingShardSet;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.host.ReplicaThreads;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.ratis.log.LogBudget;
+import io.silkkv.raftsm.ratis.log.LogDirectory;
 import io.silkkv.raftsm.ratis.log.LogEnd;
 import io.silkkv.raftsm.ratis.log.LogPurger;
+import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.LogSyncs;
-import io.silkkv.raftsm.ratis.log.LogWatch;
 import io.silkkv.raftsm.ratis.log.Segment;
 import io.silkkv.raftsm.ratis.transport.CacheEviction;
 import io.silkkv.raftsm.ratis.transport.CachedEntries;
@@ -66,7 +67,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Connects Ratis to the {@link HostedGroup} of one group; decides nothing about data. It translates Ratis' calls, and leaves checkpoints to {@link SnapshotInstaller} and the care of the log to {@link LogMaintenance}.
  *
- * <p>A Ratis snapshot is nothing but the position of a roster whose shards are flushed: it costs no
+ * <p>A Ratis snapshot is nothing but the position of a shard set whose shards are flushed: it costs no
  * copy, and after a restart Ratis replays what comes after it. Ratis is never asked to take one.
  *
  * <p>Threads: Ratis applies entries and reinitializes on one thread per group, starts transactions
@@ -96,7 +97,7 @@ public final class KvStateMachine extends BaseStateMachine {
   private final AtomicReference<Position> reported = new AtomicReference<>(Position.NONE);
 
   // Set before the log is opened.
-  private volatile @Nullable LogWatch watch;
+  private volatile @Nullable LogSyncHook syncHook;
   private volatile @Nullable HostedGroup hosted;
 
   /** Set once the log is open. */
@@ -117,7 +118,7 @@ public final class KvStateMachine extends BaseStateMachine {
     this.syncs = new LogSyncs(environment.nanoTime(), listener::logSynced);
     this.clock = new EntryClock(syncs, ratis::committedIndex, environment.nanoTime());
     this.installer =
- new SnapshotInstaller(ratis, () -> Objects.requireNonNull(watch).durableIndex(), environment.later());
+ new SnapshotInstaller(ratis, () -> Objects.requireNonNull(syncHook).durableIndex(), environment.later());
   }
 
   public boolean isInitialized() {
@@ -141,7 +142,7 @@ public final class KvStateMachine extends BaseStateMachine {
     }
     group().tick(ratis.committedIndex(), getLastAppliedTermIndex().getIndex());
     Position durable = group().state().snapshots().durable().position();
-    // A peer's roster may be ahead of what Ratis has applied.
+    // A peer's shard set may be ahead of what Ratis has applied.
     if (durable.index() <= getLastAppliedTermIndex().getIndex()) {
       report(durable);
     }
@@ -169,11 +170,11 @@ public final class KvStateMachine extends BaseStateMachine {
     Path log = storage.getStorageDir().getCurrentDir().toPath();
     own.members().in(log);
     LogDirectory.syncNames(files, log);
-    StartingRoster start = new StartingShards(files, own, log).open(stores, voters);
+    StartingShardSet start = new StartingShards(files, own, log).open(stores, voters);
     Position position = start.roster().position();
     new StartingLog(number, files, own, listener, environment.wallClock())
         .prepare(storage, new LogEnd(position.term(), position.index()), voters);
-    watch = new LogWatch(files, log, own.endMarker(), syncs, this::logWritten, listener::fatal);
+    syncHook = new LogSyncHook(files, log, own.endMarker(), syncs, this::logWritten, listener::fatal);
     if (own.ban().inForce()) {
       member.mayVote(false);
     }
@@ -207,7 +208,7 @@ public final class KvStateMachine extends BaseStateMachine {
 
   @Override
   public DataApi data() {
-    LogWatch started = watch;
+    LogSyncHook started = syncHook;
     return started == null ? DataApi.DEFAULT : started;
   }
 
@@ -219,7 +220,7 @@ public final class KvStateMachine extends BaseStateMachine {
     Position received = group().download().received();
     if (received != null) {
       report(received);
-      Objects.requireNonNull(watch).installing(new LogEnd(received.term(), received.index()));
+      Objects.requireNonNull(syncHook).installing(new LogEnd(received.term(), received.index()));
     }
   }
 
@@ -257,7 +258,7 @@ public final class KvStateMachine extends BaseStateMachine {
     try {
       own.endMarker().close();
     } catch (IOException e) {
-      LOG.warn("{}: cannot close its witness", this, e);
+      LOG.warn("{}: cannot close its log end marker", this, e);
     }
   }
 

@@ -36,7 +36,7 @@ final class LogHeap {
 
   /**
    * @param properties of the library, which reads them each time that it opens a group
-   * @param largestFileBytes size of a file when there is room for it
+   * @param largestFileBytes size of a file when the heap allows it
    * @param heapBytes that the process may have
    * @param expectedGroups that will be opened for certain
    */
@@ -55,8 +55,8 @@ final class LogHeap {
 
   /** Groups that are opened from now on share the heap with so many, themselves included. */
   void shareAmong(int groups) {
-    int most = fileBytes(Math.max(groups, expectedGroups));
-    int bytes = most - (int) (stagger * most / STAGGERED_PART);
+    int max = fileBytes(Math.max(groups, expectedGroups));
+    int bytes = max - (int) (stagger * max / STAGGERED_PART);
     properties.set(RaftServerConfigKeys.Log.SEGMENT_SIZE_MAX_KEY, Integer.toString(bytes));
     properties.set(
         RaftServerConfigKeys.Log.SEGMENT_CACHE_SIZE_MAX_KEY,

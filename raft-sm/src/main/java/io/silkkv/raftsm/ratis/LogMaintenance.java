@@ -8,9 +8,10 @@ import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.EntryCompression;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.group.GroupMember;
+import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.group.StartingShardSet;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.host.ReplicaThreads;
@@ -18,8 +19,8 @@ import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.ratis.log.LogBudget;
 import io.silkkv.raftsm.ratis.log.LogEnd;
 import io.silkkv.raftsm.ratis.log.LogPurger;
+import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.LogSyncs;
-import io.silkkv.raftsm.ratis.log.LogWatch;
 import io.silkkv.raftsm.ratis.log.Segment;
 import io.silkkv.raftsm.ratis.transport.CacheEviction;
 import io.silkkv.raftsm.ratis.transport.CachedEntries;
@@ -60,7 +61,6 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.silkkv.raftsm.group.GroupState;
 
 /**
  * Keeps an open Ratis log small: sizes its segments, evicts cached entries that nobody needs, and
@@ -89,7 +89,7 @@ final class LogMaintenance {
   void tick(HostedGroup group, long snapshotIndex, Executor background) {
     GroupState state = group.state();
     segments.follow(state.passed(), group.replayed().loggedBytes());
-    boolean expectsReplay = !state.isWhole() || !group.preparations().isEmpty();
+    boolean expectsReplay = !state.isIntact() || !group.preparations().isEmpty();
     if (!expectsReplay) {
       cached.tick();
     }

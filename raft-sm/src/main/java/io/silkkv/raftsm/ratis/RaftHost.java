@@ -65,7 +65,7 @@ public final class RaftHost implements AutoCloseable {
   private static final long WATCH_MILLIS = 100;
 
   /** A replica that was removed may hear of it from the Raft library first. */
-  private static final int UNEXPECTED_LOOKS = 30;
+  private static final int UNEXPECTED_POLLS = 30;
 
   /** Elections or reconnects that wait; beyond it they are found again later. */
   private static final int QUEUED_TASKS = 256;
@@ -84,14 +84,14 @@ public final class RaftHost implements AutoCloseable {
   private final AtomicBoolean closing = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /** Run by the watcher each time it looks. */
+  /** Run by the watcher at each poll. */
   private final List<PeriodicTask> tasks = new CopyOnWriteArrayList<>();
 
   /** Groups that are being taken out on purpose. */
   private final Set<RaftGroupId> leaving = ConcurrentHashMap.newKeySet();
 
   /** How often a group was found closed. */
-  private final Map<RaftGroupId, Integer> looks = new ConcurrentHashMap<>();
+  private final Map<RaftGroupId, Integer> polls = new ConcurrentHashMap<>();
 
   /** Groups whose end was reported. */
   private final Set<RaftGroupId> reported = ConcurrentHashMap.newKeySet();
@@ -184,7 +184,7 @@ public final class RaftHost implements AutoCloseable {
     }
     server.getGroupIds().forEach(transport::admit);
     RaftHost host = new RaftHost(server, logHeap, transport, listener);
-    host.watch();
+    host.startPolling();
     return host;
   }
 
@@ -245,9 +245,7 @@ public final class RaftHost implements AutoCloseable {
     return transport;
   }
 
-  public ReadGate gate(RaftGroupId group) {
-    return transport.gate(group);
-  }
+
 
   /**
    * A group; added when it is not here yet.
@@ -289,7 +287,7 @@ public final class RaftHost implements AutoCloseable {
       request(GroupManagementRequest.newRemove(client(), server.getId(), call(), id, true, false));
     }
     transport.forget(id);
-    looks.remove(id);
+    polls.remove(id);
     reported.remove(id);
     leaving.remove(id);
   }
@@ -348,21 +346,21 @@ public final class RaftHost implements AutoCloseable {
     }
   }
 
-  private void watch() {
+  private void startPolling() {
     transport.watchForStalls();
     // First, because the rest is less important.
-    everyTick("looking at the Raft groups", this::lookAtGroups);
+    everyTick("looking at the Raft groups", this::pollGroups);
     everyTick("the clock of the read gates", transport::tick);
     everyTick("looking for silent peers", this::reconnect);
 
-    // Ends with the executor; look() keeps its failures to itself.
+    // Ends with the executor; poll() keeps its failures to itself.
     var unused =
         watcher.scheduleWithFixedDelay(
-            this::look, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+            this::poll, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** A closed group answers nobody and says nothing, so somebody has to look. */
-  private void look() {
+  /** A closed group answers nobody and says nothing, so it must be polled. */
+  private void poll() {
     try {
       if (!closing.get()) {
         tasks.forEach(PeriodicTask::run);
@@ -378,7 +376,7 @@ public final class RaftHost implements AutoCloseable {
     }
   }
 
-  private void lookAtGroups() {
+  private void pollGroups() {
     LifeCycle.State state = server.getLifeCycleState();
     if (ended(state) && !closing.get()) {
       listener.fatal(
@@ -387,11 +385,11 @@ public final class RaftHost implements AutoCloseable {
       return;
     }
     for (RaftGroupId id : server.getGroupIds()) {
-      look(id);
+      poll(id);
     }
   }
 
-  private void look(RaftGroupId id) {
+  private void poll(RaftGroupId id) {
     // Before the state is read, because a group that is re-created may run again after it; and
     // after, because it may have begun to leave in between.
     boolean onPurpose = leaving.contains(id);
@@ -399,7 +397,7 @@ public final class RaftHost implements AutoCloseable {
     try {
       RaftServer.Division division = server.getDivision(id);
       state = division.getInfo().getLifeCycleState();
-      deadElections.look(division);
+      deadElections.poll(division);
     } catch (IOException e) {
       // Removed since its id was listed.
       LOG.debug("group {} is gone", id, e);
@@ -410,7 +408,7 @@ public final class RaftHost implements AutoCloseable {
       return;
     }
     long number = id.getUuid().getLeastSignificantBits();
-    if (listener.mayEnd(number) || looks.merge(id, 1, Integer::sum) < UNEXPECTED_LOOKS) {
+    if (listener.mayEnd(number) || polls.merge(id, 1, Integer::sum) < UNEXPECTED_POLLS) {
       return;
     }
     if (reported.add(id)) {

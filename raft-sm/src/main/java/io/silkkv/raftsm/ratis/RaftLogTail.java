@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 record RaftLogTail(long group, Supplier<@Nullable RaftLog> log) implements LogTail {
   private static final long POLL_NANOS = 10_000_000;
-  private static final int MOST_POLLS = 1_000;
+  private static final int MAX_POLLS = 1_000;
 
   @Override
   public Entry entry(long index) throws IOException {
@@ -44,7 +44,7 @@ record RaftLogTail(long group, Supplier<@Nullable RaftLog> log) implements LogTa
       int polls = 0;
       do {
         LockSupport.parkNanos(POLL_NANOS);
-      } while (log.getFlushIndex() < last && ++polls < MOST_POLLS);
+      } while (log.getFlushIndex() < last && ++polls < MAX_POLLS);
       return log.get(index);
     }
   }

@@ -49,11 +49,11 @@ public final class RaftMember implements GroupMember {
   /** A follower that answered within this long (or an election timeout) is there. */
   private static final long ANSWERED_MILLIS = 2_000;
 
-  private static final long ABANDON_LOOK_MILLIS = 500;
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long ABANDON_POLL_MILLIS = 500;
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** Ten minutes: a group that does not run by then holds no election either. */
-  private static final int LOOKS_FOR_GROUP = 120_000;
+  private static final int POLLS_FOR_GROUP = 120_000;
 
   private final RaftGroupId group;
   private final RaftTransport transport;
@@ -166,7 +166,7 @@ public final class RaftMember implements GroupMember {
     if (division == null) {
       return CompletableFuture.failedFuture(notChanged(null));
     }
-    // What is compared with the configuration when it is set, should it change after this look.
+    // What is compared with the configuration when it is set, should it change after this check.
     List<RaftPeer> current = List.copyOf(division.getRaftConf().getCurrentPeers());
     Set<String> found = new HashSet<>();
     current.forEach(peer -> found.add(peer.getId().toString()));
@@ -209,7 +209,7 @@ public final class RaftMember implements GroupMember {
     if (answering(division).stream().anyMatch(id -> now.getPeer(RaftPeerId.valueOf(id)) == null)) {
       stepDown(division);
     }
-    CompletableFuture.delayedExecutor(ABANDON_LOOK_MILLIS, TimeUnit.MILLISECONDS)
+    CompletableFuture.delayedExecutor(ABANDON_POLL_MILLIS, TimeUnit.MILLISECONDS)
         .execute(() -> abandon(division, change));
   }
 
@@ -255,12 +255,12 @@ public final class RaftMember implements GroupMember {
 
   @Override
   public void holdBack(Map<String, Long> followed) {
-    transport.probation(group).begin(followed);
+    transport.promotionGate(group).begin(followed);
   }
 
   @Override
   public void letVote() {
-    transport.probation(group).end();
+    transport.promotionGate(group).end();
   }
 
   @Override
@@ -279,12 +279,12 @@ public final class RaftMember implements GroupMember {
    * may come long before the other groups of the node have started.
    */
   private void stopElectionsSoon() {
-    for (int i = 0; i < LOOKS_FOR_GROUP && transport.votesForbidden(group); i++) {
+    for (int i = 0; i < POLLS_FOR_GROUP && transport.votesForbidden(group); i++) {
       if (runs()) {
         enforce();
         return;
       }
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 

@@ -43,7 +43,7 @@ public final class RatisConsensus implements Consensus {
       ReplicaServerOptions options,
       GroupEnvironment environment,
       ReplicationMeter meter,
-      LongSupplier logRoom)
+      LongSupplier logSpace)
       throws IOException {
     this.options = options;
     this.environment = environment;
@@ -54,7 +54,7 @@ public final class RatisConsensus implements Consensus {
             options.raft().preservedEntries(),
             options.raft().keptLog(),
             Runtime.getRuntime().maxMemory(),
-            logRoom,
+            logSpace,
             environment.nanoTime());
     this.transport =
         RaftHost.transport(options, files, environment.listener(), meter, environment.nanoTime());

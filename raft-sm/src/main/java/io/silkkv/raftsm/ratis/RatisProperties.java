@@ -29,7 +29,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *   <tr><td>raft.server.log.segment.cache.size.max</td><td>200MB</td><td>2 segments</td>
  *       <td>heap</td></tr>
  *   <tr><td>raft.server.log.preallocated.size</td><td>4MB</td><td>0</td>
- *       <td>zeros double the bytes written; {@link io.silkkv.raftsm.ratis.log.LogWatch} adds them while
+ *       <td>zeros double the bytes written; {@link io.silkkv.raftsm.ratis.log.LogSyncHook} adds them while
  *       entries are small</td></tr>
  *   <tr><td>raft.server.log.appender.buffer.byte-limit</td><td>4MB</td><td>entryBytes (3 MiB)</td>
  *       <td>the largest entry: a value of 2 MiB, its key and its frame. A larger entry would make
@@ -47,7 +47,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *   <tr><td>raft.server.log.unsafe-flush.enabled, .async-flush.enabled</td><td>false</td>
  *       <td>false</td><td>both acknowledge before the disk does</td></tr>
  *   <tr><td>raft.server.log.statemachine.data.sync</td><td>true</td><td>false</td>
- *       <td>{@link io.silkkv.raftsm.ratis.log.LogWatch} runs after the fsync, not before</td></tr>
+ *       <td>{@link io.silkkv.raftsm.ratis.log.LogSyncHook} runs after the fsync, not before</td></tr>
  *   <tr><td>raft.server.log.log-metadata.enabled</td><td>true</td><td>false</td>
  *       <td>halves entries and syncs</td></tr>
  *   <tr><td>raft.server.log.append-entries.compose.enabled</td><td>true</td><td>false</td>

@@ -2,7 +2,7 @@ package io.silkkv.raftsm.ratis;
 
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.ReplicaServerOptions;
-import io.silkkv.raftsm.group.RosterFiles;
+import io.silkkv.raftsm.group.ShardSetFiles;
 import io.silkkv.raftsm.host.VoteBan;
 import io.silkkv.raftsm.ratis.log.LogEndMarker;
 import io.silkkv.raftsm.ratis.log.StoredMembers;
@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * What a group's replica keeps on the disk besides its log and its shards.
+ * The files of a group's replica besides its log and its shards.
  *
  * @param directory the replica's own, without the Raft log
  * @param besideLog the replica's own on the log's volume, which links and renames cannot leave
@@ -25,18 +25,18 @@ public record ReplicaFiles(
     LogEndMarker endMarker,
     StoredMembers members,
     VoteBan ban,
-    RosterFiles roster) {
+    ShardSetFiles roster) {
   public static ReplicaFiles of(FileSystem files, ReplicaServerOptions options, UUID group) {
     long number = group.getLeastSignificantBits();
     Path directory = options.shardDirectory(number);
-    Path endMarker = options.witnessDirectory(group);
+    Path endMarker = options.endMarkerDirectory(group);
     return new ReplicaFiles(
         directory,
         options.besideLog(number),
         new LogEndMarker(files, endMarker, options.peerId()),
         new StoredMembers(files, endMarker),
         new VoteBan(number, options.peerId(), files, directory),
-        new RosterFiles(files, number, List.of(directory, endMarker)));
+        new ShardSetFiles(files, number, List.of(directory, endMarker)));
   }
 
   /** Whether a directory, which may be a shard's too, has any of a group's. */

@@ -10,7 +10,7 @@ import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.group.StartingShardSet;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.host.ReplicaThreads;
@@ -18,8 +18,8 @@ import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.ratis.log.LogBudget;
 import io.silkkv.raftsm.ratis.log.LogEnd;
 import io.silkkv.raftsm.ratis.log.LogPurger;
+import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.LogSyncs;
-import io.silkkv.raftsm.ratis.log.LogWatch;
 import io.silkkv.raftsm.ratis.log.Segment;
 import io.silkkv.raftsm.ratis.transport.CacheEviction;
 import io.silkkv.raftsm.ratis.transport.CachedEntries;
@@ -34,6 +34,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
@@ -60,8 +62,6 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
 
 /**
  * Answers a leader's notice that this replica needs a snapshot: has the group fetch a checkpoint,

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Looks at the directories of groups before Ratis does, which would take a lost one for a new one
+ * Checks the directories of groups before Ratis does, which would take a lost one for a new one
  * and format it. What is in them is left to {@link StartingLog}.
  */
 public final class StartingGroups {
@@ -29,7 +29,7 @@ public final class StartingGroups {
   /** The groups that have a log or an end marker. */
   public Set<UUID> onDisk() throws IOException {
     Set<UUID> groups = new TreeSet<>(LogDirectory.groups(files, options.raftDirectory()));
-    groups.addAll(LogDirectory.groups(files, options.witnessesDirectory()));
+    groups.addAll(LogDirectory.groups(files, options.endMarkersDirectory()));
     return groups;
   }
 
@@ -89,7 +89,7 @@ public final class StartingGroups {
 
   private static void lost(ReplicaFiles own, LogDirectory log, List<PeerSpec> peers)
       throws IOException {
-    Set<String> voters = new TreeSet<>(own.members().witnessedVoters());
+    Set<String> voters = new TreeSet<>(own.members().votersInCopy());
     peers.forEach(peer -> voters.add(peer.peerId()));
     own.ban().lost("its Raft log " + log.path() + " is missing or empty", voters);
   }

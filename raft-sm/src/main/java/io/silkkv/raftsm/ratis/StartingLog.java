@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft log of a replica that starts: all of it is read before Ratis opens it, and what is
+ * Verifies and repairs the Raft log of a replica that starts: all of it is read before Ratis opens it, and what is
  * damaged is set aside. Its end is compared with the end marker, its beginning with the engine.
  * What that takes away from this replica it gets again from the others, and does not vote before
  * ({@link VoteBan}). Where there are no others, the start is refused.
@@ -61,13 +61,13 @@ final class StartingLog {
    */
   void prepare(RaftStorage storage, LogEnd flushed, Set<String> givenVoters) throws IOException {
     Path log = storage.getStorageDir().getCurrentDir().toPath();
-    LogEnd witnessed = own.endMarker().read();
+    LogEnd marked = own.endMarker().read();
 
     LogCheck check =
         LogCheck.of(
-            files, log, flushed.index(), witnessed == null ? Long.MAX_VALUE : witnessed.index());
+            files, log, flushed.index(), marked == null ? Long.MAX_VALUE : marked.index());
     LOG.info("group {}: read {} bytes of its log: {}", group, check.bytes(), check.state());
-    LogEnd had = witnessed == null ? LogEnd.NONE : witnessed;
+    LogEnd had = marked == null ? LogEnd.NONE : marked;
     Set<String> voters = check.voters().isEmpty() ? givenVoters : check.voters();
     String loss = loss(log, check, flushed, had, voters);
     if (loss != null) {
@@ -85,8 +85,8 @@ final class StartingLog {
       // Ratis would vote by the end of such a log, and refuse the next entry as a gap.
       Segment.deleteAll(files, log);
     }
-    if (check.state() != LogCheck.State.WHOLE) {
-      LOG.warn("group {}: its log was mended: {}", group, check);
+    if (check.state() != LogCheck.State.INTACT) {
+      LOG.warn("group {}: its log was repaired: {}", group, check);
       tell(check);
     }
     neverBehindTheLog(

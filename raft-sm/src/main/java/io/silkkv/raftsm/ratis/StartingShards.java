@@ -1,8 +1,8 @@
 package io.silkkv.raftsm.ratis;
 
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.raftsm.group.RosterEntry;
-import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.group.ShardSetEntry;
+import io.silkkv.raftsm.group.StartingShardSet;
 import io.silkkv.raftsm.ratis.log.LogCheck;
 import io.silkkv.raftsm.ratis.log.Segment;
 import io.silkkv.raftsm.shard.ShardStores;
@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The shards of a replica that starts. One that has lost files is built again from the log, or else
- * fetched from a peer while the replica keeps its vote: its log is whole, and it does not serve
+ * Verifies the shards of a replica that starts. One that has lost files is built again from the log, or else
+ * fetched from a peer while the replica keeps its vote: its log is intact, and it does not serve
  * that shard before. Where there is no peer, the start is refused.
  */
 record StartingShards(FileSystem files, ReplicaFiles own, Path log) {
@@ -21,9 +21,9 @@ record StartingShards(FileSystem files, ReplicaFiles own, Path log) {
    * @param givenVoters whom the group starts with when the disk names nobody; may be empty
    * @throws LogDamagedException when data is lost that no other replica can have
    */
-  StartingRoster open(ShardStores.Claims stores, Set<String> givenVoters) throws IOException {
-    StartingRoster start = StartingRoster.read(own.roster(), stores);
-    List<RosterEntry> lost = start.lostShards();
+  StartingShardSet open(ShardStores.Claims stores, Set<String> givenVoters) throws IOException {
+    StartingShardSet start = StartingShardSet.read(own.roster(), stores);
+    List<ShardSetEntry> lost = start.lostShards();
     boolean accepted = own.ban().lossAccepted();
     if (lost.isEmpty() && !accepted) {
       return start;
@@ -33,7 +33,7 @@ record StartingShards(FileSystem files, ReplicaFiles own, Path log) {
     long first = Segment.firstIndex(files, log);
     if (accepted && start.isLost() && (first > 0 || check.lastIndex() < 0)) {
       throw new IOException(
-          "both copies of the roster are lost, in "
+          "both copies of the shard set (the file roster) are lost, in "
               + own.roster().directories()
               + ": the shards cannot be used without it. Put a copy back");
     }
@@ -44,7 +44,7 @@ record StartingShards(FileSystem files, ReplicaFiles own, Path log) {
     // Only shards that began empty have all their data in the log.
     if (!lost.isEmpty()
         && first == 0
-        && check.state() == LogCheck.State.WHOLE
+        && check.state() == LogCheck.State.INTACT
         && check.lastIndex() >= index
         && lost.stream().allMatch(listed -> listed.since() < 0)) {
       return start.fromTheBeginning();

@@ -265,7 +265,7 @@ public final class FollowerReads {
       }
     }
     refuse(lost, Outcome.NOT_CONFIRMED);
-    // After it was noted what is awaited: either this look or the applying thread's finds it.
+    // After it was noted what is awaited: either this check or the applying thread's finds it.
     applied(appliedIndex.getAsLong());
     return following;
   }

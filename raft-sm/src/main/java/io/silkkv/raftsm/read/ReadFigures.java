@@ -1,7 +1,7 @@
 package io.silkkv.raftsm.read;
 
 /**
- * What the reads of a replica that follows have cost so far.
+ * Statistics of a replica's follower reads.
  *
  * @param rounds questions to the leader
  * @param shared reads that waited for them

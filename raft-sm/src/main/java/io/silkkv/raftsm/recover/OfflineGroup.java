@@ -8,8 +8,8 @@ import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
 import io.silkkv.raftsm.group.ReadAhead;
-import io.silkkv.raftsm.group.RosterEntry;
-import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.group.ShardSetEntry;
+import io.silkkv.raftsm.group.StartingShardSet;
 import io.silkkv.raftsm.ratis.log.LogCheck;
 import io.silkkv.raftsm.ratis.log.Segment;
 import io.silkkv.raftsm.ratis.log.StoredLog;
@@ -56,7 +56,7 @@ final class OfflineGroup implements GroupListener, LogTail {
     number = id.getLeastSignificantBits();
     log = new StoredLog(number, disk.files(), directory);
     firstIndex = Segment.firstIndex(disk.files(), directory);
-    StartingRoster start = StartingRoster.read(disk.scratchRoster(id), stores);
+    StartingShardSet start = StartingShardSet.read(disk.scratchShardSet(id), stores);
     long flushed = start.roster().index();
     LogCheck check = LogCheck.of(disk.files(), directory, flushed);
     damaged =
@@ -124,7 +124,7 @@ final class OfflineGroup implements GroupListener, LogTail {
 
   /** Whether a later leader had released a shard by this entry's index. */
   private boolean isOverruled(Position entry, RosterChange.Adopt adopt) {
-    RosterEntry listed = state.roster().served(adopt.shardId());
+    ShardSetEntry listed = state.roster().served(adopt.shardId());
     return listed != null
         && entry.index() + listed.offset().index() >= adopt.index()
         && entry.term() + listed.offset().term() < adopt.term();
@@ -132,7 +132,7 @@ final class OfflineGroup implements GroupListener, LogTail {
 
   /** Whether a checkpoint of a later leader arrived before this entry was cut off. */
   private boolean isOverruled(Position entry) {
-    for (RosterEntry listed : state.roster().entries()) {
+    for (ShardSetEntry listed : state.roster().entries()) {
       LogPosition has = state.stores().get(listed.shardId()).applied();
       if (!listed.released()
           && has.index() < entry.index() + listed.offset().index()
@@ -178,8 +178,8 @@ final class OfflineGroup implements GroupListener, LogTail {
   }
 
   /** Notes how far a copy reaches, if it has all of this log. */
-  void vouchFor(ShardCopy.Builder copy) {
-    RosterEntry listed = state.roster().served(copy.getShardId());
+  void noteReach(ShardCopy.Builder copy) {
+    ShardSetEntry listed = state.roster().served(copy.getShardId());
     Position end = state.roster().position();
     if (listed != null && end.index() >= 0 && listed.last().index() == copy.getClock().getIndex()) {
       copy.setClock(
@@ -216,7 +216,7 @@ final class OfflineGroup implements GroupListener, LogTail {
     }
     state.roster().entries().stream()
         .filter(listed -> !state.isUpToDate(listed))
-        .map(RosterEntry::shardId)
+        .map(ShardSetEntry::shardId)
         .sorted()
         .forEach(
             shardId ->

@@ -1,9 +1,9 @@
 package io.silkkv.raftsm.recover;
 
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.raftsm.group.FirstRoster;
+import io.silkkv.raftsm.group.InitialShardSet;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.RosterFiles;
+import io.silkkv.raftsm.group.ShardSetFiles;
 import io.silkkv.raftsm.ratis.log.LogDirectory;
 import io.silkkv.raftsm.ratis.log.LogEnd;
 import io.silkkv.router.Group;
@@ -19,7 +19,7 @@ import java.util.UUID;
 
 /**
  * Where a recovery works in a data directory. Nothing moves between {@code shards}, {@code raft}
- * and {@code witness}, because each may be a volume of its own.
+ * and {@code endMarker}, because each may be a volume of its own.
  *
  * <pre>
  * shards/recovery/shards, witness   a scratch copy, to which the logs are applied
@@ -40,7 +40,7 @@ public record RecoveryFiles(FileSystem files, Path root, Path logRoot) {
     return logRoot.resolve("raft");
   }
 
-  Path witnesses() {
+  Path endMarkers() {
     return root.resolve("witness");
   }
 
@@ -68,13 +68,13 @@ public record RecoveryFiles(FileSystem files, Path root, Path logRoot) {
     return new LogDirectory(files, logs().resolve(group.toString()));
   }
 
-  RosterFiles scratchRoster(UUID group) {
+  ShardSetFiles scratchShardSet(UUID group) {
     return roster(scratch(), group);
   }
 
-  private RosterFiles roster(Path base, UUID group) {
+  private ShardSetFiles roster(Path base, UUID group) {
     long number = group.getLeastSignificantBits();
-    return new RosterFiles(
+    return new ShardSetFiles(
         files, number, List.of(base.resolve("shards/" + number), base.resolve("witness/" + group)));
   }
 
@@ -82,7 +82,7 @@ public record RecoveryFiles(FileSystem files, Path root, Path logRoot) {
   void copyToScratch() throws IOException {
     discardScratch();
     files.createDirectories(scratchShards());
-    for (Path from : List.of(shards(), witnesses())) {
+    for (Path from : List.of(shards(), endMarkers())) {
       for (String name : names(from, OURS)) {
         copy(from.resolve(name), scratch().resolve(from.getFileName()).resolve(name));
       }
@@ -127,7 +127,7 @@ public record RecoveryFiles(FileSystem files, Path root, Path logRoot) {
    */
   public Path setAside(int recovery) throws IOException {
     String aside = "before-recovery-" + recovery;
-    for (Path directory : List.of(logs(), witnesses(), shards())) {
+    for (Path directory : List.of(logs(), endMarkers(), shards())) {
       move(directory, OURS, directory.resolve(aside));
     }
     if (!logRoot.equals(root)) {
@@ -151,7 +151,7 @@ public record RecoveryFiles(FileSystem files, Path root, Path logRoot) {
           .formatAlone(self.peerId(), self.raftAddress(), new LogEnd(START.term(), START.index()));
       if (group.number() != ShardMap.META_SHARD_ID) {
         List<Long> shardIds = map.shardsOf(group.number()).stream().map(Shard::shardId).toList();
-        roster(root, id).write(FirstRoster.of(group.number(), map.version(), shardIds, START));
+        roster(root, id).write(InitialShardSet.of(group.number(), map.version(), shardIds, START));
       }
     }
     discardScratch();

@@ -20,7 +20,7 @@ import io.silkkv.raftsm.apply.ShardState;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.ratis.log.LogDirectory;
 import io.silkkv.raftsm.recover.KnownRanges.Range;
-import io.silkkv.raftsm.shard.EarlyMark;
+import io.silkkv.raftsm.shard.EarlyMarker;
 import io.silkkv.raftsm.shard.EngineOpener;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
@@ -98,7 +98,7 @@ public final class Salvage {
   /** Leaves all shards flushed, and returns their ids in order. */
   private List<Long> replay(Survivor.Builder found) throws IOException {
     Set<UUID> ids = new TreeSet<>(LogDirectory.groups(disk.files(), disk.logs()));
-    ids.addAll(LogDirectory.groups(disk.files(), disk.witnesses()));
+    ids.addAll(LogDirectory.groups(disk.files(), disk.endMarkers()));
     Map<Path, StorageEngine> engines = new HashMap<>();
     EngineOpener opener =
         (directory, listener) -> {
@@ -156,7 +156,7 @@ public final class Salvage {
     if (store.reaches(0)) {
       LogPosition unused = store.flushes().flush().join();
     } else if (engine != null && engine.applied().isAfter(engine.flushed())) {
-      // A condition met a corrupt block. The entries before it are whole, but the sessions are not.
+      // A condition met a corrupt block. The entries before it are applied, but the sessions are not.
       LogPosition unused = engine.rotate(engine.attachment()).join();
     }
   }
@@ -175,7 +175,7 @@ public final class Salvage {
               .setShardId(shardId)
               .setSequence(has.sequence())
               .setClock(OfflineGroup.position(has.term(), has.index()));
-      groups.forEach(group -> group.vouchFor(copy));
+      groups.forEach(group -> group.noteReach(copy));
       if (has.sequence() == 0 && copy.getGroup() == 0) {
         // It stands in for files that are lost, or that never arrived.
         return;
@@ -185,7 +185,7 @@ public final class Salvage {
         found.addWarnings("shard " + shardId + " is left out: its merge was only prepared");
         return;
       }
-      if (copy.getGroup() == 0 && new EarlyMark(disk.files(), directory).exists()) {
+      if (copy.getGroup() == 0 && new EarlyMarker(disk.files(), directory).exists()) {
         // Its parent has newer writes, here or on another node, but the higher id would win.
         found.addWarnings(
             "shard " + shardId + " is left out: the log does not reach the split that creates it");

@@ -82,27 +82,27 @@ public final class CheckpointDownload implements AutoCloseable {
   /**
    * Completes with a position that the replica has durably; empty when the log will do.
    *
-   * @param wholeLog whether the leader has its log from the first entry on, and only asks because
+   * @param fullLog whether the leader has its log from the first entry on, and only asks because
    *     this replica is new to it
    */
   public CompletableFuture<Optional<Position>> start(
-      String fromPeerId, long minIndex, boolean wholeLog) {
+      String fromPeerId, long minIndex, boolean fullLog) {
     Attempt attempt = new Attempt(fromPeerId, new CompletableFuture<>());
     synchronized (this) {
       current = attempt;
     }
     try {
-      executor.execute(() -> run(attempt, minIndex, wholeLog));
+      executor.execute(() -> run(attempt, minIndex, fullLog));
     } catch (RejectedExecutionException stopping) {
       attempt.answer().completeExceptionally(stopping);
     }
     return attempt.answer();
   }
 
-  private void run(Attempt attempt, long minIndex, boolean wholeLog) {
+  private void run(Attempt attempt, long minIndex, boolean fullLog) {
     try {
       Position position = null;
-      if (!wholeLog || fetch.isFounded(attempt.from())) {
+      if (!fullLog || fetch.isFounded(attempt.from())) {
         LOG.info(
             "group {}: asking {} for a checkpoint from index {} on",
             group,

@@ -1,10 +1,10 @@
 package io.silkkv.raftsm.repair;
 
 import io.silkkv.engine.api.LogPosition;
-import io.silkkv.raftsm.group.Roster;
+import io.silkkv.raftsm.group.ShardSet;
 import io.silkkv.raftsm.transfer.CheckpointFetcher;
-import io.silkkv.raftsm.transfer.Progress;
 import io.silkkv.raftsm.transfer.RemoteCheckpoint;
+import io.silkkv.raftsm.transfer.ReplicaProgress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutionException;
 /** Copies that come through the transfer service of other nodes. */
 public record FetchedCopies(CheckpointFetcher fetcher) implements PeerCopies {
   @Override
-  public Roster roster(long group, String peerId, long minIndex) throws IOException {
-    return Roster.decode(group, fetcher.roster(group, peerId, minIndex));
+  public ShardSet roster(long group, String peerId, long minIndex) throws IOException {
+    return ShardSet.decode(group, fetcher.roster(group, peerId, minIndex));
   }
 
   @Override
@@ -29,7 +29,7 @@ public record FetchedCopies(CheckpointFetcher fetcher) implements PeerCopies {
   }
 
   @Override
-  public CompletableFuture<Progress> progress(long group, String peerId) {
+  public CompletableFuture<ReplicaProgress> progress(long group, String peerId) {
     return fetcher.progress(group, peerId);
   }
 

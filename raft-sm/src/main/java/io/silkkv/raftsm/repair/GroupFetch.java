@@ -3,8 +3,8 @@ package io.silkkv.raftsm.repair;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.Roster;
-import io.silkkv.raftsm.group.RosterEntry;
+import io.silkkv.raftsm.group.ShardSet;
+import io.silkkv.raftsm.group.ShardSetEntry;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import java.io.IOException;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a replica to a peer's position without the log. As a rule that is only the peer's roster:
+ * Brings a replica to a peer's position without the log. As a rule that is only the peer's shard set:
  * the replica follows the log from there, and {@link GroupRepair} fetches its shards.
  *
  * <p>Otherwise, and in a solo group, the shards that changed come first, one by one. Each takes its
@@ -30,7 +30,7 @@ public final class GroupFetch {
   private final Predicate<String> mayFollowAtOnce;
 
   /**
-   * @param mayFollowAtOnce by the peer that gives the roster; see {@link WholePeers#allowFollowing}
+   * @param mayFollowAtOnce by the peer that gives the shard set; see {@link IntactPeers#allowFollowing}
    */
   public GroupFetch(GroupState state, PeerCopies copies, Predicate<String> mayFollowAtOnce) {
     this.mayFollowAtOnce = mayFollowAtOnce;
@@ -51,7 +51,7 @@ public final class GroupFetch {
    */
   public Position run(String peerId, long minIndex, boolean urgent, BooleanSupplier wanted)
       throws IOException, InterruptedException {
-    Roster roster = copies.roster(group, peerId, minIndex);
+    ShardSet roster = copies.roster(group, peerId, minIndex);
 
     if (roster.index() < minIndex) {
       throw new IOException(
@@ -66,7 +66,7 @@ public final class GroupFetch {
       state.snapshots().store();
     }
     boolean shardsLater = roster.founded() && mayFollowAtOnce.test(peerId);
-    for (RosterEntry listed : roster.entries()) {
+    for (ShardSetEntry listed : roster.entries()) {
       if (!wanted.getAsBoolean() || state.isClosed()) {
         throw new IOException("the checkpoint of " + peerId + " is not wanted any more");
       }

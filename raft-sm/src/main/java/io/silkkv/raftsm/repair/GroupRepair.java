@@ -10,11 +10,11 @@ import io.silkkv.raftsm.group.Chore;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.Roster;
-import io.silkkv.raftsm.group.RosterEntry;
+import io.silkkv.raftsm.group.ShardSet;
+import io.silkkv.raftsm.group.ShardSetEntry;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.StoreCheckpoints;
-import io.silkkv.raftsm.transfer.NoRoomException;
+import io.silkkv.raftsm.transfer.NoSpaceException;
 import io.silkkv.router.pace.Backoff;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,20 +33,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Heals the shards of a group that are damaged, or behind without a log that could help, with
+ * Repairs the shards of a group that are damaged, or behind without a log that could help, with
  * checkpoints of other replicas. The group's other shards go on meanwhile, and Ratis notices
  * nothing.
  *
- * <p>The Raft log, term and vote are sound, so the replica stays a member and nothing that it
+ * <p>The Raft log, term and vote are intact, so the replica stays a member and nothing that it
  * acknowledged is lost. It fetches a shard, reads every byte of it, swaps it in, and offers it the
- * log since. When the roster itself lacks entries, it fetches that too. Whenever it leads
+ * log since. When the shard set itself lacks entries, it fetches that too. Whenever it leads
  * meanwhile, it hands over.
  *
  * <p>The log is kept for the shard that is on its way. It need not be for those that wait, as far
- * as {@link WholePeers} vouch for them. So the copy of one shard has to fit the log, not that of
+ * as {@link IntactPeers} have them. So the copy of one shard has to fit the log, not that of
  * all.
  *
- * <p>If no replica gives a flawless copy, a {@link ShardRebuild} makes one.
+ * <p>If no replica gives an intact copy, a {@link ShardRebuild} makes one.
  *
  * <p>An attempt that fails is repeated after a pause, for ever. One thread calls {@link #tick}, and
  * attempts run one at a time; any thread may ask.
@@ -58,20 +58,20 @@ public final class GroupRepair {
   private static final int TICKS_PER_QUESTION = 10;
 
   /** A shard that is behind may be about to get its steps from its last group on this node. */
-  private static final int PATIENT_TICKS = 30;
+  private static final int GRACE_TICKS = 30;
 
   /** A rebuild may read the whole shard. After one that failed, the disk rests this much longer. */
   private static final int REST_FACTOR = 3;
 
-  private static final long MOST_REST_TICKS = Duration.ofMinutes(10).dividedBy(TICK);
+  private static final long MAX_REST_TICKS = Duration.ofMinutes(10).dividedBy(TICK);
 
   private final GroupState state;
   private final GroupMember member;
   private final PeerCopies copies;
-  private final WholePeers peers;
+  private final IntactPeers peers;
   private final ReplicaListener listener;
   private final BooleanSupplier mayHoldLog;
-  private final RepairBoard board;
+  private final RepairTracker board;
   private final Chore attempts;
 
   /** The entry after which the replica's log begins. */
@@ -115,13 +115,13 @@ public final class GroupRepair {
     this.state = state;
     this.member = member;
     this.copies = copies;
-    this.peers = new WholePeers(state.roster().group(), member, copies, lag);
+    this.peers = new IntactPeers(state.roster().group(), member, copies, lag);
     this.listener = listener;
     this.mayHoldLog = mayHoldLog;
-    this.board = new RepairBoard(listener);
+    this.board = new RepairTracker(listener);
     this.attempts = new Chore(executor);
     this.logStart = state.passed();
-    look();
+    poll();
   }
 
   public RepairStatus status(long shardId) {
@@ -135,18 +135,18 @@ public final class GroupRepair {
 
   /** Call it every 100 ms; never waits. */
   public void tick() {
-    look();
+    poll();
     if (state.isClosed()) {
       return;
     }
     askPeers();
     restTicks.updateAndGet(
-        left -> rebuilding ? Math.min(MOST_REST_TICKS, left + REST_FACTOR) : Math.max(0, left - 1));
+        left -> rebuilding ? Math.min(MAX_REST_TICKS, left + REST_FACTOR) : Math.max(0, left - 1));
     boolean busy = attempts.isUnderWay();
     board.keepOnly(shardId -> !state.isCurrent() || state.roster().entry(shardId) != null);
     for (long shardId : board.open()) {
-      if (isSound(shardId) && (!busy || board.waits(shardId))) {
-        board.healed(shardId, "raft", state.roster().index(), 0);
+      if (isHealthy(shardId) && (!busy || board.waits(shardId))) {
+        board.repaired(shardId, "raft", state.roster().index(), 0);
       }
     }
     if (busy) {
@@ -173,18 +173,18 @@ public final class GroupRepair {
     } else if (--ticksToQuestion <= 0) {
       ticksToQuestion = TICKS_PER_QUESTION;
       peers.refresh();
-      if (member.leads() && handOver.isDone() && !state.isWhole()) {
+      if (member.leads() && handOver.isDone() && !state.isIntact()) {
         handOver = handOver(open.get(0));
       }
     }
   }
 
   private long logNotNeededUpTo() {
-    long vouched = peers.vouched();
-    return mayHoldLog.getAsBoolean() ? Math.min(vouched, logNeededAfter) : vouched;
+    long intactIndex = peers.intactIndex();
+    return mayHoldLog.getAsBoolean() ? Math.min(intactIndex, logNeededAfter) : intactIndex;
   }
 
-  private void look() {
+  private void poll() {
     Map<Long, Stall> next = new HashMap<>();
     for (ReplicaStore store : state.unsound()) {
       long index = store.applied().index();
@@ -197,7 +197,7 @@ public final class GroupRepair {
         board.damaged(store.shardId(), damage);
       } else if (state.installs() > 0 && state.snapshots().hasPassed(store)) {
         board.behind(store.shardId());
-      } else if (ticks >= PATIENT_TICKS) {
+      } else if (ticks >= GRACE_TICKS) {
         board.damaged(
             store.shardId(), "the engine ends at index " + index + ", and " + lack(store));
       }
@@ -214,19 +214,19 @@ public final class GroupRepair {
     }
   }
 
-  /** What keeps a sound store from its next step. */
+  /** What keeps an undamaged store from its next step. */
   private String lack(ReplicaStore store) {
     Ingest missing = store.ingests().missingTable();
     if (missing != null) {
       return "the ingested SST file " + missing.id() + " is not on this node";
     }
-    return state.waitsForRoom(store)
+    return state.waitsForSpace(store)
         ? "its merge waits for room on the disk"
         : "no log on this node goes on from there";
   }
 
-  private boolean isSound(long shardId) {
-    RosterEntry listed = state.roster().entry(shardId);
+  private boolean isHealthy(long shardId) {
+    ShardSetEntry listed = state.roster().entry(shardId);
     ReplicaStore store = state.stores().find(shardId);
     return state.isCurrent()
         && (listed == null
@@ -238,7 +238,7 @@ public final class GroupRepair {
     boolean mayRebuild = restTicks.get() == 0;
     try {
       for (long shardId : board.open()) {
-        if (!state.isClosed() && !isSound(shardId)) {
+        if (!state.isClosed() && !isHealthy(shardId)) {
           repair(shardId, mayRebuild);
         }
       }
@@ -261,7 +261,7 @@ public final class GroupRepair {
         .thenCompose(peers::handOver)
         .exceptionally(
             e -> {
-              LOG.debug("shard {}: nobody takes over the lead", shardId, e);
+              LOG.debug("shard {}: nobody takes over the leadership", shardId, e);
               return null;
             });
   }
@@ -317,9 +317,9 @@ public final class GroupRepair {
         logNeededAfter = Long.MAX_VALUE;
       }
     }
-    if (isSound(shardId)) {
+    if (isHealthy(shardId)) {
       restTicks.set(0);
-      board.healed(shardId, "rebuild", state.roster().index(), replayed);
+      board.repaired(shardId, "rebuild", state.roster().index(), replayed);
     } else {
       board.advise(
           shardId, failures.size() == 1 && isStuck(shardId) ? ShardRebuild.RECOVER_ADVICE : advice);
@@ -356,8 +356,8 @@ public final class GroupRepair {
   private void fetchShard(long shardId, String peer) throws IOException, InterruptedException {
     logNeededAfter = state.roster().index();
     try {
-      Roster from = state.copy();
-      RosterEntry listed = from.entry(shardId);
+      ShardSet from = state.copy();
+      ShardSetEntry listed = from.entry(shardId);
       ReplicaStore store = state.stores().find(shardId);
       if (listed == null || store == null) {
         return;
@@ -365,8 +365,8 @@ public final class GroupRepair {
       receive(store, listed.last().index(), peer, from.index());
       long replayed = state.catchUp(shardId, from);
       // If not, its log went meanwhile. The next copy brings the files that have changed.
-      if (isSound(shardId)) {
-        board.healed(shardId, peer, store.flushed().index(), replayed);
+      if (isHealthy(shardId)) {
+        board.repaired(shardId, peer, store.flushed().index(), replayed);
       }
       fruitlessAttempts = 0;
       ticksLeft = 0;
@@ -391,13 +391,13 @@ public final class GroupRepair {
     try {
       store.checkpoints().receive(index, download);
     } catch (IOException e) {
-      if (!(e.getCause() instanceof NoRoomException full)
+      if (!(e.getCause() instanceof NoSpaceException full)
           || full.missingBytes() > store.fileBytes()
           || !state.roster().founded()
-          || peers.vouchedNow() < logIndex) {
+          || peers.intactIndexNow() < logIndex) {
         throw e;
       }
-      LOG.warn("shard {}: deleting its outdated files, to make room for a copy", shardId);
+      LOG.warn("shard {}: deleting its outdated files, to free space for a copy", shardId);
       store.checkpoints().receiveInPlace(index, download);
     }
   }
@@ -437,6 +437,6 @@ public final class GroupRepair {
     board.fetching(shardId, peer, logStart);
     Position position =
         new GroupFetch(state, copies, source -> false).run(peer, logStart, true, () -> true);
-    board.healed(shardId, peer, position.index(), state.roster().index() - position.index());
+    board.repaired(shardId, peer, position.index(), state.roster().index() - position.index());
   }
 }

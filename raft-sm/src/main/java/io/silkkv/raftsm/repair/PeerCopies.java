@@ -2,27 +2,27 @@ package io.silkkv.raftsm.repair;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
-import io.silkkv.raftsm.group.Roster;
+import io.silkkv.raftsm.group.ShardSet;
 import io.silkkv.raftsm.shard.ReplicaStore;
-import io.silkkv.raftsm.transfer.Progress;
 import io.silkkv.raftsm.transfer.RemoteCheckpoint;
+import io.silkkv.raftsm.transfer.ReplicaProgress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
-/** What replicas fetch from each other: the border to the network. Calls without a future block. */
+/** Fetches checkpoints, shard sets and progress from peers. Calls without a future block. */
 public interface PeerCopies {
-  /** A peer's roster that reaches an index. */
-  Roster roster(long group, String peerId, long minIndex) throws IOException;
+  /** A peer's shard set that reaches an index. */
+  ShardSet roster(long group, String peerId, long minIndex) throws IOException;
 
   /** Fails when the peer does not answer. */
-  CompletableFuture<Progress> progress(long group, String peerId);
+  CompletableFuture<ReplicaProgress> progress(long group, String peerId);
 
   /**
    * Fetches a checkpoint into a directory. What an interrupted fetch left there is used again where
    * it still fits.
    *
-   * @param minIndex on the shard's clock
+   * @param minIndex a shard position
    * @param urgent whether the shard has lost redundancy
    * @return its position, once every file is complete and durable
    */

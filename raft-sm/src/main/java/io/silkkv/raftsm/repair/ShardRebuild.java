@@ -6,7 +6,7 @@ import io.silkkv.engine.rebuild.KeyRange;
 import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
-import io.silkkv.raftsm.group.RosterEntry;
+import io.silkkv.raftsm.group.ShardSetEntry;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.StoreRebuild;
 import io.silkkv.raftsm.transfer.RemoteCheckpoint;
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Heals a damaged shard of which no replica has a flawless copy. It rewrites the keys that this
+ * Repairs a damaged shard of which no replica has an intact copy. It rewrites the keys that this
  * replica can read, and takes the others from one peer. The other replicas can then fetch the
  * result. It never drops a key: if some stay unreadable, nothing changes and the operator is told.
  *
@@ -63,7 +63,7 @@ final class ShardRebuild {
   private List<KeyRange> unreadable = List.of();
 
   /** What was unreadable when all peers last failed to help. They are not asked for it again. */
-  private List<KeyRange> hopeless = List.of();
+  private List<KeyRange> unrecoverable = List.of();
 
   private String advice = "";
 
@@ -80,7 +80,7 @@ final class ShardRebuild {
   }
 
   /**
-   * Gives the store sound files. The caller must then replay the log since the snapshot.
+   * Gives the store intact files. The caller must then replay the log since the snapshot.
    *
    * @throws IOException says why the store is still damaged
    */
@@ -93,7 +93,7 @@ final class ShardRebuild {
         return;
       }
     }
-    if (unreadable.equals(hopeless) && takesDeletes()) {
+    if (unreadable.equals(unrecoverable) && takesDeletes()) {
       advice = DELETE_ADVICE;
       throw new IOException(UNREADABLE);
     }
@@ -119,7 +119,7 @@ final class ShardRebuild {
     throw new IOException(String.join("; ", failures));
   }
 
-  /** Returns the keys that the peer cannot read either. If there are none, the store is sound. */
+  /** Returns the keys that the peer cannot read either. If there are none, the store is intact. */
   private List<KeyRange> patchFrom(String peer) throws IOException, InterruptedException {
     // This fails soon for a dead peer, for whose timeout the shard must not be paused.
     var unused = copies.progress(state.roster().group(), peer).join();
@@ -129,8 +129,8 @@ final class ShardRebuild {
     if (aligns) {
       store.steps().pauseAt(store.applied().index());
     }
-    long least = (store.health().isHalted() ? store.flushed() : store.applied()).index();
-    try (RemoteCheckpoint remote = copies.borrow(store.shardId(), peer, least)) {
+    long min = (store.health().isHalted() ? store.flushed() : store.applied()).index();
+    try (RemoteCheckpoint remote = copies.borrow(store.shardId(), peer, min)) {
       if (aligns) {
         advanceTo(remote.position().index());
       }
@@ -184,8 +184,8 @@ final class ShardRebuild {
 
   /** Whether this group's log holds all steps of the shard after an index. */
   private boolean isReplayable(long index) {
-    RosterEntry served = state.roster().served(store.shardId());
-    RosterEntry snapshot = state.snapshots().durable().entry(store.shardId());
+    ShardSetEntry served = state.roster().served(store.shardId());
+    ShardSetEntry snapshot = state.snapshots().durable().entry(store.shardId());
     return !state.isClosed()
         && served != null
         && served.since() <= index
@@ -205,7 +205,7 @@ final class ShardRebuild {
           store.shardId(),
           store.rebuilds().noteLostKeys(commands));
       advice = DELETE_ADVICE;
-      hopeless = unreadable;
+      unrecoverable = unreadable;
     }
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's member of a Raft group: one log, leader and lease for all shards on the group's
- * roster. Futures may complete on the thread that applies log entries, so what hangs on them must
+ * shard set. Futures may complete on the thread that applies log entries, so what hangs on them must
  * be short. Thread-safe.
  */
 public interface Group {
@@ -32,7 +32,7 @@ public interface Group {
     return state().term();
   }
 
-  /** Figures of this moment; indexes are those of the group's log. */
+  /** Statistics of this moment; indexes are those of the group's log. */
   ReplicaState state();
 
   /**
@@ -48,7 +48,7 @@ public interface Group {
     return Duration.ZERO;
   }
 
-  /** Whether this member gave up the lead some seconds ago, because its entries reached nobody. */
+  /** Whether this member gave up the leadership some seconds ago, because its entries reached nobody. */
   default boolean hasJustFailedToReplicate() {
     return false;
   }
@@ -70,7 +70,7 @@ public interface Group {
   /** Makes the first of these peers lead that has all shards, is not far behind, and takes over. */
   CompletableFuture<Void> handOver(List<String> peerIds);
 
-  /** Peers that can take over the lead now, the best first; empty at a follower. */
+  /** Peers that can take over the leadership now, the best first; empty at a follower. */
   List<String> successors();
 
   /** Who votes, as far as this member knows. */
@@ -88,7 +88,7 @@ public interface Group {
   /** This member has applied all that a leader had committed after this node started. */
   void caughtUp();
 
-  /** Whether it has a roster. Until then it carries the shard with its own number, and no other. */
+  /** Whether it has a shard set. Until then it carries the shard with its own number, and no other. */
   boolean founded();
 
   /** The shards that it carries and has not released. */
@@ -115,7 +115,7 @@ public interface Group {
   boolean prepare(RosterChange change, Runnable askAgain);
 
   /**
-   * Changes the roster, at the leader. Completes with false for a repeat or a refusal; fails with
+   * Changes the shard set, at the leader. Completes with false for a repeat or a refusal; fails with
    * {@link io.silkkv.raftsm.ProposalException}.
    *
    * @param mapVersion of the shard map that asks for the change

@@ -52,16 +52,16 @@ public interface Replica {
    * io.silkkv.raftsm.ProposalException}.
    *
    * @param thread completes the result, unless that is known at once. If it is the caller's event
-   *     loop, all reads of its present turn share a round
+   *     loop, all reads of its present iteration share a round
    */
   CompletableFuture<Void> readBarrier(Executor thread);
 
-  /** The same, but it completes on a network thread. */
+  /** As {@link #readBarrier(Executor)}, but completes on a network thread. */
   default CompletableFuture<Void> readBarrier() {
     return readBarrier(Runnable::run);
   }
 
-  /** What readers of {@link #engine()} see, in the shard's clock, which grows across groups. */
+  /** What readers of {@link #engine()} see, as a shard position, which grows across groups. */
   long appliedIndex();
 
   /** The shard's part of the log bytes applied here since the start; only grows. */
@@ -85,14 +85,14 @@ public interface Replica {
    */
   CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender);
 
-  /** The same, but the command may be shed if its outcome would come too late for the caller. */
+  /** Proposes a command that may be shed if its outcome would come too late for the caller. */
   default CompletableFuture<CommandResult> proposeFor(Caller caller, Command command) {
     return caller.claim()
         ? propose(command, caller.sender())
         : CompletableFuture.failedFuture(ProposalException.shed(0, "the caller has given up"));
   }
 
-  /** The same for a command of the node itself. */
+  /** Proposes a command of the node itself. */
   default CompletableFuture<CommandResult> propose(Command command) {
     return propose(command, null);
   }
@@ -114,7 +114,7 @@ public interface Replica {
   /** The time by which the shard's keys expire, as this replica counts it now. */
   long clockMillis();
 
-  /** Until a key that readers still see expires: at least 1, but 0 without a lifetime. */
+  /** Until a key that readers still see expires: at least 1, but 0 without a TTL. */
   default long millisLeft(long expiresAt) {
     return expiresAt == 0 ? 0 : Math.max(1, expiresAt - clockMillis());
   }
@@ -144,10 +144,10 @@ public interface Replica {
    */
   @Nullable Slice end();
 
-  /** Figures of this moment; those about Raft are the group's. */
+  /** Statistics of this moment; those about Raft are the group's. */
   ReplicaState state();
 
-  /** A read met data that cannot be read: the replica is to be healed. */
+  /** A read met data that cannot be read: the replica is to be repaired. */
   void damaged(CorruptionException cause);
 
   /** Makes what is applied durable in files. */

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
- * The threads, clocks and chance of a node. Code that takes them from here, and from nowhere else,
+ * The threads, clocks and randomness of a node. Code that takes them from here, and from nowhere else,
  * also runs in a simulation: on one thread, in virtual time, by a seed. Thread-safe.
  */
 public interface Platform {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
-/** Real threads, and real chance. */
+/** Real threads, and real randomness. */
 record SystemPlatform(LongSupplier nanoTime) implements Platform {
   @Override
   public InstantSource wallClock() {

@@ -1,4 +1,4 @@
-/** Threads, clocks and chance of a node. */
+/** Threads, clocks and randomness of a node. */
 @NullMarked
 package io.silkkv.raftsm.runtime;
 

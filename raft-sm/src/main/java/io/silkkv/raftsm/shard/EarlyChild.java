@@ -17,32 +17,32 @@ public final class EarlyChild {
 
   private final ReplicaStore store;
   private final CheckpointSwap swap;
-  private final EarlyMark mark;
+  private final EarlyMarker mark;
 
-  /** Whether the engine has the mark. Written by any thread. */
+  /** Whether the engine has the marker. Written by any thread. */
   private volatile boolean early;
 
   /** The parent's last repaired damage before its files were linked. Written under the mutex. */
   private volatile @Nullable CorruptionException repairedBeforeCopy;
 
-  EarlyChild(ReplicaStore store, CheckpointSwap swap, EarlyMark mark) {
+  EarlyChild(ReplicaStore store, CheckpointSwap swap, EarlyMarker mark) {
     this.store = store;
     this.swap = swap;
     this.mark = mark;
   }
 
-  /** Whether the engine has the {@link EarlyMark}. */
+  /** Whether the engine has the {@link EarlyMarker}. */
   public boolean isEarly() {
     return early;
   }
 
   /** For each engine that the store opens. */
-  void readMark() throws IOException {
+  void readMarker() throws IOException {
     early = mark.exists();
   }
 
   /** For a child that has flushed all of its parent's steps. */
-  public void deleteMark() {
+  public void deleteMarker() {
     try {
       if (early) {
         mark.delete();
@@ -81,10 +81,10 @@ public final class EarlyChild {
   /**
    * Starts to store what the child has got from its parent, up to an index.
    *
-   * @return its deleted mark. Fails with a {@link CorruptionException}, so that a parent that waits
+   * @return its deleted marker. Fails with a {@link CorruptionException}, so that a parent that waits
    *     for it is repaired: it goes back to its files, and makes the child again
    */
-  CompletableFuture<EarlyMark> takeOver(long index) {
+  CompletableFuture<EarlyMarker> takeOver(long index) {
     return store
         .flushes()
         .flushUpTo(index)
@@ -94,7 +94,7 @@ public final class EarlyChild {
                 throw new CorruptionException(
                     swap.engine().toString(), -1, "the new shard of a split was not flushed");
               }
-              deleteMark();
+              deleteMarker();
               return mark;
             });
   }

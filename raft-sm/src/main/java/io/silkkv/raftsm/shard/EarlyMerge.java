@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EarlyMerge {
   /** The apply thread copies no more than a large log entry holds. */
-  static final long MOST_COPIED_BYTES = 4 << 20;
+  static final long MAX_COPIED_BYTES = 4 << 20;
 
   private final ReplicaStore store;
   private final StoreSetup setup;
@@ -50,7 +50,7 @@ public final class EarlyMerge {
       return new Linked(part, part.parent.flushed(), part.parent.health().repaired());
     }
 
-    /** Null unless those files are sound, and one memtable leads from them to the index. */
+    /** Null unless those files are intact, and one memtable leads from them to the index. */
     @Nullable UnflushedChanges upTo(long index, StoreEngine.Held held) {
       ReplicaStore parent = part.parent;
       StorageEngine engine = held.engine();
@@ -141,7 +141,7 @@ public final class EarlyMerge {
       UnflushedChanges rightChanges = early.right.upTo(right, second);
       if (leftChanges == null
           || rightChanges == null
-          || leftChanges.bytes() + rightChanges.bytes() > MOST_COPIED_BYTES
+          || leftChanges.bytes() + rightChanges.bytes() > MAX_COPIED_BYTES
           || own.engine() != early.engine
           || store.reaches(0)
           || store.health().corruption().isPresent()
@@ -172,7 +172,7 @@ public final class EarlyMerge {
     return true;
   }
 
-  /** Ends a parent's history; returns the milliseconds since its last time stamp. */
+  /** Ends a parent's history; returns the milliseconds since its last time timestamp. */
   private long retire(ReplicaStore parent, ShardState last, Opened early, long sequence) {
     if (last.watched()) {
       store

@@ -25,7 +25,7 @@ public interface EngineOpener {
    */
   default void verify(Path directory) throws IOException {}
 
-  /** Writes sound files for an engine that {@link #verify} has found damaged. */
+  /** Writes intact files for an engine that {@link #verify} has found damaged. */
   default Rebuilder rebuilder() {
     throw new UnsupportedOperationException("these engines are not rebuilt");
   }

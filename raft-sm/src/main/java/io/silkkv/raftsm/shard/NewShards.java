@@ -56,7 +56,7 @@ public final class NewShards {
         LogPosition position = parent.engine().checkpoint(made);
         // Asked afterwards: a checkpoint from behind the split lacks the child's keys.
         if (parent.holds(at)) {
-          new EarlyMark(setup.files(), made).create();
+          new EarlyMarker(setup.files(), made).create();
           child.earlyChild().open(made, position.index(), repaired);
         }
       } finally {
@@ -112,7 +112,7 @@ public final class NewShards {
    *
    * @return whether the parent may give the keys away
    */
-  public boolean layDown(ReplicaStore parent, long index, long shardId) throws IOException {
+  public boolean stageSoloChild(ReplicaStore parent, long index, long shardId) throws IOException {
     CheckpointSwap child = setup.directories(shardId);
     if (child.exists()) {
       return true;
@@ -127,10 +127,10 @@ public final class NewShards {
   }
 
   /**
-   * Gives a store the keys and sessions of two, if both are just at their indexes and sound. Waits
+   * Gives a store the keys and sessions of two, if both are just at their indexes and intact. Waits
    * for the disk, which an {@link EarlyMerge} does not.
    *
-   * @return false when the disk had no room; then no store has changed, and it may be tried again
+   * @return false when the disk had no space; then no store has changed, and it may be tried again
    */
   public boolean merge(Parent left, Parent right, ReplicaStore child, long term, long index)
       throws IOException {
@@ -192,7 +192,7 @@ public final class NewShards {
       if (!TableRoom.isFromFullDisk(failure, setup.files().freeBytes(setup.shardsDirectory()))) {
         throw failure;
       }
-      LOG.warn("shard {} waits for room on the disk: {}", child.shardId(), failure.getMessage());
+      LOG.warn("shard {} waits for free disk space: {}", child.shardId(), failure.getMessage());
       return false;
     }
     child.checkpoints().replace(made, index, false);

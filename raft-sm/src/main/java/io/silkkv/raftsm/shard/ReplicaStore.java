@@ -93,7 +93,7 @@ public final class ReplicaStore implements AutoCloseable {
     this.steps = new StoreSteps(this, setup);
     this.checkpoints = new StoreCheckpoints(this, setup, swap);
     this.rebuilds = new StoreRebuilds(this, setup, swap);
-    this.early = new EarlyChild(this, swap, new EarlyMark(setup.files(), swap.engine()));
+    this.early = new EarlyChild(this, swap, new EarlyMarker(setup.files(), swap.engine()));
     this.earlyMerge = new EarlyMerge(this, setup);
     reference.tellDamage(health::damaged);
   }
@@ -215,7 +215,7 @@ public final class ReplicaStore implements AutoCloseable {
   /**
    * Waits for the entry that is being applied.
    *
-   * @throws EngineClosedException while it has no sound engine
+   * @throws EngineClosedException while it has no intact engine
    */
   public PinnedShard pin() {
     mutex.lock();

@@ -44,11 +44,11 @@ public final class ShardStores implements AutoCloseable {
   }
 
   /**
-   * @param room bytes of the disk that staged tables may fill now; must not wait
+   * @param space bytes of the disk that staged tables may fill now; must not wait
    */
-  public ShardStores(StoreSetup setup, LongSupplier room) {
+  public ShardStores(StoreSetup setup, LongSupplier space) {
     this.setup = setup;
-    this.staged = new StagedTables(setup.files(), setup.shardsDirectory().resolve("staged"), room);
+    this.staged = new StagedTables(setup.files(), setup.shardsDirectory().resolve("staged"), space);
   }
 
   public StagedTables staged() {

@@ -60,7 +60,7 @@ public final class StagedTables {
 
   private final FileSystem files;
   private final Path directory;
-  private final LongSupplier room;
+  private final LongSupplier space;
 
   /** Held, outside of the monitor, while a table's name is made or deleted. */
   private final Object naming = new Object();
@@ -87,7 +87,7 @@ public final class StagedTables {
   /** A step that names a table. */
   private record Use(ReplicaStore store, long index, UUID id) {}
 
-  /** There is no room for a table now. */
+  /** There is no space for a table now. */
   public static final class FullException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -99,12 +99,12 @@ public final class StagedTables {
   /**
    * Finds what an earlier process has staged.
    *
-   * @param room bytes of the disk that may be filled now; must not wait
+   * @param space bytes of the disk that may be filled now; must not wait
    */
-  StagedTables(FileSystem files, Path directory, LongSupplier room) {
+  StagedTables(FileSystem files, Path directory, LongSupplier space) {
     this.files = files;
     this.directory = directory;
-    this.room = room;
+    this.space = space;
     try {
       if (files.exists(directory)) {
         // That process may have died between a rename and this fsync.
@@ -133,7 +133,7 @@ public final class StagedTables {
       throw new IllegalArgumentException(
           "SST file " + id + " has " + table.bytes() + " bytes; the limit is " + MAX_TABLE_BYTES);
     }
-    Path part = reserve(id, table.bytes(), room.getAsLong());
+    Path part = reserve(id, table.bytes(), space.getAsLong());
     try {
       synchronized (naming) {
         files.createDirectories(directory);
@@ -156,7 +156,7 @@ public final class StagedTables {
     }
     if (free < 2 * (uploadBytes() + size)) {
       throw new FullException(
-          "the disk has no room for an SST file of " + size + " bytes; free space or add nodes");
+          "the disk has no space for an SST file of " + size + " bytes; free space or add nodes");
     }
     for (int number = 0; ; number++) {
       Path part = directory.resolve(id + "." + number + PART);
@@ -287,7 +287,7 @@ public final class StagedTables {
     return renew(path(id, table));
   }
 
-  /** The same for the table of an ingest; true when that has none. */
+  /** Whether the table of an ingest is staged, whose lease then begins anew; true when that has none. */
   public boolean has(Ingest ingest) {
     return ingest.table() == null || has(ingest.id(), ingest.table());
   }
@@ -317,7 +317,7 @@ public final class StagedTables {
     return uploads.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Whether a sweep would have nothing to look at. */
+  /** Whether a sweep would have nothing to check. */
   public synchronized boolean isEmpty() {
     return tables.isEmpty();
   }

@@ -1,7 +1,7 @@
 package io.silkkv.raftsm.shard;
 
 /**
- * An entry as one shard sees it, in the shard's clock. The steps of a shard form a chain, so a
+ * A log entry as one shard sees it, numbered by shard positions. The steps of a shard form a chain, so a
  * store can tell whether it has missed one.
  *
  * @param after index of the shard's previous step; -1 when there was none
@@ -13,7 +13,7 @@ public record Step(long after, long term, long index, boolean mirrored) {
     this(after, term, index, false);
   }
 
-  /** The same step for the shard's early child. */
+  /** This step for the shard's early child. */
   public Step mirror() {
     return new Step(after, term, index, true);
   }

@@ -61,10 +61,10 @@ public final class StoreCheckpoints {
   }
 
   /**
-   * Replaces the engine by a peer's, unless it is sound and reaches an index. Steps that are taken
+   * Replaces the engine by a peer's, unless it is intact and reaches an index. Steps that are taken
    * meanwhile may have to be offered again.
    *
-   * @throws IOException when no sound copy came; nothing has changed
+   * @throws IOException when no intact copy came; nothing has changed
    */
   public void receive(long index, Download download) throws IOException, InterruptedException {
     receive(index, download, false);
@@ -75,14 +75,14 @@ public final class StoreCheckpoints {
     receiving.lockInterruptibly();
     try {
       if (store.health().damage() != null || !store.reaches(index)) {
-        long least = Math.max(index, store.applied().index());
+        long min = Math.max(index, store.applied().index());
         LogPosition position;
         try {
           SpareTables.offer(setup.files(), swap.engine(), swap.incoming());
           if (inPlace) {
             empty();
           }
-          position = download.into(swap.incoming(), least);
+          position = download.into(swap.incoming(), min);
         } finally {
           SpareTables.withdraw(setup.files(), swap.incoming());
         }

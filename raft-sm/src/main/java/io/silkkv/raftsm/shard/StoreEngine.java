@@ -107,7 +107,7 @@ final class StoreEngine implements AutoCloseable {
     StorageEngine engine = setup.opener().open(swap.engine(), new Callbacks());
     ShardState state;
     try {
-      store.earlyChild().readMark();
+      store.earlyChild().readMarker();
       state = ShardState.decode(engine.attachment(), setup.sessions());
     } catch (IOException | RuntimeException | Error failure) {
       engine.close();

@@ -45,7 +45,7 @@ public final class StoreExpiry {
         : now.allowedRate(command, bytes);
   }
 
-  /** False only if no key has expired since the last stamp. For the leader; reads no file. */
+  /** False only if no key has expired since the last timestamp. For the leader; reads no file. */
   public boolean mayShowExpiredKeys() {
     ShardClock logged = clock.logged();
     Sweep now = sweep;

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * flushed position.
  *
  * <p>Engine callbacks never wait for that mutex, because a thread that applies may itself wait for
- * a flush to free memory. They leave a wish, which the holder fulfils after releasing it.
+ * a flush to free memory. They set a flag, on which the holder acts after releasing it.
  * Thread-safe.
  */
 public final class StoreFlushes {
@@ -23,7 +23,7 @@ public final class StoreFlushes {
   /** The syncs in other shards' files that its next flush does first. */
   private final Queue<Runnable> beforeFlush = new ConcurrentLinkedQueue<>();
 
-  /** The wish for a flush. Written by any thread. */
+  /** Whether a flush is requested. Written by any thread. */
   private volatile boolean rotationWanted;
 
   StoreFlushes(ReplicaStore store) {
@@ -74,7 +74,7 @@ public final class StoreFlushes {
     return now.engine().rotate(now.state().encode());
   }
 
-  /** The mutex must not be held: it is tried, and the holder looks again after releasing it. */
+  /** The mutex must not be held: it is tried, and the holder checks again after releasing it. */
   void rotateIfWanted() {
     while (rotationWanted && store.mutex.tryLock()) {
       try {
@@ -92,7 +92,7 @@ public final class StoreFlushes {
     }
   }
 
-  /** Sets the wish; for the holder of the mutex, who calls {@link #rotateIfWanted} afterwards. */
+  /** Sets the flag; for the holder of the mutex, who calls {@link #rotateIfWanted} afterwards. */
   void wantRotation(boolean wanted) {
     rotationWanted = wanted;
   }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of damage in a store's files, and whether that has halted it. Thread-safe. */
+/** Tracks the known damage in a store's files, and whether the store is halted. Thread-safe. */
 public final class StoreHealth {
   private final ReplicaStore store;
   private final FileSystem files;
@@ -85,7 +85,7 @@ public final class StoreHealth {
     halted = now;
   }
 
-  /** A sound checkpoint takes the place of the files. The caller holds the store's mutex. */
+  /** An intact checkpoint takes the place of the files. The caller holds the store's mutex. */
   void markRepaired() {
     corruption().ifPresent(cause -> repaired = cause);
     damage.set(null);

@@ -21,7 +21,7 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to make sound files from a checkpoint of a damaged store. The store goes on
+ * One attempt to make intact files from a checkpoint of a damaged store. The store goes on
  * meanwhile, and the log after the checkpoint is kept. Confined to the thread that began it.
  */
 public final class StoreRebuild implements AutoCloseable {
@@ -84,22 +84,22 @@ public final class StoreRebuild implements AutoCloseable {
   }
 
   /**
-   * Gives the store sound files. The caller must then replay the log since the checkpoint.
+   * Gives the store intact files. The caller must then replay the log since the checkpoint.
    *
    * @param replayable whether the log holds all steps after an index; must not wait
    * @throws IOException when the store stays as it is
    */
   public void install(LongPredicate replayable) throws IOException {
-    Path sound = directory;
+    Path intact = directory;
     try {
       // After a read error that has passed, nothing needs rewriting.
-      setup.opener().verify(sound);
+      setup.opener().verify(intact);
     } catch (CorruptionException e) {
-      sound = swap.scratch(CheckpointSwap.REBUILT);
-      setup.opener().rebuilder().write(own, patched, keys, store.fileBytes(), sound);
-      setup.opener().verify(sound);
+      intact = swap.scratch(CheckpointSwap.REBUILT);
+      setup.opener().rebuilder().write(own, patched, keys, store.fileBytes(), intact);
+      setup.opener().verify(intact);
     }
-    store.rebuilds().goBackTo(sound, position.index(), replayable);
+    store.rebuilds().goBackTo(intact, position.index(), replayable);
   }
 
   @Override

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.function.LongPredicate;
 
 /**
- * Takes a damaged store back to sound files of its own past, one attempt at a time. Thread-safe.
+ * Takes a damaged store back to intact files of its own past, one attempt at a time. Thread-safe.
  */
 public final class StoreRebuilds {
   private final ReplicaStore store;
@@ -72,7 +72,7 @@ public final class StoreRebuilds {
 
   /**
    * Ends a halt by going back to the flushed steps, as a restart does. Does nothing if the files
-   * would not open: the running engine may have the only sound copy of a footer.
+   * would not open: the running engine may have the only intact copy of a footer.
    *
    * @param replayable whether the log holds all steps after an index; must not wait
    */
@@ -90,10 +90,10 @@ public final class StoreRebuilds {
   }
 
   private boolean wouldOpen(StoreEngine.Held held, StorageEngine engine) throws IOException {
-    Path trial = swap.scratch(CheckpointSwap.FLAWED);
+    Path copy = swap.scratch(CheckpointSwap.FLAWED);
     try {
-      LogPosition unused = engine.checkpoint(trial);
-      held.tryOpening(trial);
+      LogPosition unused = engine.checkpoint(copy);
+      held.tryOpening(copy);
       return true;
     } catch (CorruptionException e) {
       return false;

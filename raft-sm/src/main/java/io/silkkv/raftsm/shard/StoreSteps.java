@@ -66,7 +66,7 @@ public final class StoreSteps {
   public @Nullable List<CommandResult> apply(ShardEntry entry, Step step) {
     Open now = store.engines().current();
     return now != null && now.applier().touchesValues(entry)
-        ? setup.memory().<@Nullable List<CommandResult>>inTurn(() -> applyNow(entry, step))
+        ? setup.memory().<@Nullable List<CommandResult>>withPermit(() -> applyNow(entry, step))
         : applyNow(entry, step);
   }
 
@@ -98,8 +98,8 @@ public final class StoreSteps {
    *
    * @return whether the step was taken now
    */
-  boolean giveAway(ShardEntry split, Step step, CompletableFuture<EarlyMark> childStored) {
-    Consumer<EarlyMark> syncFirst = mark -> store.flushes().beforeNextFlush(mark::syncDeletion);
+  boolean giveAway(ShardEntry split, Step step, CompletableFuture<EarlyMarker> childStored) {
+    Consumer<EarlyMarker> syncFirst = mark -> store.flushes().beforeNextFlush(mark::syncDeletion);
     Function<Open, @Nullable List<CommandResult>> work =
         now -> {
           now.engine().flushAfter(childStored.thenAccept(syncFirst));

@@ -35,8 +35,8 @@ public record Access(List<Keys> keys) {
       return end == null ? first.compareTo(key) >= 0 : end.compareTo(key) > 0 && !isEmpty();
     }
 
-    /** Whether a range that has one of these keys passes a test. */
-    <V> boolean meet(RangeTree<Slice, V> ranges, Predicate<V> test) {
+    /** Whether a range that overlaps these keys passes a test. */
+    <V> boolean overlaps(RangeTree<Slice, V> ranges, Predicate<V> test) {
       return ranges.anyMeeting(first, this::reaches, test);
     }
 
@@ -127,7 +127,7 @@ public record Access(List<Keys> keys) {
             .anyMatch(
                 each -> {
                   Predicate<Boolean> blocks = exclusive -> exclusive || each.written();
-                  return each.in(written).stream().anyMatch(blocks) || each.meet(ranges, blocks);
+                  return each.in(written).stream().anyMatch(blocks) || each.overlaps(ranges, blocks);
                 });
   }
 }

@@ -30,16 +30,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one shard keeps of an attempt, from a yes until the abort or forget. Once it is committed it
- * is a mark, without keys. Its bytes:
+ * One shard's prepared writes and locks of a transaction attempt, from a yes until the abort or forget. Once it is committed it
+ * is a commit marker, without keys. Its bytes:
  *
  * <pre>
  * intent = attempt  parts  flags:u8 (bit 0: committed, bit 1: session, bit 2: ranges,
  *          bit 3: receipt)  [session]  reads:keys  count:varint  write*  counters
- *          expires-at:varint  [count:varint stretch*]  [receipt]
+ *          expires-at:varint  [count:varint interval*]  [receipt]
  * </pre>
  *
- * <p>See {@link Parts}, {@link Receipt}, {@link PreparedWrite}, {@link StepCodec}, {@link
+ * <p>See {@link Parts}, {@link VersionReceipt}, {@link PreparedWrite}, {@link StepCodec}, {@link
  * ResultCodec} and {@link EntryCodec} for the other rules.
  *
  * @param session in which a commit is recorded; only the home part has one
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param ranges likewise
  * @param writes in order; their keys are locked against all
  * @param counters see {@link CommandResult.Prepared}
- * @param expiresAt the first end of a lifetime among the keys that were read; 0 for none
+ * @param expiresAt the first end of a TTL among the keys that were read; 0 for none
  * @param receipt null unless the attempt wants versions
  */
 public record Intent(
@@ -60,7 +60,7 @@ public record Intent(
     List<PreparedWrite> writes,
     Map<Integer, Long> counters,
     long expiresAt,
-    @Nullable Receipt receipt) {
+    @Nullable VersionReceipt receipt) {
   /** What an intent, and each of its keys, take of the heap beside their bytes. */
   static final int ITEM_BYTES = 128;
 
@@ -105,8 +105,8 @@ public record Intent(
    *
    * @param firstVersion of its writes, which take one sequence each
    */
-  public Intent mark(long firstVersion) {
-    Receipt done = receipt == null ? null : receipt.plus(new Receipt(versions(firstVersion), null));
+  public Intent commitMarker(long firstVersion) {
+    VersionReceipt done = receipt == null ? null : receipt.plus(new VersionReceipt(versions(firstVersion), null));
     SessionStamp unsettled = done == null || done.home() == null ? null : session;
     return new Intent(
         attempt, layout, true, unsettled, List.of(), List.of(), List.of(), counters, 0, done);
@@ -127,7 +127,7 @@ public record Intent(
         attempt, layout, committed, session, reads, ranges, others, counters, expiry, receipt);
   }
 
-  /** The same with bytes of its own: views would keep a whole log entry on the heap. */
+  /** A copy with bytes of its own: views would keep a whole log entry on the heap. */
   Intent copy() {
     return new Intent(
         attempt,
@@ -143,7 +143,7 @@ public record Intent(
   }
 
   /**
-   * The same without the values that the shard has anyway. Values that are smaller than an item
+   * This intent without the values that the shard has anyway. Values that are smaller than an item
    * stay.
    *
    * @param keys whose puts may repeat their value
@@ -223,7 +223,7 @@ public record Intent(
         receipt == null || other.receipt == null ? receipt : receipt.plus(other.receipt));
   }
 
-  /** Of two ends of lifetimes, where 0 is never. */
+  /** Of two ends of TTLs, where 0 is never. */
   public static long earlier(long one, long other) {
     return one == 0 || other == 0 ? one + other : Math.min(one, other);
   }
@@ -355,6 +355,6 @@ public record Intent(
         writes,
         counters,
         expiresAt,
-        (flags & RECEIPT) == 0 ? null : Receipt.decode(in));
+        (flags & RECEIPT) == 0 ? null : VersionReceipt.decode(in));
   }
 }

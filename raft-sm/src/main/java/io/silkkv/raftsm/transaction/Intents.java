@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Intents {
   /** Beyond these, the lowest floor becomes that of all coordinators. */
-  private static final int MOST_FLOORS = 256;
+  private static final int MAX_FLOORS = 256;
 
   private final ConcurrentNavigableMap<Attempt, Intent> intents = new ConcurrentSkipListMap<>();
   private final Locks locks = new Locks();
@@ -130,7 +130,7 @@ public final class Intents {
 
   public void raiseFloor(long coordinator, long number) {
     floors.merge(coordinator, number, Math::max);
-    if (floors.size() > MOST_FLOORS) {
+    if (floors.size() > MAX_FLOORS) {
       Map.Entry<Long, Long> lowest =
           Collections.min(floors.entrySet(), Map.Entry.comparingByValue());
       lowestFloor = Math.max(lowestFloor, lowest.getValue());

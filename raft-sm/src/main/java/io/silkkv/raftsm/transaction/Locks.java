@@ -76,7 +76,7 @@ public final class Locks {
    */
   private record Lock(Slice key, @Nullable Slice end, Holder holder, boolean exclusive) {
 
-    /** As far as it meets the keys. */
+    /** As far as it overlaps the keys. */
     Held against(Access.Keys keys) {
       Slice first = key.compareTo(keys.first()) >= 0 ? key : keys.first();
       Slice theirs = keys.end();
@@ -188,7 +188,7 @@ public final class Locks {
       }
     }
     RangeTree<Slice, Lock> ranges = byRange;
-    return !ranges.isEmpty() && keys.meet(ranges, lock -> lock.blocks(keys) && test.test(lock));
+    return !ranges.isEmpty() && keys.overlaps(ranges, lock -> lock.blocks(keys) && test.test(lock));
   }
 
   /** Makes the locks of an attempt those of its intent. Those that stay are never missing. */

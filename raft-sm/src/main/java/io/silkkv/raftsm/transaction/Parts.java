@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an {@link Intent} knows of the parts of its attempt.
+ * The parts of a transaction attempt, as far as an {@link Intent} knows them.
  *
  * <pre>
  * parts = spans  voted:u64                               (a bit for each part)

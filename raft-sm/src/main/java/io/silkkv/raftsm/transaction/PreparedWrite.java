@@ -49,7 +49,7 @@ public record PreparedWrite(
     return new PreparedWrite(kind, key, value, value.length(), expiresAt, NO_PLACE);
   }
 
-  /** The same with its place in the whole batch. */
+  /** This write with its place in the whole batch. */
   public PreparedWrite at(int inBatch) {
     return new PreparedWrite(kind, key, value, valueBytes, expiresAt, inBatch);
   }

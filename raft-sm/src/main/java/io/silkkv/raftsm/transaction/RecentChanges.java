@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The lock is a leaf.
  */
 public final class RecentChanges {
-  private static final long MOST_BYTES = 128 << 10;
+  private static final long MAX_BYTES = 128 << 10;
   private static final int ITEM_BYTES = 64;
 
   /** An entry that took the shard from one sequence to another. */
@@ -131,7 +131,7 @@ public final class RecentChanges {
     }
     changes.add(new Change(from, to, keys, size));
     bytes += size;
-    while (bytes > MOST_BYTES) {
+    while (bytes > MAX_BYTES) {
       bytes -= changes.remove().bytes();
       dropped++;
     }

@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
  * Pulls checkpoints from other nodes. A stream that breaks or stalls is opened again at the offset
  * that was reached; a process that ended in the middle goes on with the first incomplete file, as
  * long as the other node still pins the same checkpoint. Files that are here already are not
- * fetched ({@link SpareTables}). A fetch for which the disk has no room does not begin, and one
+ * fetched ({@link SpareTables}). A fetch for which the disk has no space does not begin, and one
  * that meets a full or broken disk leaves nothing behind: what it had is better fetched again than
  * kept where logs need the space. Thread-safe; two fetches must not share a directory.
  */
@@ -39,7 +39,7 @@ public final class CheckpointFetcher {
   /**
    * @param channels finds the node that holds a replica, by its peer id
    * @param executor runs fetches; each holds a thread until it ends or is interrupted
-   * @param room bytes of the disk that checkpoints may fill now; must not wait
+   * @param space bytes of the disk that checkpoints may fill now; must not wait
    */
   public CheckpointFetcher(
       FileSystem files,
@@ -47,13 +47,13 @@ public final class CheckpointFetcher {
       TransferOptions options,
       Executor executor,
       ReplicationMeter meter,
-      LongSupplier room,
+      LongSupplier space,
       Platform platform) {
     this.files = files;
     this.channels = channels;
     this.options = options;
     this.executor = executor;
-    this.tools = new Fetch.Tools(meter, room, platform);
+    this.tools = new Fetch.Tools(meter, space, platform);
   }
 
   /**
@@ -106,7 +106,7 @@ public final class CheckpointFetcher {
     new Fetch(files, channels.apply(peerId), options, true, tools).suspect(shardId, name);
   }
 
-  /** The bytes of a peer's roster. Blocks. */
+  /** The bytes of a peer's shard set. Blocks. */
   public byte[] roster(long group, String fromPeerId, long minIndex) throws IOException {
     try {
       return TransferGrpc.newBlockingStub(channels.apply(fromPeerId))
@@ -117,19 +117,19 @@ public final class CheckpointFetcher {
     } catch (StatusRuntimeException e) {
 
       throw new IOException(
-          fromPeerId + " gives no roster of group " + group + ": " + e.getStatus(), e);
+          fromPeerId + " gives no shard set of group " + group + ": " + e.getStatus(), e);
     }
   }
 
   /** Fails when the peer does not answer in a second. */
-  public CompletableFuture<Progress> progress(long group, String peerId) {
-    CompletableFuture<Progress> result = new CompletableFuture<>();
+  public CompletableFuture<ReplicaProgress> progress(long group, String peerId) {
+    CompletableFuture<ReplicaProgress> result = new CompletableFuture<>();
     StreamObserver<GetProgressResponse> answer =
         new StreamObserver<>() {
           @Override
           public void onNext(GetProgressResponse said) {
             result.complete(
-                new Progress(
+                new ReplicaProgress(
                     said.getWholeIndex(),
                     said.getNeedsCopy(),
                     said.getFollowedIndex(),

@@ -83,12 +83,12 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
   private final Environment environment;
   private final FileSystem files;
   private final LongFunction<@Nullable CheckpointSource> shards;
-  private final RosterSource rosters;
+  private final GroupSource shardSets;
 
   @GuardedBy("this")
   private final Map<String, Pin> pins = new HashMap<>();
 
-  /** When a checkpoint or roster of a number was asked for or released last, by the nano clock. */
+  /** When a checkpoint or shard set of a number was asked for or released last, by the nano clock. */
   @GuardedBy("this")
   private final Map<Long, Long> servedAt = new HashMap<>();
 
@@ -102,8 +102,8 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
   public CheckpointService(
       Environment environment,
       LongFunction<@Nullable CheckpointSource> shards,
-      RosterSource rosters) {
-    this.rosters = rosters;
+      GroupSource shardSets) {
+    this.shardSets = shardSets;
     this.environment = environment;
     this.files = environment.files();
     this.shards = shards;
@@ -176,7 +176,7 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     try {
       execute(
           () -> {
-            byte[] roster = rosters.offer(group, request.getMinIndex());
+            byte[] roster = shardSets.offer(group, request.getMinIndex());
             if (roster == null) {
               observer.onError(
                   status(
@@ -203,10 +203,10 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
   @Override
   public void getProgress(
       GetProgressRequest request, StreamObserver<GetProgressResponse> observer) {
-    Progress progress = rosters.progress(request.getGroup());
+    ReplicaProgress progress = shardSets.progress(request.getGroup());
     observer.onNext(
         GetProgressResponse.newBuilder()
-            .setWholeIndex(progress.wholeIndex())
+            .setWholeIndex(progress.intactIndex())
             .setNeedsCopy(progress.needsCopy())
             .setFollowedIndex(progress.followedIndex())
             .setPrepares(progress.prepared() != null)

@@ -49,7 +49,7 @@ final class Fetch {
   private static final long OPEN_SECONDS = 60;
 
   private static final long RELEASE_SECONDS = 5;
-  private static final Duration ROOM_PAUSE = Duration.ofMillis(250);
+  private static final Duration SPACE_PAUSE = Duration.ofMillis(250);
 
   /** The other node does not pin this checkpoint any more. */
   private static final class CheckpointGone extends Exception {
@@ -78,16 +78,16 @@ final class Fetch {
   private final boolean urgent;
   private final ReplicationMeter meter;
 
-  private final LongSupplier room;
+  private final LongSupplier space;
   private final Platform platform;
   private RateLimit pacer;
 
   /**
    * What all fetches of a node share.
    *
-   * @param room bytes of the disk that checkpoints may fill now
+   * @param space bytes of the disk that checkpoints may fill now
    */
-  record Tools(ReplicationMeter meter, LongSupplier room, Platform platform) {}
+  record Tools(ReplicationMeter meter, LongSupplier space, Platform platform) {}
 
   Fetch(FileSystem files, Channel channel, TransferOptions options, boolean urgent, Tools tools) {
     this.files = files;
@@ -96,7 +96,7 @@ final class Fetch {
     this.urgent = urgent;
     this.meter = tools.meter();
 
-    this.room = tools.room();
+    this.space = tools.space();
     this.platform = tools.platform();
     this.pacer = pacer(urgent);
   }
@@ -109,7 +109,7 @@ final class Fetch {
       throws IOException, InterruptedException {
     try {
       return fetch(shardId, peerId, minIndex, directory);
-    } catch (IOException | NoRoomException e) {
+    } catch (IOException | NoSpaceException e) {
       try {
         Directories.delete(files, directory);
       } catch (IOException left) {
@@ -143,7 +143,7 @@ final class Fetch {
       try {
         takeSpares(directory, plan, done);
         keepOnly(directory, plan, done);
-        requireRoom(plan, done);
+        requireSpace(plan, done);
         receiveAll(shardId, plan, done, directory);
         release(plan);
         return plan.position();
@@ -154,7 +154,7 @@ final class Fetch {
               peerId + " dropped its checkpoint of shard " + shardId + " again and again", e);
         }
         plan = null;
-      } catch (IOException | NoRoomException e) {
+      } catch (IOException | NoSpaceException e) {
         release(plan);
         throw e;
       }
@@ -254,25 +254,25 @@ final class Fetch {
   }
 
   /** As a rule the old engine stays until the new one is complete, so both must fit. */
-  private void requireRoom(FetchPlan plan, Set<String> done) throws InterruptedException {
+  private void requireSpace(FetchPlan plan, Set<String> done) throws InterruptedException {
     long needed = 0;
     for (Item item : plan.files()) {
       needed += done.contains(item.name()) ? 0 : item.size();
     }
-    if (needed > room.getAsLong()) {
-      // The room is as of the last look at the disk, and files were deleted just now.
-      platform.sleep(ROOM_PAUSE);
+    if (needed > space.getAsLong()) {
+      // The free space is as of the last poll of the disk, and files were deleted just now.
+      platform.sleep(SPACE_PAUSE);
     }
-    if (needed > room.getAsLong()) {
-      throw new NoRoomException(
-          needed - room.getAsLong(),
+    if (needed > space.getAsLong()) {
+      throw new NoSpaceException(
+          needed - space.getAsLong(),
           "the checkpoint of "
               + plan.peerId()
               + " needs "
               + needed
-              + " bytes and this node's disk has room for "
-              + Math.max(0, room.getAsLong())
-              + "; make room on that disk");
+              + " bytes and this node's disk has space for "
+              + Math.max(0, space.getAsLong())
+              + "; free space on that disk");
     }
   }
 
@@ -389,14 +389,14 @@ final class Fetch {
         if (chunk == null) {
           throw failed(plan, item, out, "ended early", null);
         }
-        if (room.getAsLong() < chunk.getData().size()) {
-          throw new NoRoomException(
+        if (space.getAsLong() < chunk.getData().size()) {
+          throw new NoSpaceException(
               item.size() - out.size(),
               "this node's disk filled up while "
                   + item.name()
                   + " came from "
                   + plan.peerId()
-                  + "; make room on that disk");
+                  + "; free space on that disk");
         }
         out.write(checked(chunk, plan, item, out));
         meter.checkpointReceived(chunk.getData().size());

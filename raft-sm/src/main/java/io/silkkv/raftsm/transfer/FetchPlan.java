@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What is to be fetched.
+ * The files of a peer's checkpoint that a fetch is to copy.
  *
  * @param peerId the replica that pins the checkpoint
  * @param checkpointId its name there

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends one file from an offset to its end. Reads only while the receiver has room, so that a slow
+ * Sends one file from an offset to its end. Reads only while the receiver is ready, so that a slow
  * receiver costs one chunk of memory. Steps run one at a time on the reader threads: whoever raises
- * {@link #wishes} from zero runs them.
+ * {@link #wakeups} from zero runs them.
  */
 final class FileStream {
   private static final Logger LOG = LoggerFactory.getLogger(FileStream.class);
@@ -36,7 +36,7 @@ final class FileStream {
   private final int chunkBytes;
 
   /** Calls to step() that have not been answered by a step yet. */
-  private final AtomicInteger wishes = new AtomicInteger();
+  private final AtomicInteger wakeups = new AtomicInteger();
 
   // Both belong to the running step.
   private long offset;
@@ -61,9 +61,9 @@ final class FileStream {
     this.chunkBytes = environment.options().chunkBytes();
   }
 
-  /** The receiver may have room, or may have gone: send what fits. */
+  /** The receiver may be ready, or may have gone: send what fits. */
   void wake() {
-    if (wishes.getAndIncrement() == 0) {
+    if (wakeups.getAndIncrement() == 0) {
       try {
         readers.execute(this::run);
       } catch (RejectedExecutionException stopping) {
@@ -76,9 +76,9 @@ final class FileStream {
   private void run() {
     int seen;
     do {
-      seen = wishes.get();
+      seen = wakeups.get();
       step();
-    } while (wishes.addAndGet(-seen) > 0);
+    } while (wakeups.addAndGet(-seen) > 0);
   }
 
   private void step() {

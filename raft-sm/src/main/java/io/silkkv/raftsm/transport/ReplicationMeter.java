@@ -7,23 +7,20 @@ import java.util.concurrent.atomic.LongAdder;
  * Messages are counted by their serialized size, without framing. Thread-safe.
  */
 public final class ReplicationMeter {
-  /** The totals at one moment, in bytes (and AppendEntries requests for the last two). */
+  /** The totals at one moment, in bytes; the last counts AppendEntries requests. */
   public record Totals(
       long appendBytesSent,
       long raftBytesReceived,
-      long raftReplyBytesSent,
+      
       long checkpointBytesSent,
       long checkpointBytesReceived,
-      long appendsSent,
-      long raftMessagesReceived) {}
+      long appendsSent) {}
 
   private final LongAdder appendBytesSent = new LongAdder();
   private final LongAdder raftBytesReceived = new LongAdder();
-  private final LongAdder raftReplyBytesSent = new LongAdder();
   private final LongAdder checkpointBytesSent = new LongAdder();
   private final LongAdder checkpointBytesReceived = new LongAdder();
   private final LongAdder appendsSent = new LongAdder();
-  private final LongAdder raftMessagesReceived = new LongAdder();
 
   /** An AppendEntries request (or heartbeat) was built for a follower. */
   public void appendSent(int bytes) {
@@ -36,14 +33,9 @@ public final class ReplicationMeter {
     raftBytesReceived.add(bytes);
   }
 
-  public void messageReceived() {
-    raftMessagesReceived.increment();
-  }
 
-  /** Bytes of our replies to another peer. */
-  public void replied(long bytes) {
-    raftReplyBytesSent.add(bytes);
-  }
+
+
 
   /** A piece of a checkpoint was handed to the network. */
   public void checkpointSent(long bytes) {
@@ -55,15 +47,14 @@ public final class ReplicationMeter {
     checkpointBytesReceived.add(bytes);
   }
 
-  /** What was counted so far. The figures are not a snapshot of one instant. */
+  /** What was counted so far. The statistics are not a snapshot of one instant. */
   public Totals totals() {
     return new Totals(
         appendBytesSent.sum(),
         raftBytesReceived.sum(),
-        raftReplyBytesSent.sum(),
+        
         checkpointBytesSent.sum(),
         checkpointBytesReceived.sum(),
-        appendsSent.sum(),
-        raftMessagesReceived.sum());
+        appendsSent.sum());
   }
 }

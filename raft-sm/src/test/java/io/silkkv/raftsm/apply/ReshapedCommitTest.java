@@ -103,9 +103,9 @@ class ReshapedCommitTest {
     return Command.updating(null, List.of(new NoneNewer(read.start(), read.end(), 0)), updates);
   }
 
-  private Stretch range(int mostKeys) {
+  private Stretch range(int maxKeys) {
     int first = random.nextInt(KEYS);
-    return new Stretch(key(first), key(first + 1 + random.nextInt(mostKeys)));
+    return new Stretch(key(first), key(first + 1 + random.nextInt(maxKeys)));
   }
 
   private void commit(Attempt attempt, SessionStamp session, Command batch) {
@@ -189,14 +189,14 @@ class ReshapedCommitTest {
             new ArrayList<>(),
             new ArrayList<>(),
             new ArrayList<>());
-    Stretch read = ((NoneNewer) batch.conditions().get(0)).stretch().within(first, end);
+    Stretch read = ((NoneNewer) batch.conditions().get(0)).interval().within(first, end);
     if (read != null) {
       part.conditions()
           .add(new NoneNewer(read.start(), read.end(), shard.engine.applied().sequence()));
     }
     List<Access.Keys> written = Access.of(batch.when(List.of())).keys();
     for (int place = 0; place < written.size(); place++) {
-      Stretch piece = stretch(written.get(place)).within(first, end);
+      Stretch piece = interval(written.get(place)).within(first, end);
       if (piece != null) {
         part.places().add(place);
         part.updates()
@@ -209,7 +209,7 @@ class ReshapedCommitTest {
     return part;
   }
 
-  private static Stretch stretch(Access.Keys keys) {
+  private static Stretch interval(Access.Keys keys) {
     return new Stretch(keys.first(), keys.end() == null ? Stretch.next(keys.first()) : keys.end());
   }
 
@@ -221,10 +221,10 @@ class ReshapedCommitTest {
       Slice first = shards.floorKey(wanted.start());
       Slice end = random.nextBoolean() ? null : wanted.within(first, endOf(first)).end();
       Access.Keys keys = new Access.Keys(wanted.start(), end, random.nextBoolean());
-      Stretch range = stretch(keys);
+      Stretch range = interval(keys);
       List<Access.Keys> met =
           held.stream()
-              .filter(each -> stretch(each).within(range.start(), range.end()) != null)
+              .filter(each -> interval(each).within(range.start(), range.end()) != null)
               .toList();
       boolean blocked = met.stream().anyMatch(each -> each.written() || keys.written());
       Access access = new Access(List.of(keys));
@@ -235,7 +235,7 @@ class ReshapedCommitTest {
               .noneMatch(
                   each ->
                       each instanceof Update.Touch
-                          && stretch(new Access.Keys(each.key(), null, true))
+                          && interval(new Access.Keys(each.key(), null, true))
                                   .within(range.start(), range.end())
                               != null)) {
         Locks locks = shards.get(first).state.intents().locks();

@@ -136,7 +136,7 @@ class SessionTableTest {
   }
 
   @Test
-  void theLowestSequencesOfAClientMakeRoom() {
+  void theLowestSequencesOfAClientAreEvicted() {
     SessionTable small = new SessionTable(new SessionOptions(Duration.ofHours(1), 3, 4, 100));
     for (int sequence = 1; sequence <= 6; sequence++) {
       run(small, stamp(ALICE, sequence, 1), new Applied(sequence));
@@ -148,7 +148,7 @@ class SessionTableTest {
   }
 
   @Test
-  void theClientWithMostOutcomesMakesRoomForTheOthers() {
+  void theClientWithMostOutcomesLosesSomeForTheOthers() {
     SessionTable small = new SessionTable(new SessionOptions(Duration.ofHours(1), 100, 8, 64));
     run(small, stamp(ALICE, 1, 1), new Applied(1));
     for (int client = 0; client < 20; client++) {

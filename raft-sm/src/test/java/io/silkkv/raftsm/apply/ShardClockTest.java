@@ -26,17 +26,17 @@ class ShardClockTest {
   }
 
   /**
-   * Any replica stamps, however far behind; stamps wait, overtake each other, and replicas restart.
+   * Any replica timestamps, however far behind; timestamps wait, overtake each other, and replicas restart.
    */
   @Test
-  void noLifetimeEndsEarly() {
+  void noTtlEndsEarly() {
     record Made(TimeStamp stamp, long at) {}
     Random random = new Random(1);
     RunningClock[] replicas = {replica(random), replica(random), replica(random)};
     int[] applied = new int[3];
     List<ShardClock> log = new ArrayList<>(List.of(ShardClock.UNUSED));
     List<Made> waiting = new ArrayList<>();
-    // A put's lifetime counts from the clock at its entry, and its call began before its stamp.
+    // A put's TTL counts from the clock at its entry, and its call began before its timestamp.
     long largestLag = Long.MIN_VALUE;
     for (int step = 0; step < 50_000; step++) {
       realMillis += random.nextInt(50);

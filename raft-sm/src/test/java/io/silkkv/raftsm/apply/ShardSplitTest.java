@@ -174,7 +174,7 @@ class ShardSplitTest {
   }
 
   @Test
-  void bothShardsAreWholeWhereverACrashComes() throws Exception {
+  void bothShardsAreIntactWhereverACrashComes() throws Exception {
     fillLog();
     CrashRecorder recorder = new CrashRecorder(disk, seeded, 1);
     try (Opened parent = new Opened(recorder.files(), PARENT)) {

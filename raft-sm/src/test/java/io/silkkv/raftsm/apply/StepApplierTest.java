@@ -73,7 +73,7 @@ class StepApplierTest {
     shard.apply(commit(FIRST, "b"));
 
     assertThat(shard.keys()).containsExactly("f");
-    assertThat(shard.apply(inquire(FIRST, 0))).as("the mark").isEqualTo(YES);
+    assertThat(shard.apply(inquire(FIRST, 0))).as("the commit marker").isEqualTo(YES);
     shard.apply(step(new Forget(List.of(FIRST), key("b"))));
     assertThat(shard.state.intents().isEmpty()).isTrue();
   }
@@ -219,7 +219,7 @@ class StepApplierTest {
   }
 
   @Test
-  void aMergeOfAMarkAndAVoteStillOwesTheRest() {
+  void aMergeOfACommitMarkerAndAVoteStillOwesTheRest() {
     shard.apply(prepare(FIRST, 0, put("b", "1"), put("f", "2")));
     Shard right = shard.split("d");
     right.apply(prepare(FIRST, 1, put("p", "3")));
@@ -249,7 +249,7 @@ class StepApplierTest {
   }
 
   @Test
-  void aLifetimeCountsFromThePrepareAndIsShiftedByAMerge() {
+  void aTtlCountsFromThePrepareAndIsShiftedByAMerge() {
     shard.apply(
         prepare(FIRST, 0, new Update.PutFor(key("b"), key("1"), 50)).at(new TimeStamp(1, 0, 100)));
     Shard ahead = new Shard(new byte[0]);
@@ -258,20 +258,20 @@ class StepApplierTest {
     Shard merged = shard.mergedWith(ahead);
     merged.apply(commit(FIRST, "b"));
 
-    assertThat(merged.lifetimes).containsExactly(Map.entry(key("b"), 1050L));
+    assertThat(merged.ttls).containsExactly(Map.entry(key("b"), 1050L));
   }
 
   @Test
-  void aPreparedReplacementKeepsTheLifetimeAndHidesItsEnd() {
+  void aPreparedReplacementKeepsTheTtlAndHidesItsEnd() {
     shard.apply(write(new Update.PutFor(key("b"), key("1"), 50)).at(new TimeStamp(1, 0, 100)));
     shard.apply(prepare(FIRST, 0, new Update.Replace(key("b"), key("2"))));
-    shard.lifetimes.clear();
+    shard.ttls.clear();
 
     assertThat(shard.apply(write(new Update.Expire(key("b"))).at(new TimeStamp(1, 0, 151))))
         .isEqualTo(LOCKED);
     shard.apply(commit(FIRST, "b"));
 
-    assertThat(shard.lifetimes).containsExactly(Map.entry(key("b"), 150L));
+    assertThat(shard.ttls).containsExactly(Map.entry(key("b"), 150L));
   }
 
   @Test
@@ -349,7 +349,7 @@ class StepApplierTest {
     shard.apply(commit(FIRST, "b"));
     assertThat(shard.engine.get(key("b")).value()).isEqualTo(key("7"));
     assertThat(new Shard(shard.state.encode()).apply(inquire(FIRST, 0)))
-        .as("the mark")
+        .as("the commit marker")
         .isEqualTo(new Prepared(Map.of(0, 5L)));
   }
 
@@ -542,7 +542,7 @@ class StepApplierTest {
 
   /** A state, and an engine that begins empty. */
   private static final class Shard {
-    final Map<Slice, Long> lifetimes = new HashMap<>();
+    final Map<Slice, Long> ttls = new HashMap<>();
     final FakeEngine engine =
         new FakeEngine(new FakeEngine.Disk(), null) {
           @Override
@@ -551,7 +551,7 @@ class StepApplierTest {
             return found == null
                 ? null
                 : new VersionedValue(
-                    found.value(), found.version(), lifetimes.getOrDefault(key, 0L));
+                    found.value(), found.version(), ttls.getOrDefault(key, 0L));
           }
         };
     final ShardState state;
@@ -560,7 +560,7 @@ class StepApplierTest {
 
     Shard(byte[] stored) {
       state = ShardState.decode(stored, SessionOptions.DEFAULT);
-      applier = new CommandApplier(engine, state);
+      applier = new CommandApplier(engine, state, ApplyMemory.ofThisProcess().intents().newShard());
     }
 
     @CanIgnoreReturnValue
@@ -575,7 +575,7 @@ class StepApplierTest {
           applier.apply(Entries.decode(Entries.encode(0, 0, List.of(commands))), 1, ++index);
       for (WriteBatch.Mutation mutation : applier.written().mutations()) {
         if (mutation instanceof WriteBatch.Put put) {
-          lifetimes.put(put.key(), put.expiresAt());
+          ttls.put(put.key(), put.expiresAt());
         }
       }
       return results;

@@ -146,7 +146,7 @@ class EntryCodecTest {
   }
 
   @Test
-  void theFormatOfARosterChangeDoesNotChange() {
+  void theFormatOfAShardSetChangeDoesNotChange() {
     Slice m = Slice.utf8("m");
     Slice z = Slice.utf8("z");
     assertFormat(new RosterChange.Found(List.of()), "0100");

@@ -64,12 +64,12 @@ public final class RandomCommands {
   }
 
   private static Update update(Random random) {
-    long lifetime = 1L + random.nextInt(8);
+    long ttl = 1L + random.nextInt(8);
     long delta = random.nextInt(4) == 0 ? Long.MAX_VALUE : random.nextInt(9) - 4;
     return switch (random.nextInt(6)) {
-      case 0 -> new Update.PutFor(key(random), value(random), lifetime);
-      case 1 -> new Update.Touch(key(random), lifetime);
-      case 2 -> new Update.Increment(key(random), delta, random.nextBoolean() ? lifetime : 0);
+      case 0 -> new Update.PutFor(key(random), value(random), ttl);
+      case 1 -> new Update.Touch(key(random), ttl);
+      case 2 -> new Update.Increment(key(random), delta, random.nextBoolean() ? ttl : 0);
       case 3 -> new Update.Replace(key(random), value(random));
       default -> new Update.Expire(key(random));
     };

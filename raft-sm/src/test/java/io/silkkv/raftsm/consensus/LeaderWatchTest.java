@@ -44,7 +44,7 @@ class LeaderWatchTest {
           }
 
           @Override
-          public void stand(BooleanSupplier due) {
+          public void campaign(BooleanSupplier due) {
             if (due.getAsBoolean()) {
               stood.add(name + "@" + TimeUnit.NANOSECONDS.toMillis(world.now()));
             }
@@ -64,7 +64,7 @@ class LeaderWatchTest {
   }
 
   @Test
-  void followersStandInTurnOnceTheirPromiseHasEndedAndThenLeaveItToTheLibrary() {
+  void followersCampaignInTurnOnceTheirPromiseHasEndedAndThenLeaveItToTheLibrary() {
     List<LeaderWatch> both = List.of(follower("n2", 2), follower("n3", 2));
     pass(400);
     for (int stream = 0; stream < 2; stream++) {
@@ -88,7 +88,7 @@ class LeaderWatchTest {
   }
 
   @Test
-  void nobodyStandsForSilenceAResetOrTheEndOfAnotherPeersStream() {
+  void nobodyCampaignsForSilenceAResetOrTheEndOfAnotherPeersStream() {
     var unused = follower("n2", 2);
     follower("n2", 2).hungUp("n3");
     follower("newcomer", 2).hungUp("n1");

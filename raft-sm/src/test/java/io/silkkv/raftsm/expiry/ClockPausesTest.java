@@ -9,10 +9,10 @@ class ClockPausesTest {
 
   @Test
   void aStampWaitsForAllOlderPausesAndNoYoungerOne() {
-    assertThat(pauses.turn(0)).isDone();
+    assertThat(pauses.whenUnpaused(0)).isDone();
     pauses.pause(1, 10);
     pauses.pause(2, 20);
-    var first = pauses.turn(30);
+    var first = pauses.whenUnpaused(30);
     pauses.pause(3, 40);
 
     pauses.resume(2);
@@ -20,7 +20,7 @@ class ClockPausesTest {
     pauses.resume(1);
     assertThat(first).isDone();
 
-    var second = pauses.turn(50);
+    var second = pauses.whenUnpaused(50);
     assertThat(second).isNotDone();
     pauses.resume(3);
     assertThat(second).isDone();

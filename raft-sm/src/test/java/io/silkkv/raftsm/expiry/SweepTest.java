@@ -60,9 +60,9 @@ class SweepTest {
     for (int now = 0; now <= 600; now += 50) {
       for (int i = 0; now <= 200 && i < KEYS; i++) {
         if (now == 0 || random.nextInt(10) == 0) {
-          long lifetime = 1L + random.nextInt(300);
-          expiresAt[i] = now + lifetime;
-          apply(store, now, List.of(new Update.PutFor(key(i), Slice.EMPTY, lifetime)));
+          long ttl = 1L + random.nextInt(300);
+          expiresAt[i] = now + ttl;
+          apply(store, now, List.of(new Update.PutFor(key(i), Slice.EMPTY, ttl)));
         }
       }
       if (now % 150 == 0) {

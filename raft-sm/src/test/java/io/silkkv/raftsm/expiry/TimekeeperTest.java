@@ -43,7 +43,7 @@ class TimekeeperTest {
       new Timekeeper(
           new RunningClock(() -> 0, new SplittableRandom(1)),
           log,
-          new Timekeeper.Means(null, () -> 0),
+          new Timekeeper.Environment(null, () -> 0),
           () -> false);
 
   @Test

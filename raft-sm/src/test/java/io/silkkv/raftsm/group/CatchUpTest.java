@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A replica that is behind the log takes a peer's roster, follows the log and fetches its shards.
+ * A replica that is behind the log takes a peer's shard set, follows the log and fetches its shards.
  */
 class CatchUpTest {
   @RegisterExtension final Seeded seeded = new Seeded();
@@ -83,7 +83,7 @@ class CatchUpTest {
   @Test
   void eachShardIsCopiedOnceUnderLoadAndTheLogIsKeptOnlyForTheOneOnItsWay() throws IOException {
     assertThat(group.roster().index()).isEqualTo(history.leader.group(2).roster().index());
-    assertThat(group.isWhole()).isFalse();
+    assertThat(group.isIntact()).isFalse();
     List<Long> kept = new ArrayList<>();
     node.duringCopy =
         shardId -> {
@@ -125,7 +125,7 @@ class CatchUpTest {
   }
 
   @Test
-  void theWholeLogStaysWhileOnlyOneOtherReplicaIsKnownToBeWhole() throws IOException {
+  void theWholeLogStaysWhileOnlyOneOtherReplicaIsKnownToBeIntact() throws IOException {
     node.silent.add("follower");
     node.duringCopy =
         shardId -> {
@@ -158,7 +158,7 @@ class CatchUpTest {
     tick(1);
 
     assertThat(member.leads).isFalse();
-    assertThat(group.isWhole()).isTrue();
+    assertThat(group.isIntact()).isTrue();
   }
 
   @Test

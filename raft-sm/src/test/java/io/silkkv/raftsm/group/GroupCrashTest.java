@@ -136,7 +136,7 @@ class GroupCrashTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"nothing", "split", "merge"})
-  void survivorsThatLackDifferentTablesHealEachOther(String between) throws IOException {
+  void survivorsThatLackDifferentTablesRepairEachOther(String between) throws IOException {
     try (History history = new History(new MemFileSystem());
         SimulatedNode one = new SimulatedNode(new MemFileSystem(), history.logs);
         SimulatedNode other = new SimulatedNode(new MemFileSystem(), history.logs)) {

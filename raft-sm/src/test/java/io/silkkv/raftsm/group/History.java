@@ -254,7 +254,7 @@ final class History implements AutoCloseable {
   private static List<String> served(SimulatedNode node) {
     List<String> found = new ArrayList<>();
     for (long group : SimulatedNode.GROUPS) {
-      for (RosterEntry listed : node.group(group).roster().entries()) {
+      for (ShardSetEntry listed : node.group(group).roster().entries()) {
         assertThat(node.group(group).serves(listed.shardId()))
             .as("group %d serves %s", group, listed)
             .isTrue();

@@ -13,7 +13,7 @@ import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.prepare.Preparations;
-import io.silkkv.raftsm.shard.EarlyMark;
+import io.silkkv.raftsm.shard.EarlyMarker;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.TestTable;
 import java.io.IOException;
@@ -137,15 +137,15 @@ class PreparedChangesTest {
   void theChildIsMarkedAsEarlyUntilItHasStoredTheSplit() throws IOException {
     Path engine = CHILD.resolve("engine");
     history.prepareSplit(10, () -> {});
-    assertThat(new EarlyMark(disk.crashCloneLosingAll(), engine).exists()).isTrue();
+    assertThat(new EarlyMarker(disk.crashCloneLosingAll(), engine).exists()).isTrue();
     history.put(14);
     history.split(10);
     history.leader.settle();
-    assertThat(new EarlyMark(disk.crashCloneLosingAll(), engine).exists()).isFalse();
+    assertThat(new EarlyMarker(disk.crashCloneLosingAll(), engine).exists()).isFalse();
   }
 
   @Test
-  void theMarkIsDurablyGoneBeforeTheParentFlushesPastTheSplit() throws IOException {
+  void theMarkerIsDurablyGoneBeforeTheParentFlushesPastTheSplit() throws IOException {
     history.prepareSplit(10, () -> {});
     history.split(10);
     store(2).flushes().flush().join();
@@ -153,7 +153,7 @@ class PreparedChangesTest {
   }
 
   @Test
-  void aStartDeletesTheMarkThatAnOlderReleaseHasLeft() throws IOException {
+  void aStartDeletesTheMarkerThatAnOlderReleaseHasLeft() throws IOException {
     history.split(10);
     history.leader.settle();
     MemFileSystem left = disk.crashCloneLosingAll();
@@ -166,7 +166,7 @@ class PreparedChangesTest {
   }
 
   @Test
-  void aRepairThatEndsTheChildsFlushLeavesTheParentSound() throws Exception {
+  void aRepairThatEndsTheChildsFlushLeavesTheParentIntact() throws Exception {
     splitWhileTheChildCannotFlush();
     repair(5);
 
@@ -239,7 +239,7 @@ class PreparedChangesTest {
 
   @Test
   void theReplayOfAnOlderSplitKeepsTheEarlyChildCurrent() throws IOException {
-    Roster before = history.leader.group(2).copy();
+    ShardSet before = history.leader.group(2).copy();
     history.split(10);
     history.prepareSplit(5, () -> {});
     assertThat(history.leader.group(2).catchUp(2, before)).isPositive();
@@ -268,7 +268,7 @@ class PreparedChangesTest {
       store(shardId).health().damaged(new CorruptionException("1.sst", 0, "a flipped bit"));
       store(shardId)
           .checkpoints()
-          .receive(0, (into, least) -> history.leader.shard(shardId, "peer", least, into, true));
+          .receive(0, (into, min) -> history.leader.shard(shardId, "peer", min, into, true));
     }
   }
 

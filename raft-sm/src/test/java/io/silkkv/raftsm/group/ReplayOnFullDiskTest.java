@@ -49,7 +49,7 @@ class ReplayOnFullDiskTest {
   }
 
   @Test
-  void aMergeWaitsForRoomWhileTheOtherShardsGoOn() throws IOException {
+  void aMergeWaitsForSpaceWhileTheOtherShardsGoOn() throws IOException {
     history.put(5, 15, 25);
     node.catchUp(seeded.random());
 
@@ -62,7 +62,7 @@ class ReplayOnFullDiskTest {
   }
 
   @Test
-  void splitsMergesHandoversAndIngestsBehindItFollowOnceThereIsRoom() throws IOException {
+  void splitsMergesHandoversAndIngestsBehindItFollowOnceThereIsSpace() throws IOException {
     history.ingest(0, history.stage(0), false);
     history.split(6);
     history.put(7);
@@ -78,7 +78,7 @@ class ReplayOnFullDiskTest {
       node.applyNext(3);
     }
     tick(5 * TICKS_PER_MINUTE);
-    assertThat(node.group(3).isWhole()).isFalse();
+    assertThat(node.group(3).isIntact()).isFalse();
 
     makeRoom();
     node.catchUp(seeded.random());

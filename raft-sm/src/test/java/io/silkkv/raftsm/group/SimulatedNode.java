@@ -20,8 +20,8 @@ import io.silkkv.raftsm.shard.LsmOpener;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.shard.StoreSetup;
-import io.silkkv.raftsm.transfer.Progress;
 import io.silkkv.raftsm.transfer.RemoteCheckpoint;
+import io.silkkv.raftsm.transfer.ReplicaProgress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -92,8 +92,8 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
             new StoreSetup(files, SHARDS, engines, engines, SessionOptions.DEFAULT, this::failed));
     for (long group : GROUPS) {
       var start =
-          StartingRoster.read(
-              new RosterFiles(files, group, List.of(Path.of("/data/witness/" + group))),
+          StartingShardSet.read(
+              new ShardSetFiles(files, group, List.of(Path.of("/data/witness/" + group))),
               stores.newClaims());
       groups.put(
           group,
@@ -243,20 +243,20 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   }
 
   @Override
-  public Roster roster(long group, String peerId, long minIndex) {
-    return Roster.decode(group, peer.group(group).offer(minIndex).encode());
+  public ShardSet roster(long group, String peerId, long minIndex) {
+    return ShardSet.decode(group, peer.group(group).offer(minIndex).encode());
   }
 
   @Override
-  public CompletableFuture<Progress> progress(long group, String peerId) {
+  public CompletableFuture<ReplicaProgress> progress(long group, String peerId) {
     GroupState there = peer.group(group);
     long index = there.roster().index();
     return silent.contains(peerId)
         ? CompletableFuture.failedFuture(new IOException(peerId + " is silent"))
         : CompletableFuture.completedFuture(
-            new Progress(
-                there.isWhole() ? index : -1,
-                !there.isWhole(),
+            new ReplicaProgress(
+                there.isIntact() ? index : -1,
+                !there.isIntact(),
                 index,
                 peer.preparations(group).prepared()));
   }

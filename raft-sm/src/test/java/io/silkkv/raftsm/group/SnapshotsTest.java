@@ -90,11 +90,11 @@ class SnapshotsTest {
   @Test
   void aShardThatIsBehindDoesNotKeepTheOthersFromFlushing() throws IOException {
     Snapshots snapshots = node.group(2).snapshots();
-    Roster ahead = node.group(2).copy();
+    ShardSet ahead = node.group(2).copy();
     Position next = new Position(1, ahead.index() + 1);
     ahead.put(ahead.entry(4).after(next));
     ahead.passed(next);
-    snapshots.mark(ahead);
+    snapshots.addCandidate(ahead);
     while (snapshots.unflushedBytes() < 2 * SimulatedNode.LOG_LIMIT) {
       history.put(1);
     }

@@ -15,7 +15,7 @@ import io.silkkv.raftsm.ReplicaOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Entries;
 import io.silkkv.raftsm.command.EntryFormatException;
-import io.silkkv.raftsm.group.RosterFiles;
+import io.silkkv.raftsm.group.ShardSetFiles;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.LogLimits;
 import io.silkkv.raftsm.host.VoteBan;
@@ -104,7 +104,7 @@ class KvStateMachineTest {
                     default -> throw new IOException("no group here");
                   });
 
-  @TempDir Path witness;
+  @TempDir Path endMarker;
 
   @BeforeEach
   void start() throws IOException {
@@ -119,10 +119,10 @@ class KvStateMachineTest {
             new ReplicaFiles(
                 shard,
                 shard,
-                new LogEndMarker(disk, witness, "n1"),
-                new StoredMembers(disk, witness),
+                new LogEndMarker(disk, endMarker, "n1"),
+                new StoredMembers(disk, endMarker),
                 new VoteBan(7, "n1", disk, shard),
-                new RosterFiles(disk, 7, List.of(shard, witness))),
+                new ShardSetFiles(disk, 7, List.of(shard, endMarker))),
             Members.ALONE,
             new GroupEnvironment(
                 disk,
@@ -218,7 +218,7 @@ class KvStateMachineTest {
   }
 
   @Test
-  void theLogThatNamesTheMembersIsKeptUntilTheirFileIsWhole() throws Exception {
+  void theLogThatNamesTheMembersIsKeptUntilTheirFileIsIntact() throws Exception {
     apply(3, 0);
     apply(3, 1);
     stores.find(7).flushes().flush().get();

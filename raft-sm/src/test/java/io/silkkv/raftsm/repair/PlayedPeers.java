@@ -10,10 +10,10 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.Roster;
+import io.silkkv.raftsm.group.ShardSet;
 import io.silkkv.raftsm.shard.Stores;
-import io.silkkv.raftsm.transfer.Progress;
 import io.silkkv.raftsm.transfer.RemoteCheckpoint;
+import io.silkkv.raftsm.transfer.ReplicaProgress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -67,9 +67,9 @@ public final class PlayedPeers implements PeerCopies {
 
   /** The question whether the group is founded needs no answer of the test. */
   @Override
-  public Roster roster(long group, String peerId, long minIndex) throws IOException {
+  public ShardSet roster(long group, String peerId, long minIndex) throws IOException {
     if (minIndex < 0) {
-      return Roster.solo(group, Position.NONE);
+      return ShardSet.solo(group, Position.NONE);
     }
     requests.add(new Request(peerId, minIndex));
     try {
@@ -78,7 +78,7 @@ public final class PlayedPeers implements PeerCopies {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException();
     }
-    return Roster.solo(group, Position.of(given));
+    return ShardSet.solo(group, Position.of(given));
   }
 
   @Override
@@ -117,7 +117,7 @@ public final class PlayedPeers implements PeerCopies {
   }
 
   @Override
-  public CompletableFuture<Progress> progress(long group, String peerId) {
+  public CompletableFuture<ReplicaProgress> progress(long group, String peerId) {
     return CompletableFuture.failedFuture(new IOException(peerId + " is silent"));
   }
 

@@ -24,7 +24,7 @@ class StagedTablesTest {
   @RegisterExtension final Seeded seeded = new Seeded();
 
   private final MemFileSystem files = new MemFileSystem();
-  private long room = Long.MAX_VALUE;
+  private long space = Long.MAX_VALUE;
   private final StagedTables staged = open(files);
   private final TestTable table;
 
@@ -33,7 +33,7 @@ class StagedTablesTest {
   }
 
   private StagedTables open(FileSystem disk) {
-    return new StagedTables(disk, DIRECTORY, () -> room);
+    return new StagedTables(disk, DIRECTORY, () -> space);
   }
 
   private void age(int times) {
@@ -44,7 +44,7 @@ class StagedTablesTest {
   }
 
   @Test
-  void aCrashLeavesAWholeTableOrNone() throws IOException {
+  void aCrashLeavesAnIntactTableOrNone() throws IOException {
     CrashRecorder recorder = new CrashRecorder(files, seeded, 3);
     table.stage(open(recorder.files()));
     assertThat(open(files.crashCloneLosingAll()).has(table.ingest())).isTrue();
@@ -112,11 +112,11 @@ class StagedTablesTest {
   void uploadsCountAgainstTheDiskAndTheLimit() throws IOException {
     long size = StagedTables.MAX_TABLE_BYTES;
     var large = new TableSummary(Slice.utf8("a"), Slice.utf8("a"), 1, size, 0);
-    room = 3 * size;
+    space = 3 * size;
     StagedTables.Upload first = staged.begin(table.id(), large, Limits.DEFAULT);
     assertThatThrownBy(() -> staged.begin(table.id(), large, Limits.DEFAULT))
         .isInstanceOf(StagedTables.FullException.class);
-    room = Long.MAX_VALUE;
+    space = Long.MAX_VALUE;
     while (staged.bytes() < StagedTables.MAX_BYTES) {
       var unused = staged.begin(table.id(), large, Limits.DEFAULT);
     }

@@ -9,8 +9,8 @@ import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.group.GroupListener;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.ReadAhead;
-import io.silkkv.raftsm.group.RosterFiles;
-import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.group.ShardSetFiles;
+import io.silkkv.raftsm.group.StartingShardSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,8 +74,8 @@ public final class Stores {
   /** Goes on from what its shard has flushed. It keeps no log. */
   public static GroupState solo(FileSystem files, ShardStores stores, long group)
       throws IOException {
-    StartingRoster start =
-        StartingRoster.read(new RosterFiles(files, group, List.of()), stores.newClaims());
+    StartingShardSet start =
+        StartingShardSet.read(new ShardSetFiles(files, group, List.of()), stores.newClaims());
     return new GroupState(
         start,
         start.roster().index(),

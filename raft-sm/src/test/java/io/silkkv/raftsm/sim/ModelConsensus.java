@@ -6,9 +6,9 @@ import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.consensus.Consensus;
+import io.silkkv.raftsm.consensus.LeaderCheck;
 import io.silkkv.raftsm.consensus.RaftGroup;
-import io.silkkv.raftsm.consensus.RollCall;
-import io.silkkv.raftsm.group.RosterFiles;
+import io.silkkv.raftsm.group.ShardSetFiles;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.VoteBan;
 import io.silkkv.raftsm.runtime.PeriodicTask;
@@ -37,12 +37,12 @@ public final class ModelConsensus implements Consensus {
   private static final long TICK_MILLIS = 100;
 
   /** A stream that has lost a message ends after this time. */
-  private static final Duration STREAM_PATIENCE = Duration.ofMillis(500);
+  private static final Duration STREAM_SILENCE = Duration.ofMillis(500);
 
   final Host host;
   final ReplicaServerOptions options;
   final GroupEnvironment environment;
-  final RollCall rollCall;
+  final LeaderCheck leaderCheck;
   private final Disk disk;
   private final FoundingCheck founding;
   private final ScheduledExecutorService ticker;
@@ -59,7 +59,7 @@ public final class ModelConsensus implements Consensus {
     this.environment = environment;
     this.founding = environment.listener().founding();
     this.ticker = host.timer("raft-watcher");
-    this.rollCall = new RollCall(this::ask, host.timer("stall-watch"));
+    this.leaderCheck = new LeaderCheck(this::ask, host.timer("stall-watch"));
     for (UUID id : disk.logs().keySet()) {
       start(id);
     }
@@ -78,8 +78,8 @@ public final class ModelConsensus implements Consensus {
     groups.put(number, new ModelGroup(this, disk.logs().get(id), roster(number), ban(number)));
   }
 
-  private RosterFiles roster(long number) {
-    return new RosterFiles(environment.files(), number, List.of(options.shardDirectory(number)));
+  private ShardSetFiles roster(long number) {
+    return new ShardSetFiles(environment.files(), number, List.of(options.shardDirectory(number)));
   }
 
   private VoteBan ban(long number) {
@@ -150,7 +150,7 @@ public final class ModelConsensus implements Consensus {
     }
   }
 
-  private CompletableFuture<BitSet> ask(String peerId, List<RollCall.Question> questions) {
+  private CompletableFuture<BitSet> ask(String peerId, List<LeaderCheck.Question> questions) {
     World world = host.world();
     ModelConsensus peer =
         world.raftPorts().values().stream()
@@ -171,11 +171,11 @@ public final class ModelConsensus implements Consensus {
           boolean unused = world.send(peer.host, host, () -> answer.complete(affirmed));
         };
     boolean unused = world.send(host, peer.host, delivery);
-    world.after(STREAM_PATIENCE, () -> host.run(() -> answer.complete(new BitSet())));
+    world.after(STREAM_SILENCE, () -> host.run(() -> answer.complete(new BitSet())));
     return answer;
   }
 
-  private BitSet affirm(List<RollCall.Question> questions) {
+  private BitSet affirm(List<LeaderCheck.Question> questions) {
     BitSet affirmed = new BitSet();
     for (int i = 0; i < questions.size(); i++) {
       ModelGroup member = groups.get(questions.get(i).group().getLeastSignificantBits());

@@ -13,13 +13,13 @@ import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.consensus.Leadership;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
-import io.silkkv.raftsm.consensus.StallWatch;
+import io.silkkv.raftsm.consensus.StallDetector;
 import io.silkkv.raftsm.group.ApplyLag;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.RosterFiles;
-import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.group.ShardSetFiles;
+import io.silkkv.raftsm.group.StartingShardSet;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.host.VoteBan;
 import io.silkkv.raftsm.propose.Proposal;
@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * member that learns of its removal closes itself, and a newcomer is first offered a checkpoint.
  */
 final class ModelGroup
-    implements RaftGroup, GroupMember, Leadership, LeaderWatch.Follower, StallWatch.Log {
-  private static final int UNEXPECTED_LOOKS = 30;
+    implements RaftGroup, GroupMember, Leadership, LeaderWatch.Follower, StallDetector.Log {
+  private static final int UNEXPECTED_POLLS = 30;
   private static final int PROBE_BYTES = 64 << 10;
 
   /** The streams of a leader that lives end too, now and then. */
@@ -78,7 +78,7 @@ final class ModelGroup
   /**
    * @param forcedUntil until then, by the world's clock, voters do not wait for a lease to end
    */
-  private record Ballot(String from, long term, Position last, boolean trial, long forcedUntil) {}
+  private record Ballot(String from, long term, Position last, boolean takeoverCheck, long forcedUntil) {}
 
   final ModelConsensus node;
   final ModelLog log;
@@ -89,7 +89,7 @@ final class ModelGroup
   private final ReadGate gate;
   private final Executor applier;
   private final LeaderWatch watch;
-  private final StallWatch stalls;
+  private final StallDetector stalls;
 
   private Role role = Role.FOLLOWER;
   private @Nullable ModelLeader lead;
@@ -101,7 +101,7 @@ final class ModelGroup
   private long heardAt;
   private long electionAt;
   private long elections;
-  private int looksWhileClosed;
+  private int pollsWhileClosed;
 
   /** False until it has been a voter: a newcomer has no election timer. */
   private boolean started;
@@ -114,13 +114,13 @@ final class ModelGroup
   /** Ends when the next leader is known. */
   private CompletableFuture<String> nextLeader = new CompletableFuture<>();
 
-  ModelGroup(ModelConsensus node, ModelLog log, RosterFiles roster, VoteBan ban)
+  ModelGroup(ModelConsensus node, ModelLog log, ShardSetFiles roster, VoteBan ban)
       throws IOException {
     this.node = node;
     this.log = log;
     this.world = node.host.world();
     this.stores = node.environment.stores().newClaims();
-    StartingRoster start = StartingRoster.read(roster, stores);
+    StartingShardSet start = StartingShardSet.read(roster, stores);
     this.number = start.roster().group();
     if (!log.has(start.roster().position())) {
       log.restartAt(start.roster().position(), log.configurations().get(0));
@@ -141,12 +141,12 @@ final class ModelGroup
         new ReadGate(
             new UUID(0, number),
             this,
-            node.rollCall,
+            node.leaderCheck,
             settings().lease()::toNanos,
             settings().readTimeout(),
             node.host.nanoTime(),
             node.host.wallClock());
-    this.stalls = new StallWatch(number, this, this, gate, settings().electionTimeoutMin());
+    this.stalls = new StallDetector(number, this, this, gate, settings().electionTimeoutMin());
     this.hosted =
         new HostedGroup(start, applied, this::read, this, ban, () -> true, node.environment);
     hear();
@@ -190,7 +190,7 @@ final class ModelGroup
     gate.tick();
     if (role == Role.STOPPED) {
       ReplicaListener listener = node.environment.listener();
-      if (!listener.mayEnd(number) && ++looksWhileClosed == UNEXPECTED_LOOKS) {
+      if (!listener.mayEnd(number) && ++pollsWhileClosed == UNEXPECTED_POLLS) {
         listener.fatal("Raft group " + number + " is CLOSED", new IllegalStateException("removed"));
       }
       return;
@@ -199,7 +199,7 @@ final class ModelGroup
     if (lead != null) {
       lead.tick();
     } else if (started && mayVote && now() - electionAt >= 0) {
-      stand(true, 0);
+      campaign(true, 0);
     } else if (leader != null
         && (node.isDead(leader) || world.random().nextInt(TICKS_PER_RESET) == 0)) {
       watch.hungUp(leader);
@@ -210,7 +210,7 @@ final class ModelGroup
     }
   }
 
-  /** A peer's roster may be ahead of the log. */
+  /** A peer's shard set may be ahead of the log. */
   private long snapshotIndex() {
     long durable = hosted.state().snapshots().durable().index();
     return durable <= applied ? durable : log.baseIndex();
@@ -266,16 +266,16 @@ final class ModelGroup
   }
 
   @Override
-  public CompletableFuture<Optional<Duration>> trial(String follower, Duration limit) {
+  public CompletableFuture<Optional<Duration>> takeoverCheck(String follower, Duration limit) {
     CompletableFuture<Optional<Duration>> took = new CompletableFuture<>();
     long began = world.now();
     Runnable passed = () -> took.complete(Optional.of(world.since(began)));
-    send(follower, log.voters().all().get(follower), peer -> peer.takeTrial(this, passed));
+    send(follower, log.voters().all().get(follower), peer -> peer.takeCheck(this, passed));
     world.after(limit, () -> took.complete(Optional.empty()));
     return took;
   }
 
-  private void takeTrial(ModelGroup asker, Runnable passed) {
+  private void takeCheck(ModelGroup asker, Runnable passed) {
     if (!stalls.maySucceed() || !supports(logEnd())) {
       return;
     }
@@ -311,7 +311,7 @@ final class ModelGroup
   }
 
   @Override
-  public void abdicate(long term, String successor, StallWatch.Cause cause, Duration stalled) {
+  public void abdicate(long term, String successor, StallDetector.Cause cause, Duration stalled) {
     world.note(peerId() + " abdicates in group " + number + ": " + cause);
     node.environment.listener().event(ReplicaEvent.of(ReplicaEvent.Kind.ABDICATED, number));
     Runnable end =
@@ -327,7 +327,7 @@ final class ModelGroup
         log.voters().all().get(successor),
         peer -> {
           if (peer.term() == term) {
-            peer.stand(false, Long.MAX_VALUE);
+            peer.campaign(false, Long.MAX_VALUE);
           }
         });
   }
@@ -340,8 +340,8 @@ final class ModelGroup
   }
 
   private void postponeElection() {
-    long least = settings().electionTimeoutMin().toNanos();
-    electionAt = now() + world.random().nextLong(least, settings().electionTimeoutMax().toNanos());
+    long min = settings().electionTimeoutMin().toNanos();
+    electionAt = now() + world.random().nextLong(min, settings().electionTimeoutMax().toNanos());
   }
 
   @Override
@@ -350,15 +350,15 @@ final class ModelGroup
   }
 
   @Override
-  public void stand(BooleanSupplier due) {
+  public void campaign(BooleanSupplier due) {
     // Nobody says no in the model, so a candidate stays one, and tries again.
     if (started && role != Role.STOPPED && votes() && due.getAsBoolean()) {
-      stand(true, 0);
+      campaign(true, 0);
     }
   }
 
   /** Stands for election; on trial without raising the term. */
-  void stand(boolean trial, long forcedUntil) {
+  void campaign(boolean takeoverCheck, long forcedUntil) {
     if (!log.voters().contains(peerId())) {
       close();
       return;
@@ -372,19 +372,19 @@ final class ModelGroup
     role = Role.CANDIDATE;
     leader = null;
     postponeElection();
-    if (!trial) {
+    if (!takeoverCheck) {
       log.term++;
       log.votedFor = peerId();
     }
     long election = ++elections;
-    Ballot ballot = new Ballot(peerId(), log.term, logEnd(), trial, forcedUntil);
+    Ballot ballot = new Ballot(peerId(), log.term, logEnd(), takeoverCheck, forcedUntil);
     Set<String> votes = new HashSet<>();
     Consumer<String> count =
         voter -> {
           if (election == elections
               && votes.add(voter)
               && log.voters().hasMajority(votes::contains)) {
-            win(trial);
+            win(takeoverCheck);
           }
         };
     log.voters()
@@ -398,9 +398,9 @@ final class ModelGroup
     count.accept(peerId());
   }
 
-  private void win(boolean trial) {
-    if (trial) {
-      stand(false, 0);
+  private void win(boolean takeoverCheck) {
+    if (takeoverCheck) {
+      campaign(false, 0);
     } else {
       elections++;
       role = Role.LEADER;
@@ -421,16 +421,16 @@ final class ModelGroup
     if (!started || !mayVote || leased || !log.voters().contains(ballot.from())) {
       return;
     }
-    if (!ballot.trial()) {
+    if (!ballot.takeoverCheck()) {
       learnTerm(ballot.term());
     }
     boolean fit = isUpToDate(ballot.last());
-    boolean free = ballot.trial() || log.votedFor == null || log.votedFor.equals(ballot.from());
+    boolean free = ballot.takeoverCheck() || log.votedFor == null || log.votedFor.equals(ballot.from());
     long term = log.term;
     if (term > ballot.term()) {
       reply(candidate, () -> candidate.learnTerm(term));
     } else if (fit && free && canSync()) {
-      if (ballot.trial()) {
+      if (ballot.takeoverCheck()) {
         watch.supported();
       } else {
         log.votedFor = ballot.from();
@@ -539,8 +539,8 @@ final class ModelGroup
       return answer(Answer.Kind.MATCHED, snapshot + 1);
     }
     if (download == null) {
-      long least = Math.max(offer.firstIndex() - 1, log.lastIndex());
-      download = hosted.download().start(leader, least, offer.firstIndex() <= 0);
+      long min = Math.max(offer.firstIndex() - 1, log.lastIndex());
+      download = hosted.download().start(leader, min, offer.firstIndex() <= 0);
     }
     return answer(Answer.Kind.BUSY, -1);
   }

@@ -119,11 +119,11 @@ final class ModelLeader {
       return;
     }
     for (Follower follower : followers.values()) {
-      boolean newsForWatchers =
+      boolean owesWatchersACommit =
           follower.matched >= group.applied()
               && follower.told < group.applied()
               && group.gate().isWatched();
-      if (newsForWatchers
+      if (owesWatchersACommit
           || group.now() - follower.sentAt
               >= group.settings().electionTimeoutMin().toNanos() * 2 / 5) {
         send(follower);
@@ -276,11 +276,11 @@ final class ModelLeader {
     change = new CompletableFuture<>();
     CompletableFuture<Void> cancellable = change.copy();
     next.current().forEach(this::add);
-    for (Follower newcomer : newcomers()) {
-      long index = followed.getOrDefault(newcomer.peerId, -1L);
-      newcomer.isNew = index <= log.baseIndex() || index > log.lastIndex();
-      newcomer.next = newcomer.isNew ? newcomer.next : index + 1;
-      send(newcomer);
+    for (Follower learner : learners()) {
+      long index = followed.getOrDefault(learner.peerId, -1L);
+      learner.isNew = index <= log.baseIndex() || index > log.lastIndex();
+      learner.next = learner.isNew ? learner.next : index + 1;
+      send(learner);
     }
     var unused =
         cancellable.whenComplete(
@@ -293,7 +293,7 @@ final class ModelLeader {
     return cancellable;
   }
 
-  private List<Follower> newcomers() {
+  private List<Follower> learners() {
     return followers.values().stream().filter(each -> !log.voters().contains(each.peerId)).toList();
   }
 
@@ -302,21 +302,21 @@ final class ModelLeader {
     if (next == null) {
       return;
     }
-    Duration patience = group.settings().electionTimeoutMax().multipliedBy(3);
-    if (!newcomers().stream().allMatch(newcomer -> newcomer.answeredWithin(patience))) {
-      endChange(group.notReady("a newcomer does not answer"));
-    } else if (newcomers().stream().allMatch(this::hasCaughtUp)) {
+    Duration maxWait = group.settings().electionTimeoutMax().multipliedBy(3);
+    if (!learners().stream().allMatch(learner -> learner.answeredWithin(maxWait))) {
+      endChange(group.notReady("a learner does not answer"));
+    } else if (learners().stream().allMatch(this::hasCaughtUp)) {
       staged = null;
       configure(next.current(), log.voters().current());
     }
   }
 
-  private boolean hasCaughtUp(Follower newcomer) {
+  private boolean hasCaughtUp(Follower learner) {
     return !group.holdsBack()
-        && newcomer.answered
-        && !newcomer.isNew
-        && newcomer.matched + CATCH_UP_GAP > group.committedIndex()
-        && newcomer.matched >= log.voters().index();
+        && learner.answered
+        && !learner.isNew
+        && learner.matched + CATCH_UP_GAP > group.committedIndex()
+        && learner.matched >= log.voters().index();
   }
 
   private void configure(SortedMap<String, String> current, SortedMap<String, String> previous) {
@@ -392,7 +392,7 @@ final class ModelLeader {
           follower.address,
           peer -> {
             if (peer.term() == term) {
-              peer.stand(false, until);
+              peer.campaign(false, until);
             }
           });
     }

@@ -70,9 +70,9 @@ public final class ModelLog {
         || (at.index() <= lastIndex() && termAt(at.index()) == at.term());
   }
 
-  List<Entry> from(long index, int most) {
+  List<Entry> from(long index, int max) {
     return List.copyOf(
-        entries.subList(offset(index), Math.min(entries.size(), offset(index) + most)));
+        entries.subList(offset(index), Math.min(entries.size(), offset(index) + max)));
   }
 
   private int offset(long index) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * its keepalive time. A task that may block waits for the end of each call that it makes.
  */
 final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
-  private static final Duration LOOK = Duration.ofMillis(500);
-  private static final int KEEPALIVE_LOOKS = 20;
+  private static final Duration POLL = Duration.ofMillis(500);
+  private static final int KEEPALIVE_POLLS = 20;
   private static final Duration CRAWL = Duration.ofSeconds(8);
 
   private final Host client;
@@ -36,7 +36,7 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
   private final boolean crawls;
   private final Served served = new Served();
   private final Inbox<R> responses = new Inbox<>();
-  private long looksLeft;
+  private long pollsLeft;
   private Listener<R> listener;
   private boolean broken;
   private boolean ended;
@@ -84,7 +84,7 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
     this.crawls = crawls;
     // gRPC counts deadlines in real time. All are whole seconds, so rounding up takes that out.
     Deadline deadline = options.getDeadline();
-    this.looksLeft =
+    this.pollsLeft =
         deadline == null
             ? Long.MAX_VALUE
             : 2 * (deadline.timeRemaining(TimeUnit.MILLISECONDS) / 1_001 + 1);
@@ -102,16 +102,16 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
     if (!method.getType().clientSendsOneMessage()) {
       world.after(Duration.ZERO, () -> client.run(listener::onReady));
     }
-    world.after(LOOK, this::look);
+    world.after(POLL, this::poll);
   }
 
-  private void look() {
+  private void poll() {
     if (!port.host().isAlive() || !client.isAlive()) {
       fail(Status.UNAVAILABLE);
-    } else if (--looksLeft <= 0) {
+    } else if (--pollsLeft <= 0) {
       fail(broken ? Status.UNAVAILABLE : Status.DEADLINE_EXCEEDED);
     } else if (!ended) {
-      world.after(LOOK, this::look);
+      world.after(POLL, this::poll);
     }
   }
 
@@ -153,7 +153,7 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
 
   private void hang() {
     broken = true;
-    looksLeft = Math.min(looksLeft, KEEPALIVE_LOOKS);
+    pollsLeft = Math.min(pollsLeft, KEEPALIVE_POLLS);
   }
 
   @Override

@@ -44,9 +44,9 @@ public final class World {
   /** One direction between two machines. It keeps the order of what it does not drop. */
   private static final class Link {
     long lastArrival;
-    long leastNanos;
+    long minNanos;
     boolean cut;
-    int mostBytes = Integer.MAX_VALUE;
+    int maxBytes = Integer.MAX_VALUE;
   }
 
   /**
@@ -65,8 +65,8 @@ public final class World {
     return items.get(random.nextInt(items.size()));
   }
 
-  public Duration between(int leastMillis, int mostMillis) {
-    return Duration.ofMillis(random.nextInt(leastMillis, mostMillis + 1));
+  public Duration between(int minMillis, int maxMillis) {
+    return Duration.ofMillis(random.nextInt(minMillis, maxMillis + 1));
   }
 
   /** True nanoseconds since the beginning. */
@@ -129,7 +129,7 @@ public final class World {
       return false;
     }
     long latency = random.nextLong(random.nextInt(100) == 0 ? 50_000_000 : 1_000_000);
-    link.lastArrival = Math.max(link.lastArrival, now + link.leastNanos + latency);
+    link.lastArrival = Math.max(link.lastArrival, now + link.minNanos + latency);
     at(link.lastArrival, () -> to.run(delivery));
     return true;
   }
@@ -140,8 +140,8 @@ public final class World {
 
   /** Adds a round trip time to the messages between two machines. */
   public void separate(String one, String other, Duration roundTrip) {
-    link(one, other).leastNanos = roundTrip.toNanos() / 2;
-    link(other, one).leastNanos = roundTrip.toNanos() / 2;
+    link(one, other).minNanos = roundTrip.toNanos() / 2;
+    link(other, one).minNanos = roundTrip.toNanos() / 2;
   }
 
   /** Drops what one machine sends to another from now on. */
@@ -155,12 +155,12 @@ public final class World {
   }
 
   /** Drops the larger messages that one machine sends to another, as a wrong MTU does. */
-  public void passOnly(int mostBytes, String from, String to) {
-    link(from, to).mostBytes = mostBytes;
+  public void passOnly(int maxBytes, String from, String to) {
+    link(from, to).maxBytes = maxBytes;
   }
 
   boolean passes(long bytes, String from, String to) {
-    return bytes <= link(from, to).mostBytes;
+    return bytes <= link(from, to).maxBytes;
   }
 
   boolean isRaftCut(Host from, Host to) {
@@ -170,12 +170,12 @@ public final class World {
   public void mendLinks() {
     for (Link link : links.values()) {
       link.cut = false;
-      link.mostBytes = Integer.MAX_VALUE;
+      link.maxBytes = Integer.MAX_VALUE;
     }
   }
 
   public boolean hasCuts() {
-    return links.values().stream().anyMatch(link -> link.cut || link.mostBytes < Integer.MAX_VALUE);
+    return links.values().stream().anyMatch(link -> link.cut || link.maxBytes < Integer.MAX_VALUE);
   }
 
   /** By the name of the machine. */

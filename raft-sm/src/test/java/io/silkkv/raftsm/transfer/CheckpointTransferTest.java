@@ -85,14 +85,14 @@ class CheckpointTransferTest {
   }
 
   @Test
-  void tablesThatAreHereUnderOtherNamesAreNotFetchedAndNeedNoRoom() throws Exception {
+  void tablesThatAreHereUnderOtherNamesAreNotFetchedAndNeedNoSpace() throws Exception {
     Path own = INCOMING.resolveSibling("engine");
     target.createDirectories(own);
     byte[] sameSize = world.contents().get("000004.sst").clone();
     sameSize[17] ^= 1;
     TransferWorld.put(target, own.resolve("000031.sst"), world.contents().get("000005.sst"));
     TransferWorld.put(target, own.resolve("000004.sst"), sameSize);
-    world.room().set(100_000);
+    world.space().set(100_000);
 
     SpareTables.offer(target, own, INCOMING);
     fetch(target);
@@ -271,28 +271,28 @@ class CheckpointTransferTest {
   }
 
   @Test
-  void withoutRoomOnTheDiskNothingIsFetched() throws Exception {
+  void withoutSpaceOnTheDiskNothingIsFetched() throws Exception {
     long size = world.contents().values().stream().mapToLong(b -> b.length).sum();
-    world.room().set(size - 1);
+    world.space().set(size - 1);
     assertThatThrownBy(() -> fetch(target))
         .cause()
         .isInstanceOf(TransferException.class)
-        .hasMessageContaining(size + " bytes and this node's disk has room for " + (size - 1))
-        .hasMessageContaining("make room");
+        .hasMessageContaining(size + " bytes and this node's disk has space for " + (size - 1))
+        .hasMessageContaining("free space");
     assertThat(world.meter().totals().checkpointBytesReceived()).isZero();
     assertThat(target.exists(INCOMING)).isFalse();
     assertThat(world.service().pinned()).isZero();
-    world.room().set(size);
+    world.space().set(size);
     fetch(target);
     assertComplete(target);
   }
 
   @Test
-  void aDiskThatOthersFillMeanwhileGetsItsRoomBack() throws Exception {
+  void aDiskThatOthersFillMeanwhileGetsItsSpaceBack() throws Exception {
     world.wire(
         chunk -> {
           if (chunk.getOffset() >= 40_960) {
-            world.room().set(0);
+            world.space().set(0);
           }
           return chunk;
         });
@@ -302,7 +302,7 @@ class CheckpointTransferTest {
         .hasMessageContaining("disk filled up while 000004.sst came from n1");
     assertThat(target.exists(INCOMING)).isFalse();
     world.wire(chunk -> chunk);
-    world.room().set(Long.MAX_VALUE);
+    world.space().set(Long.MAX_VALUE);
     fetch(target);
     assertComplete(target);
   }

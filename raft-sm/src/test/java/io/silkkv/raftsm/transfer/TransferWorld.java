@@ -53,7 +53,7 @@ final class TransferWorld implements AutoCloseable {
   private final ExecutorService fetchers = Executors.newFixedThreadPool(2);
   private final ReplicationMeter meter = new ReplicationMeter();
   private final AtomicLong clock = new AtomicLong();
-  private final AtomicLong room = new AtomicLong(Long.MAX_VALUE);
+  private final AtomicLong space = new AtomicLong(Long.MAX_VALUE);
   private final CheckpointService service;
   private final Server server;
   private final ManagedChannel channel;
@@ -86,15 +86,15 @@ final class TransferWorld implements AutoCloseable {
                     ? new CheckpointSource(
                         shard, () -> damaged, () -> false, shard::flush, name -> {})
                     : null,
-            new RosterSource() {
+            new GroupSource() {
               @Override
               public byte[] offer(long group, long minIndex) {
                 return null;
               }
 
               @Override
-              public Progress progress(long group) {
-                return Progress.NONE;
+              public ReplicaProgress progress(long group) {
+                return ReplicaProgress.NONE;
               }
             });
     server =
@@ -165,8 +165,8 @@ final class TransferWorld implements AutoCloseable {
   }
 
   /** What checkpoints may fill of the receiver's disk. */
-  AtomicLong room() {
-    return room;
+  AtomicLong space() {
+    return space;
   }
 
   AtomicLong clock() {
@@ -206,7 +206,7 @@ final class TransferWorld implements AutoCloseable {
             options,
             fetchers,
             meter,
-            room::get,
+            space::get,
             Platform.system(System::nanoTime))
         .fetch(SHARD, "n1", minIndex, incoming, false);
   }

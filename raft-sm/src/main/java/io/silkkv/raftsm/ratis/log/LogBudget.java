@@ -10,9 +10,9 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * What the logs of a node may keep for lagging members: the bytes of {@link KeptLog}, half of the
+ * Limits the log that a node keeps for lagging members, to the bytes of {@link KeptLog}, half of the
  * disk space that would be free without them, and an eighth of the heap. When they need more, the
- * largest gives way. Thread-safe; the lock is a leaf.
+ * largest yields. Thread-safe; the lock is a leaf.
  */
 public final class LogBudget {
   /** Ratis indexes every entry on the heap, also those of segments that it does not cache. */
@@ -25,8 +25,8 @@ public final class LogBudget {
 
   private final long preservedEntries;
   private final KeptLog kept;
-  private final long mostEntries;
-  private final LongSupplier room;
+  private final long maxEntries;
+  private final LongSupplier space;
   private final LongSupplier nanoTime;
 
   @GuardedBy("this")
@@ -36,18 +36,18 @@ public final class LogBudget {
 
   /**
    * @param preservedEntries newest entries of each log, which stay outside the budget
-   * @param room free bytes of the disk above its reserve; must not wait
+   * @param space free bytes of the disk above its reserve; must not wait
    */
   public LogBudget(
       long preservedEntries,
       KeptLog kept,
       long heapBytes,
-      LongSupplier room,
+      LongSupplier space,
       LongSupplier nanoTime) {
     this.preservedEntries = preservedEntries;
     this.kept = kept;
-    this.mostEntries = heapBytes / PART_OF_HEAP / HEAP_BYTES_PER_ENTRY;
-    this.room = room;
+    this.maxEntries = heapBytes / PART_OF_HEAP / HEAP_BYTES_PER_ENTRY;
+    this.space = space;
     this.nanoTime = nanoTime;
   }
 
@@ -66,13 +66,13 @@ public final class LogBudget {
 
   /** Whether a log may keep so much. Replaces its earlier claim. */
   boolean claim(Path log, long bytes, long entries) {
-    long mostBytes = Math.min(kept.bytes(), room.getAsLong());
+    long maxBytes = Math.min(kept.bytes(), space.getAsLong());
     Claim claim = new Claim(bytes, entries, now());
     synchronized (this) {
       claims.values().removeIf(other -> claim.madeAt() - other.madeAt() > CLAIM_NANOS);
       claims.put(log, claim);
-      if (sumUpTo(bytes, Claim::bytes) <= mostBytes
-          && sumUpTo(entries, Claim::entries) <= mostEntries) {
+      if (sumUpTo(bytes, Claim::bytes) <= maxBytes
+          && sumUpTo(entries, Claim::entries) <= maxEntries) {
         return true;
       }
       claims.remove(log);

@@ -9,13 +9,13 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a look at all files of a Ratis log found, and what is to be done about it before Ratis opens
+ * The result of verifying all files of a Ratis log, with the repair that it needs before Ratis opens
  * it. Ratis cuts a file off at the first entry that it cannot read, or deletes it, and goes on when
  * no later file shows the gap. After a power cut that is right for the last entry: it was being
  * written and nobody acknowledged it. Everything else is damage.
  *
  * <p>Damage to entries that are in the engine's files costs nothing: the log may begin after them.
- * What stands before any other damage is kept; the damaged entry and all after it are lost to this
+ * What lies before any other damage is kept; the damaged entry and all after it are lost to this
  * replica, which may have acknowledged them.
  *
  * @param state what was found
@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param offset where in the file the fault begins, in bytes
  * @param reason what is wrong there; empty when nothing is
  * @param lastIndex the last entry that stays; -1 when none does
- * @param term of the last sound entry; 0 when there is none
+ * @param term of the last intact entry; 0 when there is none
  * @param obsolete files of which all entries are in the engine, to be set aside
  * @param lost files to be set aside because of the damage
- * @param prefix the sound part of the first lost file, to be kept; null when there is none
+ * @param prefix the intact part of the first lost file, to be kept; null when there is none
  * @param voters who votes in the group, as far as is known here; empty when it is not
  * @param flushedMembers the newest entry in the log that says who the members are and is in the
  *     engine; null when there is none
@@ -51,7 +51,7 @@ public record LogCheck(
   /** What a log is like; later values are worse. */
   public enum State {
     /** All of it can be read. */
-    WHOLE,
+    INTACT,
     /** The last write is incomplete, as after a power cut. */
     TORN,
     /** Entries cannot be read, and the engine has them all. */
@@ -80,7 +80,7 @@ public record LogCheck(
 
   /**
    * Reads all files of a log that has a {@link LogEndMarker}. Pages reach the disk in any order, so
-   * a power cut may leave a hole before whole entries. Behind the last fsync that is a torn end
+   * a power cut may leave a hole before complete entries. Behind the last fsync that is a torn end
    * too.
    *
    * @param synced the last entry that is known to have been durable in the log
@@ -123,7 +123,7 @@ public record LogCheck(
     private Set<String> voters;
     private @Nullable LogEntryProto flushedMembers;
     private boolean tellsMembers;
-    private State state = State.WHOLE;
+    private State state = State.INTACT;
     private String file = "";
     private long offset;
     private String reason = "";

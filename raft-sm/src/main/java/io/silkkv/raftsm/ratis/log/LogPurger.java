@@ -99,7 +99,7 @@ public final class LogPurger {
       }
       done = new Round(flushed, retention.membersLag(), budget.now());
     } catch (NoSuchFileException rolled) {
-      LOG.debug("a segment was renamed; the next tick looks again", rolled);
+      LOG.debug("a segment was renamed; the next tick tries again", rolled);
     } catch (IOException failure) {
       LOG.warn("cannot purge the log of {} until the next flush", division.getMemberId(), failure);
       done = new Round(flushed, false, budget.now());

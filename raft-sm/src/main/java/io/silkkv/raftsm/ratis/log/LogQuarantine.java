@@ -12,11 +12,11 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Where damaged log files go, so that Ratis finds a whole log and a person can still look at them:
+ * Moves damaged log files aside, so that Ratis finds an intact log and a person can still look at them:
  * a directory with files {@code <n>-<name>}, where {@code n} counts the times that this happened.
  * Those of the last two times are kept.
  *
- * <p>A crash leaves a log that the next check mends to the same end. Not thread-safe; used before
+ * <p>A crash leaves a log that the next check repairs to the same end. Not thread-safe; used before
  * the log is open.
  */
 public final class LogQuarantine {
@@ -26,16 +26,16 @@ public final class LogQuarantine {
 
   private final FileSystem files;
   private final Path log;
-  private final Path shelf;
+  private final Path quarantine;
 
   /**
    * @param log directory of the log files
-   * @param shelf directory of damaged ones alone, on the same file system
+   * @param quarantine directory of damaged ones alone, on the same file system
    */
-  public LogQuarantine(FileSystem files, Path log, Path shelf) {
+  public LogQuarantine(FileSystem files, Path log, Path quarantine) {
     this.files = files;
     this.log = log;
-    this.shelf = shelf;
+    this.quarantine = quarantine;
   }
 
   /** Sets aside what a check names; durable when this returns. */
@@ -43,12 +43,12 @@ public final class LogQuarantine {
     if (check.obsolete().isEmpty() && check.lost().isEmpty()) {
       return;
     }
-    files.createDirectories(shelf);
-    Path parent = shelf.getParent();
+    files.createDirectories(quarantine);
+    Path parent = quarantine.getParent();
     if (parent != null) {
       files.syncDirectory(parent);
     }
-    long time = makeRoom() + 1;
+    long time = deleteOld() + 1;
     for (Segment segment : check.obsolete()) {
       move(segment, time);
     }
@@ -63,15 +63,15 @@ public final class LogQuarantine {
         move(segment, time);
       }
     }
-    files.syncDirectory(shelf);
+    files.syncDirectory(quarantine);
     files.syncDirectory(log);
   }
 
-  /** The sound entries are in the log at every step: they may be acknowledged. */
+  /** The intact entries are in the log at every step: they may be acknowledged. */
   private void shorten(LogCheck.Prefix prefix, long time) throws IOException {
     Segment segment = prefix.segment();
     Path file = log.resolve(segment.name());
-    files.link(file, shelf.resolve(time + "-" + segment.name()));
+    files.link(file, quarantine.resolve(time + "-" + segment.name()));
     files.rename(copy(prefix), file);
     files.syncDirectory(log);
     Path closed = log.resolve(Segment.closedName(segment.first(), prefix.last()));
@@ -81,18 +81,18 @@ public final class LogQuarantine {
   }
 
   private void move(Segment segment, long time) throws IOException {
-    files.rename(log.resolve(segment.name()), shelf.resolve(time + "-" + segment.name()));
+    files.rename(log.resolve(segment.name()), quarantine.resolve(time + "-" + segment.name()));
   }
 
   /** Deletes what is too old; the number of the last time. */
-  private long makeRoom() throws IOException {
+  private long deleteOld() throws IOException {
     long last = 0;
-    for (String name : files.list(shelf)) {
+    for (String name : files.list(quarantine)) {
       last = Math.max(last, time(name));
     }
-    for (String name : files.list(shelf)) {
+    for (String name : files.list(quarantine)) {
       if (time(name) <= last + 1 - KEPT_TIMES) {
-        files.delete(shelf.resolve(name));
+        files.delete(quarantine.resolve(name));
       }
     }
     return last;
@@ -105,7 +105,7 @@ public final class LogQuarantine {
   }
 
   private Path copy(LogCheck.Prefix prefix) throws IOException {
-    Path target = shelf.resolve(PREFIX);
+    Path target = quarantine.resolve(PREFIX);
     ByteBuffer buffer = ByteBuffer.allocate(COPY_BYTES);
     try (ReadableFile from = files.open(log.resolve(prefix.segment().name()));
         WritableFile to = files.create(target, IoClass.LOG)) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which flushed segments of a log may go. These stay:
+ * Decides which flushed segments of a log may be purged. These stay:
  *
  * <ul>
  *   <li>All that a member lacks, while the {@link LogBudget} allows. A part would not spare it the

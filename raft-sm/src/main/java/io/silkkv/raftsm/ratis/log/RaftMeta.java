@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaftMeta {
   private static final String NAME = "raft-meta";
-  private static final int MOST_BYTES = 4_096;
+  private static final int MAX_BYTES = 4_096;
 
   /** Where Ratis keeps what belongs to a group, below the directory of the group. */
   static final String CURRENT = "current";
@@ -67,7 +67,7 @@ final class RaftMeta {
 
   private static Properties load(FileSystem files, Path meta) throws IOException {
     try (ReadableFile file = files.open(meta)) {
-      ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(MOST_BYTES, file.size()));
+      ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(MAX_BYTES, file.size()));
       file.read(0, bytes, IoClass.RECOVERY);
       Properties properties = new Properties();
       properties.load(new StringReader(StandardCharsets.UTF_8.decode(bytes.flip()).toString()));
@@ -76,7 +76,7 @@ final class RaftMeta {
   }
 
   /**
-   * Puts a whole file in the place of what is there; durable when this returns.
+   * Puts a complete file in the place of what is there; durable when this returns.
    *
    * @throws IOException when it cannot be written; what was there is still there
    */

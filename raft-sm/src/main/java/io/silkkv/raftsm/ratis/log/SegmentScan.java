@@ -42,12 +42,12 @@ final class SegmentScan {
   private static final int CONFIGURATION_TAG =
       LogEntryProto.CONFIGURATIONENTRY_FIELD_NUMBER << 3 | 2;
 
-  /** How far behind a damaged entry the index of a sound one may be. */
+  /** How far behind a damaged entry the index of an intact one may be. */
   private static final long INDEX_REACH = 1_000_000;
 
   private final Segment segment;
   private final FileWindow window;
-  private final Consumer<ByteBuffer> sound;
+  private final Consumer<ByteBuffer> valid;
   private long last;
   private long term;
   private long at;
@@ -57,11 +57,11 @@ final class SegmentScan {
   /**
    * What a file holds.
    *
-   * @param last the last sound entry, read from the beginning; one less than the first when there
+   * @param last the last intact entry, read from the beginning; one less than the first when there
    *     is none
    * @param term its term; that of the file before when there is none
-   * @param end where the sound part ends, in bytes
-   * @param wrong what is wrong at the end of the sound part; null when nothing is
+   * @param end where the intact part ends, in bytes
+   * @param wrong what is wrong at the end of the intact part; null when nothing is
    * @param damaged whether that is damage, and not the end of what was being written in a crash
    * @param hole whether the damage may be a sector that was never written, before some that were
    * @param configurations the entries of the file that say who the members are, in their order
@@ -80,8 +80,8 @@ final class SegmentScan {
       long index, long term, long end, ByteBuffer body, @Nullable LogEntryProto configuration) {}
 
   private SegmentScan(
-      Segment segment, FileWindow window, long termBefore, Consumer<ByteBuffer> sound) {
-    this.sound = sound;
+      Segment segment, FileWindow window, long termBefore, Consumer<ByteBuffer> valid) {
+    this.valid = valid;
     this.segment = segment;
     this.window = window;
     this.last = segment.first() - 1;
@@ -100,18 +100,18 @@ final class SegmentScan {
   }
 
   /**
-   * @param sound gets the {@code LogEntryProto} of each sound entry; valid during the call
+   * @param valid gets the {@code LogEntryProto} of each intact entry; valid during the call
    */
   static Found of(
       FileSystem files,
       Path directory,
       Segment segment,
       long termBefore,
-      Consumer<ByteBuffer> sound)
+      Consumer<ByteBuffer> valid)
       throws IOException {
     try (ReadableFile file = files.open(directory.resolve(segment.name()))) {
       FileWindow window = new FileWindow(file);
-      SegmentScan scan = new SegmentScan(segment, window, termBefore, sound);
+      SegmentScan scan = new SegmentScan(segment, window, termBefore, valid);
       try {
         return scan.read();
       } catch (IOException unreadable) {
@@ -148,12 +148,12 @@ final class SegmentScan {
     if (wrong == null || !segment.isOpen()) {
       return found(wrong, wrong != null);
     }
-    long next = nextSound();
+    long next = nextValid();
     hole = blankSectorBefore(next);
     return found(wrong, next >= 0);
   }
 
-  /** Whether a sector between the sound part and a position still has its preallocated zeros. */
+  /** Whether a sector between the intact part and a position still has its preallocated zeros. */
   private boolean blankSectorBefore(long limit) throws IOException {
     for (long end = (at / SECTOR_BYTES + 1) * SECTOR_BYTES; end <= limit; end += SECTOR_BYTES) {
       if (zerosFrom(Math.max(at, end - SECTOR_BYTES)) >= end) {
@@ -185,7 +185,7 @@ final class SegmentScan {
         return "an entry cannot be read";
       }
       if (entry.index() != last + 1) {
-        return "entry " + entry.index() + " stands where " + (last + 1) + " belongs";
+        return "entry " + entry.index() + " is where " + (last + 1) + " belongs";
       }
       if (entry.term() < term) {
         return "the term of entry " + entry.index() + " is older than that of the one before";
@@ -193,7 +193,7 @@ final class SegmentScan {
       last = entry.index();
       term = entry.term();
       at = entry.end();
-      sound.accept(entry.body());
+      valid.accept(entry.body());
       if (entry.configuration() != null) {
         configurations.add(entry.configuration());
       }
@@ -201,7 +201,7 @@ final class SegmentScan {
     if (segment.isOpen()) {
       return zerosFrom(at) == window.size() ? null : "an entry cannot be read";
     }
-    // What stands behind the last entry of a closed file is not part of the log.
+    // What lies behind the last entry of a closed file is not part of the log.
     return last == segment.last() ? null : "it ends after entry " + last;
   }
 
@@ -214,8 +214,8 @@ final class SegmentScan {
     return zero;
   }
 
-  /** Where a sound entry of a later index begins behind the sound part; -1 when none does. */
-  private long nextSound() throws IOException {
+  /** Where an intact entry of a later index begins behind the intact part; -1 when none does. */
+  private long nextValid() throws IOException {
     for (long next = at; next < window.size(); next++) {
       if (window.at(next) != 0 && looksLikeLater(next)) {
         Entry entry = entry(next);
@@ -252,7 +252,7 @@ final class SegmentScan {
     }
   }
 
-  /** The entry that begins at a position; null when there is no sound one. */
+  /** The entry that begins at a position; null when there is no intact one. */
   private @Nullable Entry entry(long from) throws IOException {
     int head = window.available(from, MAX_LENGTH_BYTES);
     window.need(from, head);

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * {@link RaftMeta}, says so in the log only, and goes on; and it never syncs the directory.
  *
  * <p>The entry is in the log until the log is purged. So before a snapshot that would purge it is
- * reported to Ratis, this class looks whether the file is whole and durable, and writes it itself
+ * reported to Ratis, this class checks that the file is intact and durable, and writes it itself
  * when it is not; while that fails, the log stays ({@link #durable}). And before Ratis opens a log
  * at a start, a file that is damaged, missing or older than a flushed entry is written again from
  * the log ({@link #prepare}).
@@ -54,7 +54,7 @@ public final class StoredMembers {
   /** What the file must hold, until it is seen there; null then. */
   private final AtomicReference<@Nullable LogEntryProto> wanted = new AtomicReference<>();
 
-  /** Whether a thread looks or writes just now. */
+  /** Whether a thread checks or writes just now. */
   private final AtomicBoolean busy = new AtomicBoolean();
 
   /** Whether the last attempt failed, so that the next need not be logged. */
@@ -92,7 +92,7 @@ public final class StoredMembers {
 
   /**
    * Whether the last configuration that Ratis was to write is durable in its file, if need be by
-   * writing it now. False also while another thread looks.
+   * writing it now. False also while another thread checks.
    */
   public boolean durable() {
     LogEntryProto entry = wanted.get();
@@ -164,7 +164,7 @@ public final class StoredMembers {
   }
 
   /** Who votes according to the second copy; empty when there is none. */
-  public Set<String> witnessedVoters() throws IOException {
+  public Set<String> votersInCopy() throws IOException {
     LogEntryProto entry = read(files, copy);
     return entry == null ? Set.of() : voters(entry);
   }

@@ -253,7 +253,7 @@ public final class Votes {
           RaftMeta.file(ratis)
               + " has to be written again and cannot be: "
               + failure.getMessage()
-              + ". Nothing is lost: make room on this disk and start again",
+              + ". Nothing is lost: free space on this disk and start again",
           failure);
     }
     LOG.warn("{} is restored as {}: {}", RaftMeta.file(ratis), vote, why);

@@ -12,7 +12,7 @@ import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 
-/** The figures of one part of the Raft library. A few dozen bytes each. Thread-safe. */
+/** The statistics of one part of the Raft library. A few dozen bytes each. Thread-safe. */
 final class CountingRegistry implements RatisMetricRegistry {
   private static final class Counter implements LongCounter {
     private final LongAdder sum = new LongAdder();

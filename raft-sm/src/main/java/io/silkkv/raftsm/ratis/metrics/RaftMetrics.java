@@ -7,7 +7,7 @@ import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 
-/** Reads the Raft library's figures of this process. */
+/** Reads the Raft library's statistics of this process. */
 public final class RaftMetrics {
   private RaftMetrics() {}
 
@@ -26,7 +26,7 @@ public final class RaftMetrics {
   }
 
   /**
-   * One figure.
+   * One statistic.
    *
    * @param component part of the library, e.g. {@code log_worker}
    * @param member which group and peer, e.g. {@code n1@group-0001}; sometimes just the peer
@@ -34,7 +34,7 @@ public final class RaftMetrics {
    */
   public record Sample(String component, String member, String name, Kind kind, double value) {}
 
-  /** All figures of this moment. Gauges are asked now; those that are no number are left out. */
+  /** All statistics of this moment. Gauges are asked now; those that are no number are left out. */
   public static List<Sample> read() {
     List<Sample> samples = new ArrayList<>();
     for (RatisMetricRegistry registry : MetricRegistries.global().getMetricRegistries()) {

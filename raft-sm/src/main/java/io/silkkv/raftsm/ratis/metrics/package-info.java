@@ -1,5 +1,5 @@
 /**
- * The Raft library's own figures, kept cheaply: counters, gauges and the count, sum and maximum of
+ * The Raft library's own statistics, kept cheaply: counters, gauges and the count, sum and maximum of
  * each timer, without reservoirs. {@link io.silkkv.raftsm.ratis.metrics.RaftMetrics} reads them.
  */
 @NullMarked

@@ -86,20 +86,20 @@ final class AppendChannels implements ClientInterceptor {
   }
 
   private synchronized Use takeLeastUsed() {
-    Use least = Collections.min(uses, Comparator.comparingInt(use -> use.streams().get()));
-    if (least.streams().get() > 0 && uses.size() < limit && !first.isShutdown()) {
+    Use min = Collections.min(uses, Comparator.comparingInt(use -> use.streams().get()));
+    if (min.streams().get() > 0 && uses.size() < limit && !first.isShutdown()) {
       try {
         Owned further = opener.open();
         closeWithFirst(further, ConnectivityState.IDLE);
-        least = new Use(further.channel(), new AtomicInteger());
-        uses.add(least);
+        min = new Use(further.channel(), new AtomicInteger());
+        uses.add(min);
       } catch (IOException e) {
         LOG.warn(
             "groups share a connection to {}, because no further one opens", first.authority(), e);
       }
     }
-    least.streams().incrementAndGet();
-    return least;
+    min.streams().incrementAndGet();
+    return min;
   }
 
   private void closeWithFirst(Owned further, ConnectivityState seen) {

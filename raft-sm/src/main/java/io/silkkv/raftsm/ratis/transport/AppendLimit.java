@@ -19,7 +19,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  */
 final class AppendLimit implements ServerInterceptor {
   /** A leader has two streams, and those of its predecessor may not have ended yet. */
-  static final int MOST_THREADS = 6;
+  static final int MAX_THREADS = 6;
 
   /** Threads that handle a request now, by group id. A group without any has no entry. */
   private final ConcurrentMap<ByteString, Integer> threads = new ConcurrentHashMap<>();
@@ -60,7 +60,7 @@ final class AppendLimit implements ServerInterceptor {
 
   private boolean tryRun(AppendEntriesRequestProto request, Runnable handler) {
     ByteString group = request.getServerRequest().getRaftGroupId().getId();
-    boolean admitted = threads.merge(group, 1, Integer::sum) <= MOST_THREADS;
+    boolean admitted = threads.merge(group, 1, Integer::sum) <= MAX_THREADS;
     try {
       if (admitted) {
         handler.run();

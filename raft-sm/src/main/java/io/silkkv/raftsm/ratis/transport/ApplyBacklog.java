@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests are counted into windows, by the size of their entries before compression. A new
  * window opens once the one before the last is applied, as far as it is committed. Until then the
  * stream's thread polls, and flow control stops the leader. It does the same while the disk has no
- * room for a request: a leader that has not heard of that yet, or sends what was written while this
+ * space for a request: a leader that has not heard of that yet, or sends what was written while this
  * node was down, would end it. Thread-safe.
  */
 final class ApplyBacklog implements ServerInterceptor {
   private static final long POLL_NANOS = 1_000_000;
-  private static final long LEAST_WINDOW_BYTES = 1 << 20;
-  private static final long MOST_WINDOW_BYTES = 8 << 20;
+  private static final long MIN_WINDOW_BYTES = 1 << 20;
+  private static final long MAX_WINDOW_BYTES = 8 << 20;
 
   /** For one window of each group. */
   private static final int PART_OF_HEAP = 16;
@@ -58,7 +58,7 @@ final class ApplyBacklog implements ServerInterceptor {
   }
 
   /** A group has started completely. */
-  void watch(RaftGroupId group) {
+  void started(RaftGroupId group) {
     windows.put(group, new Window());
   }
 
@@ -74,7 +74,7 @@ final class ApplyBacklog implements ServerInterceptor {
       public void onMessage(Q message) {
         if (!(message instanceof AppendEntriesRequestProto request)
             || request.getEntriesCount() == 0
-            || awaitRoom(request)) {
+            || awaitCapacity(request)) {
           super.onMessage(message);
         }
       }
@@ -82,30 +82,30 @@ final class ApplyBacklog implements ServerInterceptor {
   }
 
   /** Whether the group has started, and its next request passes without a wait. */
-  boolean hasRoom(RaftGroupId group) {
+  boolean hasCapacity(RaftGroupId group) {
     Window window = windows.get(group);
     return window != null
         && window.mustBeApplied(windowBytes()) < 0
-        && diskTakes.test(MOST_WINDOW_BYTES);
+        && diskTakes.test(MAX_WINDOW_BYTES);
   }
 
-  /** Whether the next request of the group would pass, if only after a look at its window. */
+  /** Whether the next request of the group would pass, if only after a check of its window. */
   boolean takesMore(RaftGroupId group) {
     Window window = windows.get(group);
     if (window == null) {
       return false;
     }
     long due = window.mustBeApplied(windowBytes());
-    return (due < 0 || !stillApplies(group, due)) && diskTakes.test(MOST_WINDOW_BYTES);
+    return (due < 0 || !stillApplies(group, due)) && diskTakes.test(MAX_WINDOW_BYTES);
   }
 
   private long windowBytes() {
     long share = heapBytes / PART_OF_HEAP / Math.max(1, windows.size());
-    return Math.max(LEAST_WINDOW_BYTES, Math.min(MOST_WINDOW_BYTES, share));
+    return Math.max(MIN_WINDOW_BYTES, Math.min(MAX_WINDOW_BYTES, share));
   }
 
   /** False when the stream ended first. */
-  private boolean awaitRoom(AppendEntriesRequestProto request) {
+  private boolean awaitCapacity(AppendEntriesRequestProto request) {
     RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
     Window window = windows.get(group);
     if (window == null) {
@@ -141,7 +141,7 @@ final class ApplyBacklog implements ServerInterceptor {
     @GuardedBy("this")
     private long bytes;
 
-    /** Before the next request; -1 when there is room for it. */
+    /** Before the next request; -1 when it may pass at once. */
     synchronized long mustBeApplied(long limit) {
       return bytes < limit ? -1 : indexBefore;
     }

@@ -26,7 +26,7 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
 /**
  * The library's gRPC services, where a candidate's vote for itself is recorded before it counts
- * those of others. A replica that may not vote asks nobody. An order to stand goes through {@link
+ * those of others. A replica that may not vote asks nobody. An order to campaign goes through {@link
  * LeaderTransfer}. All else is passed on. Thread-safe.
  */
 final class CandidateServices implements GrpcServices {
@@ -56,14 +56,14 @@ final class CandidateServices implements GrpcServices {
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
     if (!request.getPreVote() && transport.votesForbidden(group)) {
-      throw new IOException("this replica lost a part of its log and stands for no election");
+      throw new IOException("this replica lost a part of its log and does not campaign");
     }
     if (transport.hasAbdicated(group)) {
       throw new IOException("this replica has abdicated, and leaves the election to the others");
     }
     transport.votes().begin(request, transport.blocking());
     try {
-      LeaderWatch.Heard last = transport.watch(group).last();
+      LeaderWatch.Heard last = transport.leaderMonitor(group).last();
       return request.getPreVote() || last == null || last.term() + 1 != request.getCandidateTerm()
           ? ask(request)
           : askAfter(last.leader(), group, request);
@@ -76,7 +76,7 @@ final class CandidateServices implements GrpcServices {
   private RequestVoteReplyProto askAfter(
       String leader, RaftGroupId group, RequestVoteRequestProto request) throws IOException {
     CompletableFuture<Boolean> ended =
-        transport.watch(group).leaseEnded(request.getCandidateTerm() - 1);
+        transport.leaderMonitor(group).leaseEnded(request.getCandidateTerm() - 1);
     if (ended.getNow(false)) {
       return ask(VoteGuard.withLeaseEnded(request));
     }

@@ -3,8 +3,8 @@ package io.silkkv.raftsm.ratis.transport;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * How much of what is committed a follower is told. With each entry it would wake its applying
- * thread for the one before; nobody waits for that, so news is saved up. For one thread.
+ * Batches the commit index that a leader announces to a follower. Otherwise each entry would wake its applying
+ * thread for the one before; nobody waits for that, so a newer index is held back for a moment. For one thread.
  */
 final class CommitNews {
   private static final long PERIOD_NANOS = 20_000_000;
@@ -12,7 +12,7 @@ final class CommitNews {
   private long told = RaftLog.INVALID_LOG_INDEX;
   private long toldAt;
 
-  /** Whether news has waited since the last request, and since when. */
+  /** Whether a newer index has waited since the last request, and since when. */
   private boolean waiting;
 
   private long waitingSince;
@@ -32,7 +32,7 @@ final class CommitNews {
     return told;
   }
 
-  /** There is news, and no request to bring it: how much longer it waits for one. */
+  /** There is a newer index, and no request to bring it: how much longer it waits for one. */
   long nanosLeft(long now) {
     if (!waiting) {
       waiting = true;

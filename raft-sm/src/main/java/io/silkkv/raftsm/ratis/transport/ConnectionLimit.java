@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the connections of the Raft port, so that a client with the wrong port cannot take the
- * node's file descriptors. Connections without calls are closed, which makes room for peers again.
+ * node's file descriptors. Connections without calls are closed, which frees places for peers again.
  *
  * <p>It is a protocol negotiator because gRPC shows a socket nowhere else before the handshake,
  * unless one owns the event loops. Thread-safe.
@@ -26,7 +26,7 @@ final class ConnectionLimit implements InternalProtocolNegotiator.ProtocolNegoti
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
 
   /** A peer needs two, and at most one more for each further group that it leads here. */
-  private static final int MOST = 1024;
+  private static final int MAX_CONNECTIONS = 1024;
 
   private final InternalProtocolNegotiator.ProtocolNegotiator next;
   private final int limit;
@@ -43,8 +43,8 @@ final class ConnectionLimit implements InternalProtocolNegotiator.ProtocolNegoti
   static ConnectionLimit forThisProcess(InternalProtocolNegotiator.ProtocolNegotiator next) {
     return new ConnectionLimit(
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-            ? (int) Math.max(32, Math.min(MOST, unix.getMaxFileDescriptorCount() / 16))
-            : MOST,
+            ? (int) Math.max(32, Math.min(MAX_CONNECTIONS, unix.getMaxFileDescriptorCount() / 16))
+            : MAX_CONNECTIONS,
         next);
   }
 

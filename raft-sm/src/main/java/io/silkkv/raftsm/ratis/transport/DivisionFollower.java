@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A Ratis division as a {@link LeaderWatch} sees it. Ratis' public way to begin an election skips
- * the trial round, so this does what its timer does, through private members.
+ * the pre-vote, so this does what its timer does, through private members.
  */
 record DivisionFollower(String self, RaftGroupId group, RaftTransport transport)
     implements LeaderWatch.Follower {
@@ -24,7 +24,7 @@ record DivisionFollower(String self, RaftGroupId group, RaftTransport transport)
   }
 
   @Override
-  public void stand(BooleanSupplier due) {
+  public void campaign(BooleanSupplier due) {
     RaftServer.Division division = transport.division(group);
     if (division == null || transport.votesForbidden(group) || !voters().contains(self)) {
       return;
@@ -32,7 +32,7 @@ record DivisionFollower(String self, RaftGroupId group, RaftTransport transport)
     try {
       synchronized (division) {
         if (isIdleFollower(division) && due.getAsBoolean()) {
-          LOG.info("{}: its leader has hung up, so it stands for election", division.getMemberId());
+          LOG.info("{}: its leader has hung up, so it campaigns", division.getMemberId());
           var unused = RatisMember.BECOME_CANDIDATE.call(division, false);
         }
       }

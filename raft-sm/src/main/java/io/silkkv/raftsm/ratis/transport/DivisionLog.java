@@ -2,7 +2,7 @@ package io.silkkv.raftsm.ratis.transport;
 
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.consensus.LeaderWatch;
-import io.silkkv.raftsm.consensus.StallWatch;
+import io.silkkv.raftsm.consensus.StallDetector;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A Ratis division as a {@link StallWatch} sees it. An abdication is no Ratis transfer, which is
+ * A Ratis division as a {@link StallDetector} sees it. An abdication is no Ratis transfer, which is
  * refused during a membership change and before the term's first commit.
  */
 record DivisionLog(
@@ -31,7 +31,7 @@ record DivisionLog(
     LeaderTransfer transfer,
     RaftTransport transport,
     Consumer<ReplicaEvent> events)
-    implements StallWatch.Log {
+    implements StallDetector.Log {
   private static final Logger LOG = LoggerFactory.getLogger(DivisionLog.class);
 
   /** Ratis answers once its appenders have stopped, and one may be reading the stalled disk. */
@@ -77,14 +77,14 @@ record DivisionLog(
 
   @Override
   public boolean hearsLeader() {
-    LeaderWatch.Heard heard = transport.watch(group()).last();
+    LeaderWatch.Heard heard = transport.leaderMonitor(group()).last();
     return heard != null
         && TimeUnit.NANOSECONDS.toMillis(transport.nanoTime().getAsLong() - heard.at())
             < division.properties().minRpcTimeoutMs();
   }
 
   @Override
-  public CompletableFuture<Optional<Duration>> trial(String follower, Duration limit) {
+  public CompletableFuture<Optional<Duration>> takeoverCheck(String follower, Duration limit) {
     long bytes =
         transfer.appenders().stream()
             .map(SilkLogAppender::getFollowerId)
@@ -93,7 +93,7 @@ record DivisionLog(
             .max()
             .orElse(0);
     return CompletableFuture.supplyAsync(
-        () -> transport.trials().ask(group(), RaftPeerId.valueOf(follower), bytes, limit),
+        () -> transport.takeoverChecks().ask(group(), RaftPeerId.valueOf(follower), bytes, limit),
         transport.blocking());
   }
 
@@ -107,7 +107,7 @@ record DivisionLog(
   }
 
   @Override
-  public void abdicate(long term, String successor, StallWatch.Cause cause, Duration stalled) {
+  public void abdicate(long term, String successor, StallDetector.Cause cause, Duration stalled) {
     TermIndex matched = TermIndex.valueOf(term, matchIndex(successor));
     transport
         .blocking()
@@ -148,7 +148,7 @@ record DivisionLog(
             .join();
   }
 
-  /** A successor that has missed the notice would lose. It stands by itself, as after a crash. */
+  /** A successor that has missed the notice would lose. It campaigns by itself, as after a crash. */
   private void orderElection(RaftPeerId successor, TermIndex matched) throws IOException {
     if (LeaseNotice.send(division, matched.getTerm(), successor)) {
       CandidateServices.grpc(division.getRaftServer())

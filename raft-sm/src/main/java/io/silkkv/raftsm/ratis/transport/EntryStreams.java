@@ -31,7 +31,7 @@ final class EntryStreams implements ClientInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(EntryStreams.class);
 
   /** A stream is probed after this silence, and a peer again after this pause. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final int TIMES_QUICKER = 3;
 
@@ -71,9 +71,9 @@ final class EntryStreams implements ClientInterceptor {
   /** Begins the probes that are due. Calls must not overlap. */
   void tick() {
     long now = transport.nanoTime().getAsLong();
-    probed.values().removeIf(ended -> now - ended.getNow(now) >= PATIENCE_NANOS);
+    probed.values().removeIf(ended -> now - ended.getNow(now) >= SILENCE_NANOS);
     for (EntryStream<?, ?> stream : open) {
-      if (stream.silentNanos() >= PATIENCE_NANOS && !probed.containsKey(stream.follower())) {
+      if (stream.silentNanos() >= SILENCE_NANOS && !probed.containsKey(stream.follower())) {
         probed.put(
             stream.follower(),
             CompletableFuture.runAsync(() -> reconnectIfStuck(stream), transport.blocking())
@@ -85,11 +85,11 @@ final class EntryStreams implements ClientInterceptor {
   private void reconnectIfStuck(EntryStream<?, ?> stream) {
     RaftPeerId peer = stream.follower();
     long silent = stream.silentNanos();
-    Duration limit = Duration.ofNanos(Math.min(silent / TIMES_QUICKER, PATIENCE_NANOS));
+    Duration limit = Duration.ofNanos(Math.min(silent / TIMES_QUICKER, SILENCE_NANOS));
     boolean stuck =
         transport
-            .trials()
-            .deliver(stream.group(), peer, Trials.ANY_LOG, unansweredBytes(peer), limit)
+            .takeoverChecks()
+            .deliver(stream.group(), peer, TakeoverChecks.ANY_LOG, unansweredBytes(peer), limit)
             .filter(took -> took.toNanos() <= silent / TIMES_QUICKER)
             .isPresent();
     if (stuck && stream.silentNanos() >= silent) {

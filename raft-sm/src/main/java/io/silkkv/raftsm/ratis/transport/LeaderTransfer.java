@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *   <li>It stops sending to the target. A candidate's answer to a heartbeat would depose the leader
  *       before the request for its vote, at the price of another fsync. The other followers still
  *       confirm reads.
- *   <li>It suspends its lease, and only then tells the target to stand.
+ *   <li>It suspends its lease, and only then tells the target to campaign.
  * </ol>
  *
  * <p>Only the last step is needed for safety. The others have a time limit, because a slow disk may
@@ -59,7 +59,7 @@ final class LeaderTransfer {
   /** The running appenders, by follower. */
   private final Map<RaftPeerId, SilkLogAppender> appenders = new ConcurrentHashMap<>();
 
-  /** Who was last told to stand. */
+  /** Who was last told to campaign. */
   private volatile @Nullable Candidate invited;
 
   LeaderTransfer(Supplier<ReadGate> gate, LongSupplier nanoTime) {
@@ -143,7 +143,7 @@ final class LeaderTransfer {
     await(() -> appender.appliedIndex() >= lastIndex, deadline);
     appender.tellCommitted();
     await(() -> appender.getFollower().getCommitIndex() >= lastIndex, deadline);
-    // One heartbeat period: a target that does not stand must not miss its leader.
+    // One heartbeat period: a target that does not campaign must not miss its leader.
     appender.pauseFor(Duration.ofMillis(appender.getServer().properties().minRpcTimeoutMs() / 2));
     await(appender::isAnswered, deadline);
   }
@@ -156,7 +156,7 @@ final class LeaderTransfer {
     }
   }
 
-  /** Whether this node has told the candidate to stand in this election. */
+  /** Whether this node has told the candidate to campaign in this election. */
   boolean hasInvited(RequestVoteRequestProto election) {
     RaftPeerId peer = RaftPeerId.valueOf(election.getServerRequest().getRequestorId());
     return !election.getPreVote()

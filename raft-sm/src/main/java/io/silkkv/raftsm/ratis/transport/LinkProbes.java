@@ -21,12 +21,12 @@ final class LinkProbes {
   private static final Logger LOG = LoggerFactory.getLogger(LinkProbes.class);
 
   /** Several jumbo frames, and too many ordinary ones to pass a lossy link by luck. */
-  private static final int LEAST_BYTES = 64 << 10;
+  private static final int MIN_BYTES = 64 << 10;
 
-  private static final int MOST_BYTES = 16 << 20;
+  private static final int MAX_BYTES = 16 << 20;
 
   /** Messages double up to this size, so a probe that is given up leaves little on a slow link. */
-  private static final int MOST_MESSAGE_BYTES = 1 << 20;
+  private static final int MAX_MESSAGE_BYTES = 1 << 20;
 
   private record Probe(long bytes, CompletableFuture<Optional<Duration>> took) {}
 
@@ -40,7 +40,7 @@ final class LinkProbes {
   /** Blocks. Empty if the probe fails or exceeds its limit. */
   Optional<Duration> measure(RaftPeerId peer, long bytes, Duration limit) {
     Probe own =
-        new Probe(Math.max(LEAST_BYTES, Math.min(MOST_BYTES, bytes)), new CompletableFuture<>());
+        new Probe(Math.max(MIN_BYTES, Math.min(MAX_BYTES, bytes)), new CompletableFuture<>());
     Probe probe = running.computeIfAbsent(peer, unused -> own);
     if (probe.equals(own)) {
       try {
@@ -61,10 +61,10 @@ final class LinkProbes {
     SideChannels.Separate connection = transport.sideChannels().open(peer);
     try {
       for (long sent = 0; sent < bytes; ) {
-        long size = Math.min(bytes - sent, Math.min(MOST_MESSAGE_BYTES, LEAST_BYTES + sent));
+        long size = Math.min(bytes - sent, Math.min(MAX_MESSAGE_BYTES, MIN_BYTES + sent));
         Duration left = limit.minusNanos(transport.nanoTime().getAsLong() - began);
         var unused =
-            TrialCalls.call(connection.channel(), TrialCalls.CARRY, new byte[(int) size], left);
+            TakeoverCheckCalls.call(connection.channel(), TakeoverCheckCalls.CARRY, new byte[(int) size], left);
         sent += size;
       }
       return Duration.ofNanos(transport.nanoTime().getAsLong() - began);

@@ -21,18 +21,12 @@ final class MeteringTracer extends ServerStreamTracer {
     };
   }
 
-  @Override
-  public void inboundMessage(int sequence) {
-    meter.messageReceived();
-  }
+
 
   @Override
   public void inboundWireSize(long bytes) {
     meter.received(bytes);
   }
 
-  @Override
-  public void outboundWireSize(long bytes) {
-    meter.replied(bytes);
-  }
+
 }

@@ -52,7 +52,7 @@ public final class PeerConnections {
   }
 
   /** Takes over all connections that Ratis makes from now on. Call it before the server starts. */
-  void install(ClientInterceptor interceptor, FoundingGuard founding) {
+  void install(ClientInterceptor interceptor, IncarnationGuard founding) {
     PeerProxyMap<?> proxies = grpc.getProxies();
     @SuppressWarnings("unchecked") // The declared type of that field.
     var plain = (CheckedFunction<RaftPeer, ?, IOException>) RatisMember.CONNECTOR.get(proxies);

@@ -24,29 +24,29 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets a follower that keeps up pass entries from the event loop straight to its log's thread. That
  * spares two wakeups for each request: of gRPC's executor, and of the loop when it asks for more.
- * The roll call stays on the loop too. Any other request may wait for the disk, and goes to a pool.
+ * The leader check stays on the loop too. Any other request may wait for the disk, and goes to a pool.
  * Must be the outermost interceptor. Thread-safe.
  */
 final class QuickAppends implements ServerInterceptor, ServerCallExecutorSupplier {
   private static final Logger LOG = LoggerFactory.getLogger(QuickAppends.class);
 
   /** Far below what the log's queue holds. More would keep other groups from the loop. */
-  private static final int MOST_ENTRIES = 16;
+  private static final int MAX_ENTRIES = 16;
 
   private final Function<RaftGroupId, RaftServer.@Nullable Division> divisions;
-  private final Predicate<RaftGroupId> hasRoom;
+  private final Predicate<RaftGroupId> hasCapacity;
   private final Executor pool;
 
   /**
-   * @param hasRoom whether {@link ApplyBacklog} lets the next request of a group pass at once, and
+   * @param hasCapacity whether {@link ApplyBacklog} lets the next request of a group pass at once, and
    *     no earlier one may be blocked
    */
   QuickAppends(
       Function<RaftGroupId, RaftServer.@Nullable Division> divisions,
-      Predicate<RaftGroupId> hasRoom,
+      Predicate<RaftGroupId> hasCapacity,
       Executor pool) {
     this.divisions = divisions;
-    this.hasRoom = hasRoom;
+    this.hasCapacity = hasCapacity;
     this.pool = pool;
   }
 
@@ -59,7 +59,7 @@ final class QuickAppends implements ServerInterceptor, ServerCallExecutorSupplie
   @Override
   public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
     MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-    return appends(method) || RollCallService.SERVICE.equals(method.getServiceName())
+    return appends(method) || LeaderCheckService.SERVICE.equals(method.getServiceName())
         ? Runnable::run
         : null;
   }
@@ -114,7 +114,7 @@ final class QuickAppends implements ServerInterceptor, ServerCallExecutorSupplie
    */
   boolean isQuick(AppendEntriesRequestProto request) {
     int count = request.getEntriesCount();
-    if (count == 0 || count > MOST_ENTRIES) {
+    if (count == 0 || count > MAX_ENTRIES) {
       return false;
     }
     for (LogEntryProto entry : request.getEntriesList()) {
@@ -123,8 +123,8 @@ final class QuickAppends implements ServerInterceptor, ServerCallExecutorSupplie
       }
     }
     RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
-    // First, because only a group that has started completely has room, and a log.
-    RaftServer.Division division = hasRoom.test(group) ? divisions.apply(group) : null;
+    // First, because only a group that has started completely has capacity, and a log.
+    RaftServer.Division division = hasCapacity.test(group) ? divisions.apply(group) : null;
     if (division == null) {
       return false;
     }

@@ -105,7 +105,7 @@ final class RaftTls implements ProtocolNegotiator {
     encrypted.close();
   }
 
-  /** Gives way to one of gRPC's own negotiations. */
+  /** Replaces itself by one of gRPC's own negotiations. */
   private final class FirstByte extends ChannelInboundHandlerAdapter {
     private final GrpcHttp2ConnectionHandler grpc;
 

@@ -3,12 +3,12 @@ package io.silkkv.raftsm.ratis.transport;
 import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.ReplicaListener;
+import io.silkkv.raftsm.consensus.LeaderCheck;
 import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.consensus.ReadGate;
-import io.silkkv.raftsm.consensus.RollCall;
-import io.silkkv.raftsm.consensus.StallWatch;
+import io.silkkv.raftsm.consensus.StallDetector;
 import io.silkkv.raftsm.group.ApplyLag;
-import io.silkkv.raftsm.ratis.log.LogWatch;
+import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.Votes;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Threads;
@@ -57,15 +57,15 @@ public final class RaftTransport {
   private final LongSupplier nanoTime;
   private final ReplicationMeter meter;
   private final Consumer<ReplicaEvent> events;
-  private final ConcurrentMap<RaftGroupId, StallWatch> stalls = new ConcurrentHashMap<>();
+  private final ConcurrentMap<RaftGroupId, StallDetector> stalls = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, LeaderTransfer> transfers = new ConcurrentHashMap<>();
-  private final ConcurrentMap<RaftGroupId, Probation> probations = new ConcurrentHashMap<>();
+  private final ConcurrentMap<RaftGroupId, PromotionGate> probations = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, ApplyLag> lags = new ConcurrentHashMap<>();
   private final LagReports lagReports = new LagReports(lags::get);
 
   /** They outlive their groups: a promise holds also for a group that is added again. */
-  private final ConcurrentMap<RaftGroupId, LeaderWatch> watches = new ConcurrentHashMap<>();
+  private final ConcurrentMap<RaftGroupId, LeaderWatch> leaderMonitors = new ConcurrentHashMap<>();
 
   /** The other timers may wait for the disk, or for a lock whose holder does. */
   private final ScheduledExecutorService stallTimer;
@@ -75,11 +75,11 @@ public final class RaftTransport {
   private final ApplyBacklog backlog =
       new ApplyBacklog(this::division, Runtime.getRuntime().maxMemory());
   private final AppendLimit limit = new AppendLimit();
-  private final FoundingGuard founding;
-  private final Trials trials;
+  private final IncarnationGuard founding;
+  private final TakeoverChecks takeoverChecks;
   private final EntryStreams entryStreams;
-  private final RollCallStreams rollCallStreams;
-  private final RollCall rollCall;
+  private final LeaderCheckStreams rollCallStreams;
+  private final LeaderCheck leaderCheck;
   private final Set<RenewedAppender> appenders = ConcurrentHashMap.newKeySet();
   private final Set<RaftGroupId> admitted = ConcurrentHashMap.newKeySet();
   private final Set<RaftGroupId> forbidden = ConcurrentHashMap.newKeySet();
@@ -116,11 +116,11 @@ public final class RaftTransport {
     this.nanoTime = nanoTime;
     this.earlyElections = Threads.timer(peerId + "-early-elections", 1);
     this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
-    this.founding = new FoundingGuard(peerId, listener.founding());
-    this.trials = new Trials(peerId, this);
+    this.founding = new IncarnationGuard(peerId, listener.founding());
+    this.takeoverChecks = new TakeoverChecks(peerId, this);
     this.entryStreams = new EntryStreams(this, new QuickReplies(lease, streams));
-    this.rollCallStreams = new RollCallStreams(peer -> sideChannels().heartbeats(peer), streams);
-    this.rollCall = new RollCall(rollCallStreams, stallTimer);
+    this.rollCallStreams = new LeaderCheckStreams(peer -> sideChannels().heartbeats(peer), streams);
+    this.leaderCheck = new LeaderCheck(rollCallStreams, stallTimer);
   }
 
   /** The parameters to build the Raft server with. */
@@ -134,26 +134,26 @@ public final class RaftTransport {
             new VoteGuard.Groups(
                 this::refusesAll,
                 this::votesForbidden,
-                group -> ask(group, StallWatch::isDiskStalled),
+                group -> ask(group, StallDetector::isDiskStalled),
                 this::ledTerm,
                 this::isTakingOffice,
-                this::watch,
+                this::leaderMonitor,
                 this::yieldIfInvited,
-                group -> stallWatch(group).ifPresent(StallWatch::invited),
+                group -> stallWatch(group).ifPresent(StallDetector::invited),
                 peer -> silentPeers.heard(peer, nanoTime.getAsLong())),
             votes,
             streams,
             nanoTime);
     QuickAppends quick =
         new QuickAppends(
-            this::division, group -> backlog.hasRoom(group) && limit.isIdle(group), streams);
+            this::division, group -> backlog.hasCapacity(group) && limit.isIdle(group), streams);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (builder, types) ->
             ConnectionLimit.forThisProcess(RaftTls.inbound(tls))
                 .guard(builder)
-                .addService(trials.service())
-                .addService(new RollCallService(peerId, this::affirms).definition())
+                .addService(takeoverChecks.service())
+                .addService(new LeaderCheckService(peerId, this::affirms).definition())
                 .addStreamTracerFactory(MeteringTracer.factory(meter))
                 .intercept(new NewMemberGuard(this::division))
                 .intercept(new AckGuard(this::durableIndex))
@@ -190,35 +190,35 @@ public final class RaftTransport {
 
   /** From now until {@link #beginClose}, a leader that cannot commit abdicates. */
   public void watchForStalls() {
-    long millis = StallWatch.TICK.toMillis();
-    new PeriodicTask("looking for stalled logs", () -> stalls.values().forEach(StallWatch::tick))
+    long millis = StallDetector.TICK.toMillis();
+    new PeriodicTask("looking for stalled logs", () -> stalls.values().forEach(StallDetector::tick))
         .repeat(stallTimer, millis, millis);
   }
 
   boolean hasAbdicated(RaftGroupId group) {
-    return ask(group, StallWatch::hasAbdicated);
+    return ask(group, StallDetector::hasAbdicated);
   }
 
   boolean maySucceed(RaftGroupId group) {
-    return ask(group, StallWatch::maySucceed);
+    return ask(group, StallDetector::maySucceed);
   }
 
-  /** See {@link StallWatch#hasJustFailedToReplicate}. */
+  /** See {@link StallDetector#hasJustFailedToReplicate}. */
   public boolean hasJustFailedToReplicate(RaftGroupId group) {
-    return ask(group, StallWatch::hasJustFailedToReplicate);
+    return ask(group, StallDetector::hasJustFailedToReplicate);
   }
 
-  /** See {@link StallWatch#stalled}. */
+  /** See {@link StallDetector#stalled}. */
   public Duration stalled(RaftGroupId group) {
-    return stallWatch(group).map(StallWatch::stalled).orElse(Duration.ZERO);
+    return stallWatch(group).map(StallDetector::stalled).orElse(Duration.ZERO);
   }
 
-  private boolean ask(RaftGroupId group, Predicate<StallWatch> question) {
-    StallWatch stall = stalls.get(group);
+  private boolean ask(RaftGroupId group, Predicate<StallDetector> question) {
+    StallDetector stall = stalls.get(group);
     return stall != null && question.test(stall);
   }
 
-  private Optional<StallWatch> stallWatch(RaftGroupId group) {
+  private Optional<StallDetector> stallWatch(RaftGroupId group) {
     return Optional.ofNullable(stalls.get(group));
   }
 
@@ -226,7 +226,7 @@ public final class RaftTransport {
   boolean takesEntries(RaftServer.Division division) {
     RaftGroupId group = division.getMemberId().getGroupId();
     return backlog.takesMore(group)
-        && !ask(group, StallWatch::isDiskStalled)
+        && !ask(group, StallDetector::isDiskStalled)
         && limit.isIdle(group)
         && (division.getInfo().isLeader()
             || division.getRaftLog().getFlushIndex() >= division.getRaftLog().getNextIndex() - 1);
@@ -237,7 +237,7 @@ public final class RaftTransport {
    * has stored the term, and so never on a stalled disk.
    */
   public @Nullable String newLeader(RaftServer.Division division) {
-    LeaderWatch.Heard heard = watch(division.getMemberId().getGroupId()).last();
+    LeaderWatch.Heard heard = leaderMonitor(division.getMemberId().getGroupId()).last();
     return heard != null
             && heard.term() >= division.getInfo().getCurrentTerm()
             && heard.term() > division.getStateMachine().getLastAppliedTermIndex().getTerm()
@@ -246,8 +246,8 @@ public final class RaftTransport {
         : null;
   }
 
-  LeaderWatch watch(RaftGroupId group) {
-    return watches.computeIfAbsent(
+  LeaderWatch leaderMonitor(RaftGroupId group) {
+    return leaderMonitors.computeIfAbsent(
         group,
         id ->
             new LeaderWatch(
@@ -265,7 +265,7 @@ public final class RaftTransport {
     rollCallStreams.close();
   }
 
-  private boolean affirms(RollCall.Question question) {
+  private boolean affirms(LeaderCheck.Question question) {
     RaftGroupId group = RaftGroupId.valueOf(question.group());
     // First, because the look-up waits for a group that starts.
     RaftServer.Division member = refusesAll(group) ? null : division(group);
@@ -293,7 +293,7 @@ public final class RaftTransport {
             new ReadGate(
                 id.getUuid(),
                 new DivisionView(() -> division(id)),
-                rollCall,
+                leaderCheck,
                 lease::nanos,
                 settings.readTimeout(),
                 nanoTime,
@@ -306,13 +306,13 @@ public final class RaftTransport {
    * for a checkpoint that nobody fetches.
    */
   public void admit(RaftGroupId group) {
-    backlog.watch(group);
+    backlog.started(group);
     admitted.add(group);
     RaftServer.Division division = division(group);
     if (division != null) {
       stalls.put(
           group,
-          new StallWatch(
+          new StallDetector(
               group.getUuid().getLeastSignificantBits(),
               new DivisionView(() -> division),
               new DivisionLog(division, transfer(group), this, events),
@@ -350,8 +350,8 @@ public final class RaftTransport {
     return streams;
   }
 
-  public Probation probation(RaftGroupId group) {
-    return probations.computeIfAbsent(group, id -> new Probation());
+  public PromotionGate promotionGate(RaftGroupId group) {
+    return probations.computeIfAbsent(group, id -> new PromotionGate());
   }
 
   /** Followers wait with entries of so many bytes until the disk takes them. */
@@ -362,7 +362,7 @@ public final class RaftTransport {
   private long ledTerm(RaftGroupId group) {
     RaftServer.Division found = division(group);
     long term = found == null ? -1 : found.getInfo().getCurrentTerm();
-    // Asked after the term: it only grows, and a leader loses the lead when it does.
+    // Asked after the term: it only grows, and a leader loses the leadership when it does.
     return found != null && found.getInfo().isLeader() ? term : -1;
   }
 
@@ -373,8 +373,8 @@ public final class RaftTransport {
     }
     // Ratis' own index is too high while a truncation is queued.
     return OptionalLong.of(
-        found.getStateMachine().data() instanceof LogWatch watch
-            ? watch.durableIndex()
+        found.getStateMachine().data() instanceof LogSyncHook hook
+            ? hook.durableIndex()
             : found.getRaftLog().getFlushIndex());
   }
 
@@ -438,8 +438,8 @@ public final class RaftTransport {
     return new SideChannels(Objects.requireNonNull(server));
   }
 
-  Trials trials() {
-    return trials;
+  TakeoverChecks takeoverChecks() {
+    return takeoverChecks;
   }
 
   EntryStreams entryStreams() {

@@ -10,7 +10,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
  */
 public final class SegmentSize {
   /** Smaller entries count as this large. */
-  private static final int LEAST_ENTRY_BYTES = 512;
+  private static final int MIN_ENTRY_BYTES = 512;
 
   /** What Ratis stores around an entry, about. */
   private static final int FRAME_BYTES = 48;
@@ -19,7 +19,7 @@ public final class SegmentSize {
   private static final int SAMPLE = 256;
 
   private final LongConsumer resize;
-  private final long mostBytes;
+  private final long maxBytes;
   private long index = -1;
   private long bytes;
 
@@ -29,9 +29,9 @@ public final class SegmentSize {
         size -> RatisMember.SEGMENT_BYTES.set(log, size));
   }
 
-  SegmentSize(long mostBytes, LongConsumer resize) {
+  SegmentSize(long maxBytes, LongConsumer resize) {
     this.resize = resize;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
   }
 
   /** Takes note of how far the log is applied, and of the bytes of its entries so far. */
@@ -43,7 +43,7 @@ public final class SegmentSize {
     // Without bytes, the index has moved by a start or a checkpoint.
     if (index >= 0 && appliedBytes > bytes) {
       long mean = (appliedBytes - bytes) / entries + FRAME_BYTES;
-      resize.accept(Math.min(mostBytes, mostBytes * mean / LEAST_ENTRY_BYTES));
+      resize.accept(Math.min(maxBytes, maxBytes * mean / MIN_ENTRY_BYTES));
     }
     index = appliedIndex;
     bytes = appliedBytes;

@@ -42,8 +42,8 @@ final class SilkLogAppender extends GrpcLogAppender {
   private final LeaderTransfer transfer;
   private final SilentPeers silentPeers;
   private final LongSupplier nanoTime;
-  private final AwaitForSignal signal = new KeptSignal(this);
-  private final CommitNews news = new CommitNews();
+  private final AwaitForSignal signal = new LatchedSignal(this);
+  private final CommitNews commits = new CommitNews();
 
   /** Whether the last attempt found nothing to send; used by the appender's own thread only. */
   private boolean nothingToSend;
@@ -113,7 +113,7 @@ final class SilkLogAppender extends GrpcLogAppender {
     SilkLogAppender appender = new SilkLogAppender(server, reporting, follower, acks, transport);
     if (state.isFollowerBootstrapping(follower)) {
       transport
-          .probation(server.getMemberId().getGroupId())
+          .promotionGate(server.getMemberId().getGroupId())
           .adding(server, state, follower, appender::triggerHeartbeat);
     }
     gate.register(acks, appender::triggerHeartbeat, appender::tellCommitted);
@@ -192,7 +192,7 @@ final class SilkLogAppender extends GrpcLogAppender {
   }
 
   /** Whether watchers at the follower may wait for a commit that no request is about to bring. */
-  private boolean hasNewsForWatchers() {
+  private boolean owesWatchersACommit() {
     return toldCommit < getRaftLog().getLastCommittedIndex()
         && !hasAppendEntries()
         && !hasPendingDataRequests()
@@ -209,7 +209,7 @@ final class SilkLogAppender extends GrpcLogAppender {
    */
   private AppendEntriesRequestProto appliedOnly(AppendEntriesRequestProto request, long now) {
     long awaited = request.getEntriesCount() == 0 ? Long.MAX_VALUE : owedCommit.get();
-    long applied = news.limit(appliedIndex(), awaited, now);
+    long applied = commits.limit(appliedIndex(), awaited, now);
     if (request.hasPreviousLog()) {
       toldCommit = Math.min(applied, request.getLeaderCommit());
     } else if (!hasPendingDataRequests()) {
@@ -249,7 +249,7 @@ final class SilkLogAppender extends GrpcLogAppender {
   /**
    * Makes up for the last entry's acknowledgement if that was lost with a stream. The reply to a
    * heartbeat acknowledges no entry, so until the next write the follower would neither count for a
-   * commit nor be given the lead.
+   * commit nor be given the leadership.
    */
   private void recoverAcknowledgement() {
     FollowerInfo follower = getFollower();
@@ -325,7 +325,7 @@ final class SilkLogAppender extends GrpcLogAppender {
   /** Every reply and every commit calls this too, mostly when there is nothing to send. */
   @Override
   public void notifyLogAppender() {
-    if (shouldSendAppendEntries() || owesCommit() || hasNewsForWatchers()) {
+    if (shouldSendAppendEntries() || owesCommit() || owesWatchersACommit()) {
       super.notifyLogAppender();
     }
   }
@@ -337,8 +337,8 @@ final class SilkLogAppender extends GrpcLogAppender {
 
   @Override
   public long getWaitTimeMs() {
-    if (!owesCommit() && hasNewsForWatchers()) {
-      long left = TimeUnit.NANOSECONDS.toMillis(news.nanosLeft(nanoTime.getAsLong()));
+    if (!owesCommit() && owesWatchersACommit()) {
+      long left = TimeUnit.NANOSECONDS.toMillis(commits.nanosLeft(nanoTime.getAsLong()));
       if (left > 0) {
         return Math.min(left, usualWaitMillis());
       }

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a voter's promise to the leader whose request it accepted: no vote for anybody else until
- * the shortest election timeout has passed. The library keeps it in the trial round (pre-vote)
- * only; a candidate that passed the trial and was then held up could still be elected under a live
+ * the shortest election timeout has passed. The library keeps it in the pre-vote
+ * only; a candidate that passed the pre-vote and was then held up could still be elected under a live
  * lease. A voter that restarts forgets whom it acknowledged, so it does not vote before a full
  * timeout has passed since its start.
  *
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * <p>A vote that was given is recorded ({@link Votes}) before the candidate hears of it.
  *
  * <p>Also refuses what is meant for another peer. A node that lost its disk comes back under a new
- * peer id at the same address, and the library does not look whom a request is for: the new replica
+ * peer id at the same address, and the library does not check whom a request is for: the new replica
  * would vote and acknowledge in the name of the old one, of whose promises it knows nothing.
  *
  * <p>Also refuses the library's client and administration calls, which share the port: everything
@@ -90,16 +90,16 @@ final class VoteGuard implements ServerInterceptor {
    *
    * @param absent whether a group is not here, or not yet
    * @param forbidden whether this node votes for nobody in a group
-   * @param stalled whether this node has given up the lead, and its disk is still stalled. Ratis
+   * @param stalled whether this node has given up the leadership, and its disk is still stalled. Ratis
    *     would block under its lock on any request, in order to store the new term
    * @param ledTerm the term in which this node leads a group now; -1 when it does not
    * @param takingOffice whether this node is elected, and has not applied its first entry yet
-   * @param watch has the leader's last request. The library's own time of last contact does not
-   *     serve: it also moves when a trial vote is given, and a candidate that keeps trying would
+   * @param leaderMonitor has the leader's last request. The library's own time of last contact does not
+   *     serve: it also moves when a pre-vote is given, and a candidate that keeps trying would
    *     then be refused for ever
-   * @param invited whether this node has told the candidate to stand, and so will vote for it. If
+   * @param invited whether this node has told the candidate to campaign, and so will vote for it. If
    *     so, it also ends its lease and says so
-   * @param ordered hears that a leader tells this node to stand
+   * @param ordered hears that a leader tells this node to campaign
    * @param heard is told the sender of each request
    */
   record Groups(
@@ -108,7 +108,7 @@ final class VoteGuard implements ServerInterceptor {
       Predicate<RaftGroupId> stalled,
       ToLongFunction<RaftGroupId> ledTerm,
       Predicate<RaftGroupId> takingOffice,
-      Function<RaftGroupId, LeaderWatch> watch,
+      Function<RaftGroupId, LeaderWatch> leaderMonitor,
       BiPredicate<RaftGroupId, RequestVoteRequestProto> invited,
       Consumer<RaftGroupId> ordered,
       Consumer<RaftPeerId> heard) {}
@@ -127,7 +127,7 @@ final class VoteGuard implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     String service = call.getMethodDescriptor().getServiceName();
-    if (TrialCalls.SERVICE.equals(service) || RollCallService.SERVICE.equals(service)) {
+    if (TakeoverCheckCalls.SERVICE.equals(service) || LeaderCheckService.SERVICE.equals(service)) {
       return next.startCall(call, headers);
     }
     if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service)) {
@@ -164,11 +164,11 @@ final class VoteGuard implements ServerInterceptor {
       if (asked != null
           && message instanceof RequestVoteReplyProto reply
           && reply.getServerReply().getSuccess()) {
-        LeaderWatch watch = groups.watch().apply(group(asked.getServerRequest()));
+        LeaderWatch leaderMonitor = groups.leaderMonitor().apply(group(asked.getServerRequest()));
         if (asked.getPreVote()) {
-          watch.supported();
+          leaderMonitor.supported();
         } else {
-          watch.expectSuccessor(asked.getCandidateTerm());
+          leaderMonitor.expectSuccessor(asked.getCandidateTerm());
         }
         try {
           votes.cast(asked);
@@ -232,8 +232,8 @@ final class VoteGuard implements ServerInterceptor {
     }
 
     private void accept(RequestVoteRequestProto notice) {
-      LeaderWatch watch = groups.watch().apply(group(notice.getServerRequest()));
-      watch.leaseEnded(notice.getCandidateTerm()).complete(true);
+      LeaderWatch leaderMonitor = groups.leaderMonitor().apply(group(notice.getServerRequest()));
+      leaderMonitor.leaseEnded(notice.getCandidateTerm()).complete(true);
       var reply = LeaseNotice.UNDERSTOOD.toByteString();
       answers.sendHeaders(new Metadata());
       answers.sendMessage(answers.getMethodDescriptor().parseResponse(reply.newInput()));
@@ -261,7 +261,7 @@ final class VoteGuard implements ServerInterceptor {
 
     private void hungUp() {
       if (appended != null) {
-        groups.watch().apply(group(appended)).hungUp(appended.getRequestorId().toStringUtf8());
+        groups.leaderMonitor().apply(group(appended)).hungUp(appended.getRequestorId().toStringUtf8());
       }
     }
   }
@@ -337,8 +337,8 @@ final class VoteGuard implements ServerInterceptor {
           ? "this voter has just been elected"
           : null;
     }
-    LeaderWatch watch = groups.watch().apply(group);
-    LeaderWatch.Heard last = watch.last();
+    LeaderWatch leaderMonitor = groups.leaderMonitor().apply(group);
+    LeaderWatch.Heard last = leaderMonitor.last();
     // Who was elected after the leader that it heard owes that one nothing: a majority found its
     // lease ended, or it gave it up itself.
     if (last == null
@@ -357,13 +357,13 @@ final class VoteGuard implements ServerInterceptor {
             + " "
             + TimeUnit.NANOSECONDS.toMillis(ago)
             + " ms ago";
-    watch.expectSuccessor(request.getCandidateTerm());
+    leaderMonitor.expectSuccessor(request.getCandidateTerm());
     LOG.info("{}: no vote for term {}: {}", group, request.getCandidateTerm(), reason);
     return reason;
   }
 
   private void note(RaftRpcRequestProto request, long term) {
-    groups.watch().apply(group(request)).heard(request.getRequestorId().toStringUtf8(), term);
+    groups.leaderMonitor().apply(group(request)).heard(request.getRequestorId().toStringUtf8(), term);
   }
 
   private static RaftGroupId group(RaftRpcRequestProto request) {

@@ -36,11 +36,11 @@ class LogCheckTest {
   }
 
   @Test
-  void aWholeLogIsWhole() throws IOException {
-    assertThat(check(-1).state()).isEqualTo(State.WHOLE);
+  void anUndamagedLogIsIntact() throws IOException {
+    assertThat(check(-1).state()).isEqualTo(State.INTACT);
     log.usual();
     LogCheck found = check(-1);
-    assertThat(found.state()).isEqualTo(State.WHOLE);
+    assertThat(found.state()).isEqualTo(State.INTACT);
     assertThat(found.lastIndex()).isEqualTo(134);
     assertThat(found.lost()).isEmpty();
     assertThat(found.obsolete()).isEmpty();
@@ -48,13 +48,13 @@ class LogCheckTest {
   }
 
   @Test
-  void anOpenFileWithoutEntriesIsWhole() throws IOException {
+  void anOpenFileWithoutEntriesIsIntact() throws IOException {
     log.usual();
     log.delete("log_inprogress_130");
     for (byte[] start :
         List.of(new byte[0], new byte[50], "RaftLog1".getBytes(StandardCharsets.US_ASCII))) {
       log.put(LogFiles.LOG.resolve("log_inprogress_130"), start);
-      assertThat(check(-1).state()).isEqualTo(State.WHOLE);
+      assertThat(check(-1).state()).isEqualTo(State.INTACT);
       assertThat(check(-1).lastIndex()).isEqualTo(129);
       log.delete("log_inprogress_130");
     }
@@ -102,7 +102,7 @@ class LogCheckTest {
   }
 
   @Test
-  void aHoleOfZerosBeforeSoundEntriesIsDamage() throws IOException {
+  void aHoleOfZerosBeforeValidEntriesIsDamage() throws IOException {
     List<Long> starts = log.open(0, 9);
     byte[] bytes = read("log_inprogress_0");
     Arrays.fill(bytes, Math.toIntExact(starts.get(1)), Math.toIntExact(starts.get(3)), (byte) 0);
@@ -113,7 +113,7 @@ class LogCheckTest {
   }
 
   @Test
-  void aFlippedBitInAClosedFileIsDamageAndWhatStandsBeforeItStays() throws IOException {
+  void aFlippedBitInAClosedFileIsDamageAndWhatLiesBeforeItStays() throws IOException {
     log.usual();
     log.delete("log_110-119");
     List<Long> starts = log.closed(110, 119);
@@ -210,7 +210,7 @@ class LogCheckTest {
   void entriesOfOtherIndexesOrOlderTermsAreDamage() throws IOException {
     log.closed(100, 109);
     log.write("log_110-119", 111, 120, 3, 0);
-    assertThat(check(-1).reason()).isEqualTo("entry 111 stands where 110 belongs");
+    assertThat(check(-1).reason()).isEqualTo("entry 111 is where 110 belongs");
     log.delete("log_110-119");
     log.write("log_110-119", 110, 119, 2, 0);
     assertThat(check(-1).reason()).contains("term of entry 110 is older");
@@ -268,7 +268,7 @@ class LogCheckTest {
       log.delete("log_inprogress_0");
       log.put(LogFiles.LOG.resolve("log_inprogress_0"), left);
       LogCheck found = LogCheck.of(disk, LogFiles.LOG, -1, 9);
-      assertThat(found.state()).isIn(State.WHOLE, State.TORN);
+      assertThat(found.state()).isIn(State.INTACT, State.TORN);
       assertThat(found.lastIndex()).isGreaterThanOrEqualTo(9);
       if (!found.lost().isEmpty()) {
         assertThat(LogCheck.of(disk, LogFiles.LOG, -1, 39).state())

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class LogQuarantineTest {
-  private static final Path SHELF = Path.of("/data/shards/7/damaged-log");
+  private static final Path QUARANTINE = Path.of("/data/shards/7/damaged-log");
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
@@ -22,29 +22,29 @@ class LogQuarantineTest {
   private LogFiles log;
 
   @BeforeEach
-  void wholeLog() throws IOException {
-    disk.createDirectories(SHELF.getParent());
+  void fullLog() throws IOException {
+    disk.createDirectories(QUARANTINE.getParent());
     disk.syncDirectory(Path.of("/data/shards"));
     log = new LogFiles(disk, seeded.random()).usual();
   }
 
-  private static LogCheck mend(MemFileSystem files, long flushed) throws IOException {
+  private static LogCheck repair(MemFileSystem files, long flushed) throws IOException {
     LogCheck check = LogCheck.of(files, LogFiles.LOG, flushed);
-    new LogQuarantine(files, LogFiles.LOG, SHELF).take(check);
+    new LogQuarantine(files, LogFiles.LOG, QUARANTINE).take(check);
     return check;
   }
 
   @Test
-  void theSoundPartStaysAndTheRestIsKeptAside() throws IOException {
+  void theValidPartStaysAndTheRestIsKeptAside() throws IOException {
     log.flip("log_120-129", log.size("log_120-129") - 1);
 
-    LogCheck mended = mend(disk, 105);
+    LogCheck repaired = repair(disk, 105);
 
-    assertThat(mended.lastIndex()).isEqualTo(128);
+    assertThat(repaired.lastIndex()).isEqualTo(128);
     assertThat(LogFiles.names(disk)).containsExactly("log_100-109", "log_110-119", "log_120-128");
-    assertThat(disk.list(SHELF)).containsExactly("1-log_120-129", "1-log_inprogress_130");
-    LogCheck again = mend(disk, 105);
-    assertThat(again.state()).isEqualTo(State.WHOLE);
+    assertThat(disk.list(QUARANTINE)).containsExactly("1-log_120-129", "1-log_inprogress_130");
+    LogCheck again = repair(disk, 105);
+    assertThat(again.state()).isEqualTo(State.INTACT);
     assertThat(again.lastIndex()).isEqualTo(128);
   }
 
@@ -52,14 +52,14 @@ class LogQuarantineTest {
   void filesOfTwoTimesAreKept() throws IOException {
     for (String damaged : List.of("log_inprogress_130", "log_120-129", "log_110-119")) {
       log.flip(damaged, 3);
-      mend(disk, 105);
+      repair(disk, 105);
     }
     assertThat(LogFiles.names(disk)).containsExactly("log_100-109");
-    assertThat(disk.list(SHELF)).containsExactly("2-log_120-129", "3-log_110-119");
+    assertThat(disk.list(QUARANTINE)).containsExactly("2-log_120-129", "3-log_110-119");
   }
 
   @Test
-  void aCrashAtAnyMomentLeavesALogThatIsMendedTheSame() throws IOException {
+  void aCrashAtAnyMomentLeavesALogThatIsRepairedTheSame() throws IOException {
     log.flip("log_110-119", log.size("log_110-119") / 2);
     long last = LogCheck.of(disk, LogFiles.LOG, 105).lastIndex();
     for (int step = 1; ; step++) {
@@ -68,7 +68,7 @@ class LogQuarantineTest {
       crashing.crashAtMutation(step);
       LogCheck check = LogCheck.of(copy, LogFiles.LOG, 105);
       try {
-        new LogQuarantine(crashing, LogFiles.LOG, SHELF).take(check);
+        new LogQuarantine(crashing, LogFiles.LOG, QUARANTINE).take(check);
         assertThat(step).isGreaterThan(6);
         return;
       } catch (IOException crashed) {
@@ -76,9 +76,9 @@ class LogQuarantineTest {
       }
       for (int i = 0; i < 10; i++) {
         MemFileSystem after = copy.crashClone(seeded.random());
-        mend(after, 105);
+        repair(after, 105);
         LogCheck found = LogCheck.of(after, LogFiles.LOG, 105);
-        assertThat(found.state()).as("step %d", step).isEqualTo(State.WHOLE);
+        assertThat(found.state()).as("step %d", step).isEqualTo(State.INTACT);
         assertThat(found.lastIndex()).isEqualTo(last);
         assertThat(LogFiles.names(after)).isNotEmpty();
       }
@@ -94,14 +94,14 @@ class LogQuarantineTest {
       crashing.crashAtMutation(step);
       try {
         LogCheck check = LogCheck.of(copy, LogFiles.LOG, 119);
-        new LogQuarantine(crashing, LogFiles.LOG, SHELF).take(check);
+        new LogQuarantine(crashing, LogFiles.LOG, QUARANTINE).take(check);
         return;
       } catch (IOException crashed) {
         assertThat(crashing.crashed()).isTrue();
       }
       for (int i = 0; i < 10; i++) {
         MemFileSystem after = copy.crashClone(seeded.random());
-        assertThat(mend(after, 119).state()).isNotEqualTo(State.DAMAGED);
+        assertThat(repair(after, 119).state()).isNotEqualTo(State.DAMAGED);
         assertThat(LogFiles.names(after)).containsExactly("log_120-129", "log_inprogress_130");
       }
     }

@@ -20,7 +20,7 @@ class LogRetentionTest {
   private static final Duration TIME = Duration.ofMinutes(10);
 
   private final MemFileSystem files = new MemFileSystem();
-  private long room = Long.MAX_VALUE;
+  private long space = Long.MAX_VALUE;
   private long nanos;
 
   @ParameterizedTest(name = "{0}")
@@ -36,7 +36,7 @@ class LogRetentionTest {
   void purgesWholeSegments(
       String rule, int kib, long flushed, long committed, long last, long preserved, long expected)
       throws IOException {
-    LogBudget none = new LogBudget(preserved, KeptLog.NONE, 1 << 30, () -> room, () -> nanos);
+    LogBudget none = new LogBudget(preserved, KeptLog.NONE, 1 << 30, () -> space, () -> nanos);
 
     assertThat(log("/log", kib, none).purgeIndex(flushed, last, Map.of("a", committed)))
         .as(rule)
@@ -55,9 +55,9 @@ class LogRetentionTest {
     "a hopeless member does not cost another its log, 5, 25, 2, 9, 99, 19"
   })
   void keepsLogForLaggingMembers(
-      String rule, long a, long b, long kib, long roomKib, long entries, long expected)
+      String rule, long a, long b, long kib, long spaceKib, long entries, long expected)
       throws IOException {
-    room = roomKib << 10;
+    space = spaceKib << 10;
 
     assertThat(log("/log", 1, budget(kib, entries)).purgeIndex(35, 35, Map.of("a", a, "b", b)))
         .as(rule)
@@ -112,7 +112,7 @@ class LogRetentionTest {
 
   private LogBudget budget(long kib, long entries) {
     long heap = entries * LogBudget.HEAP_BYTES_PER_ENTRY * LogBudget.PART_OF_HEAP;
-    return new LogBudget(0, new KeptLog(TIME, kib << 10), heap, () -> room, () -> nanos);
+    return new LogBudget(0, new KeptLog(TIME, kib << 10), heap, () -> space, () -> nanos);
   }
 
   private LogRetention log(String directory, int segmentKib, LogBudget budget) throws IOException {

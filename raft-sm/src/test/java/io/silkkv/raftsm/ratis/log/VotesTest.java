@@ -135,7 +135,7 @@ class VotesTest {
   }
 
   @Test
-  void aSoundFileIsRecordedAndComesBackWhenItIsDestroyed() throws IOException {
+  void anIntactFileIsRecordedAndComesBackWhenItIsDestroyed() throws IOException {
     for (Vote vote :
         new Vote[] {new Vote(0, ""), new Vote(5, ""), new Vote(5, "n1:/=%\u00e4 \\")}) {
       RaftMeta.write(disk, RATIS, vote);
@@ -182,7 +182,7 @@ class VotesTest {
   }
 
   @Test
-  void aTrialVoteIsNoVote() throws IOException {
+  void aPreVoteIsNoVote() throws IOException {
     votes(disk).cast(election(4, "n3").toBuilder().setPreVote(true).build());
     assertThat(disk.exists(RECORD)).isFalse();
   }
@@ -257,7 +257,7 @@ class VotesTest {
           .isInstanceOf(IOException.class)
           .isNotInstanceOf(LogDamagedException.class)
           .hasMessageContaining(META.toString())
-          .hasMessageContaining("make room on this disk");
+          .hasMessageContaining("free space on this disk");
     }
     full.heal();
     votes(full).prepareAll();

@@ -188,7 +188,7 @@ public final class PlainRatis implements AutoCloseable {
     server.startLeaderElection(
         StartLeaderElectionRequestProto.newBuilder()
             .setServerRequest(from("n2"))
-            .setLeaderLastEntry(TermIndexProto.newBuilder().setIndex(-1))
+            .setLeaderLastEntry(TermIndexProto.getDefaultInstance())
             .build());
     Awaitility.await().until(division().getInfo()::isLeaderReady);
   }

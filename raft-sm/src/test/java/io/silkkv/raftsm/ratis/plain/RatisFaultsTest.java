@@ -92,7 +92,7 @@ class RatisFaultsTest {
 
   @Test
   void aCandidateVotesForItselfAndForAnotherInOneTerm() throws IOException {
-    String fixed = fixed("the refusal of a second vote in Votes.write");
+    String fixed = fixed("the refusal of a second vote in VoteStore.write");
     Rpc.setFirstElectionTimeoutMin(n1.properties(), SHORT);
     Rpc.setFirstElectionTimeoutMax(n1.properties(), SHORT);
     Thread voter = Thread.currentThread();
@@ -157,7 +157,7 @@ class RatisFaultsTest {
         Fsyncs.during(() -> assertThat(n1.accepts("n2", 1, -1, null, entry(1, 0))).isTrue());
 
     assertThat(synced).contains(n1.storage().resolve("log_inprogress_0"));
-    assertThat(synced).as(fixed("syncDirectory in LogWatch.synced")).doesNotContain(n1.storage());
+    assertThat(synced).as(fixed("syncDirectory in LogSyncHook.synced")).doesNotContain(n1.storage());
   }
 
   @Test
@@ -200,7 +200,7 @@ class RatisFaultsTest {
 
     assertThat(synced).contains(n1.storage().resolve("raft-meta.tmp"));
     assertThat(synced)
-        .as(fixed("the files of Votes, once a full disk spares raft-meta too"))
+        .as(fixed("the files of VoteStore, once a full disk spares raft-meta too"))
         .doesNotContain(n1.storage());
   }
 
@@ -215,7 +215,7 @@ class RatisFaultsTest {
       assertThatIOException().isThrownBy(() -> n1.grantsVote("n3", 2, entry(0, -1)));
 
       assertThat(n1.storage().resolve("raft-meta"))
-          .as(fixed("the files of Votes, once the rename of raft-meta is synced too"))
+          .as(fixed("the files of VoteStore, once the rename of raft-meta is synced too"))
           .isEmptyFile();
     }
   }
@@ -343,7 +343,7 @@ class RatisFaultsTest {
     n1.peers().answerAppends(Answer.NONE);
 
     assertThat(read())
-        .as(fixed("the heartbeat rounds of Confirmations, if Ratis' reads are as fast"))
+        .as(fixed("the heartbeat rounds of PendingReads, if Ratis' reads are as fast"))
         .succeedsWithin(HANG)
         .returns(true, RaftClientReply::isSuccess);
   }

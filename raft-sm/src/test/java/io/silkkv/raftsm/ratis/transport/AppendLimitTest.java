@@ -25,7 +25,7 @@ class AppendLimitTest {
   @Test
   void aGroupWithTooManyBlockedRequestsRefusesMoreUntilTheyEnd() {
     whileBlocked(
-        AppendLimit.MOST_THREADS,
+        AppendLimit.MAX_THREADS,
         () -> {
           assertThat(limit.isIdle(STALLED)).isFalse();
           sendOnNewStream(STALLED, () -> seen.add("one too many"));

@@ -3,10 +3,10 @@ package io.silkkv.raftsm.ratis.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.raftsm.consensus.FollowerAcks;
+import io.silkkv.raftsm.consensus.LeaderCheck;
 import io.silkkv.raftsm.consensus.Leadership;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.consensus.ReadGate.Outcome;
-import io.silkkv.raftsm.consensus.RollCall;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.World;
 import java.time.Duration;
@@ -81,30 +81,30 @@ class ReadGateTest {
 
   private Instant wall = Instant.EPOCH;
 
-  /** The unanswered message of the roll call to each peer. */
+  /** The unanswered message of the leader check to each peer. */
   private final Map<String, Message> messages = new HashMap<>();
 
   private final World timers = new World(0, line -> {});
-  private final RollCall rollCall =
-      new RollCall(this::ask, new Host(timers, "a", 1).timer("timer"));
+  private final LeaderCheck leaderCheck =
+      new LeaderCheck(this::ask, new Host(timers, "a", 1).timer("timer"));
   private final ReadGate gate = gate(1);
   private final Map<String, FollowerAcks> followers = new HashMap<>();
   private final AtomicInteger triggers = new AtomicInteger();
   private final AtomicInteger told = new AtomicInteger();
   private long callId;
 
-  private record Message(List<RollCall.Question> questions, CompletableFuture<BitSet> answer) {}
+  private record Message(List<LeaderCheck.Question> questions, CompletableFuture<BitSet> answer) {}
 
   private ReadGate gate(long number) {
     return new ReadGate(
-        new UUID(0, number), group, rollCall, LEASE::toNanos, TIMEOUT, () -> now, () -> wall);
+        new UUID(0, number), group, leaderCheck, LEASE::toNanos, TIMEOUT, () -> now, () -> wall);
   }
 
   private CompletableFuture<Outcome> confirm() {
     return gate.confirm(Runnable::run);
   }
 
-  private CompletableFuture<BitSet> ask(String peer, List<RollCall.Question> questions) {
+  private CompletableFuture<BitSet> ask(String peer, List<LeaderCheck.Question> questions) {
     Message message = new Message(questions, new CompletableFuture<>());
     assertThat(messages.put(peer, message)).as("a message in flight").isNull();
     return message.answer();

@@ -66,7 +66,7 @@ class VoteGuardTest {
   private volatile List<String> voters = List.of();
   private volatile boolean stood;
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
-  private final LeaderWatch watch = new LeaderWatch(2, new Member(), PROMISE, clock::get, timer);
+  private final LeaderWatch leaderMonitor = new LeaderWatch(2, new Member(), PROMISE, clock::get, timer);
   private Server server;
   private ManagedChannel channel;
 
@@ -82,7 +82,7 @@ class VoteGuardTest {
     }
 
     @Override
-    public void stand(BooleanSupplier due) {
+    public void campaign(BooleanSupplier due) {
       if (due.getAsBoolean()) {
         stood = true;
       }
@@ -101,7 +101,7 @@ class VoteGuardTest {
                 group -> abdicated,
                 group -> ledTerm,
                 group -> takingOffice,
-                group -> watch,
+                group -> leaderMonitor,
                 (group, vote) -> invited,
                 group -> {},
                 peer -> {}),
@@ -238,9 +238,9 @@ class VoteGuardTest {
     var reply = ask(VoteGuard.withLeaseEnded(ballot("l", true)));
 
     assertThat(reply).isEqualTo(LeaseNotice.UNDERSTOOD);
-    assertThat(watch.leaseEnded(term - 1)).isNotDone();
-    assertThat(watch.leaseEnded(term)).isCompletedWithValue(true);
-    assertThat(watch.leaseEnded(term + 1)).isNotDone();
+    assertThat(leaderMonitor.leaseEnded(term - 1)).isNotDone();
+    assertThat(leaderMonitor.leaseEnded(term)).isCompletedWithValue(true);
+    assertThat(leaderMonitor.leaseEnded(term + 1)).isNotDone();
   }
 
   @Test
@@ -250,7 +250,7 @@ class VoteGuardTest {
   }
 
   @Test
-  void aTrialVoteCannotDeposeALeaderThatIsTakingOffice() {
+  void aPreVoteCannotDeposeALeaderThatIsTakingOffice() {
     takingOffice = true;
     assertThatThrownBy(() -> vote("c", true)).hasMessageContaining("just been elected");
     assertThat(ask(VoteGuard.withLeaseEnded(ballot("l", true)))).isEqualTo(LeaseNotice.UNDERSTOOD);
@@ -262,14 +262,14 @@ class VoteGuardTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aVoterStandsEarlyAgainstASlowCandidateOnlyAfterAPreVote(boolean preVote) throws Exception {
+  void aVoterCampaignsEarlyAgainstASlowCandidateOnlyAfterAPreVote(boolean preVote) throws Exception {
     voters = List.of("l", "c", "n1");
-    watch.heard("l", 5);
+    leaderMonitor.heard("l", 5);
     clock.addAndGet(PROMISE.toNanos());
     assertThat(vote("c", preVote).getServerReply().getSuccess()).isTrue();
     clock.addAndGet(PROMISE.toNanos() / 2);
 
-    watch.hungUp("l");
+    leaderMonitor.hungUp("l");
     // The first attempt is overdue, and so runs before this task.
     timer.submit(() -> {}).get();
 
@@ -315,7 +315,7 @@ class VoteGuardTest {
   }
 
   @Test
-  void aTrialVoteDoesNotMakeTheVoterDeafToTheRealOne() throws Exception {
+  void aPreVoteDoesNotMakeTheVoterDeafToTheRealOne() throws Exception {
     append("l");
     clock.addAndGet(PROMISE.toNanos());
     for (int i = 0; i < 3; i++) {

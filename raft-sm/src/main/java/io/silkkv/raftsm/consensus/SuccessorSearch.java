@@ -1,0 +1,71 @@
+package io.silkkv.raftsm.consensus;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The search for a follower that would commit, during one stall of a leader. Followers get a
+ * {@linkplain StallDetector.Log#takeoverCheck takeoverCheck} one after the other, and ever more rarely. One that has
+ * passed is the successor once the stall has lasted {@value StallDetector#PAUSE_FACTOR} times as long
+ * as its check. On links that are equally slow, the leader commits before that.
+ *
+ * <p>Times are ticks since the stall began. Not thread-safe.
+ */
+final class SuccessorSearch {
+  /** Enough for a new connection between cold processes. */
+  private static final long SHORTEST_LIMIT = 10;
+
+  /** Of a takeover check, and of the pause before the next. */
+  private static final long LONGEST = 50;
+
+  private record Trial(String follower, long began, CompletableFuture<Optional<Duration>> took) {}
+
+  private record Passed(String follower, long due) {}
+
+  private final StallDetector.Log log;
+  private @Nullable Trial running;
+  private @Nullable Passed passed;
+  private long nextCheck;
+  private long failures;
+
+  SuccessorSearch(StallDetector.Log log) {
+    this.log = log;
+  }
+
+  /**
+   * Takes the next step; null while there is no successor.
+   *
+   * @param candidates the best first, at least one
+   */
+  @Nullable String successor(long now, List<String> candidates) {
+    if (passed != null && now >= passed.due && candidates.contains(passed.follower)) {
+      return passed.follower;
+    }
+    if (running != null && running.took.isDone()) {
+      // It counts from the next tick on: an acknowledgement may be just behind this answer.
+      end(running, now);
+    } else if (running == null && now >= nextCheck) {
+      String follower = candidates.get((int) (failures % candidates.size()));
+      long limit = Math.min(LONGEST, Math.max(SHORTEST_LIMIT, now / StallDetector.PAUSE_FACTOR));
+      running = new Trial(follower, now, log.takeoverCheck(follower, StallDetector.TICK.multipliedBy(limit)));
+    }
+    return null;
+  }
+
+  private void end(Trial takeoverCheck, long now) {
+    Optional<Duration> took = takeoverCheck.took.exceptionally(failure -> Optional.empty()).join();
+    if (took.isPresent()) {
+      // The round trip counts too, because it is long where all nodes lack CPU.
+      long ticks = Math.max(now - takeoverCheck.began, took.get().dividedBy(StallDetector.TICK) + 1);
+      passed = new Passed(takeoverCheck.follower, StallDetector.PAUSE_FACTOR * ticks);
+    } else {
+      passed = null;
+      failures++;
+    }
+    running = null;
+    nextCheck = now + Math.min(LONGEST, now / 4);
+  }
+}

@@ -1,0 +1,132 @@
+package io.silkkv.raftsm.ratis.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.testkit.Seeded;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The test plays Ratis' log thread. */
+class LogSyncHookTest {
+  @RegisterExtension final Seeded seeded = new Seeded();
+  @TempDir Path directory;
+  private final MemFileSystem disk = new MemFileSystem();
+  private final List<String> written = new ArrayList<>();
+  private LogFiles log;
+  private LogEndMarker endMarker;
+  private LogSyncHook watch;
+
+  @BeforeEach
+  void start() throws IOException {
+    log = new LogFiles(disk, seeded.random());
+    log.open(0, 9);
+    endMarker = new LogEndMarker(disk, directory, "n1");
+    endMarker.open(LogEnd.NONE);
+    watch =
+        new LogSyncHook(
+            disk,
+            LogFiles.LOG,
+            endMarker,
+            new LogSyncs(() -> 0, nanos -> {}),
+            (bytes, zeros, extended) -> written.add(bytes + (extended ? " and metadata" : "")),
+            (what, cause) -> {
+              throw new AssertionError(what, cause);
+            });
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    endMarker.close();
+  }
+
+  @Test
+  void theEndMarkerMovesAfterTheFsync() throws Exception {
+    CompletableFuture<Void> sync = watch.flush(9);
+    assertThat(endMarker.read()).isEqualTo(LogEnd.NONE);
+    sync.get();
+    assertThat(endMarker.read()).isEqualTo(new LogEnd(3, 9));
+  }
+
+  @Test
+  void theNameOfANewSegmentIsDurableBeforeItsFirstAcknowledgement() throws Exception {
+    watch.flush(9).get();
+    log.write("next", 10, 10, 4, 0);
+    disk.rename(LogFiles.LOG.resolve("log_inprogress_0"), LogFiles.LOG.resolve("log_0-9"));
+    disk.rename(LogFiles.LOG.resolve("next"), LogFiles.LOG.resolve("log_inprogress_10"));
+    watch.flush(10).get();
+    assertThat(LogFiles.names(disk.crashCloneLosingAll()))
+        .containsExactly("log_0-9", "log_inprogress_10");
+    assertThat(endMarker.read()).isEqualTo(new LogEnd(4, 10));
+  }
+
+  @Test
+  void theEndMarkerGoesBackBeforeATruncationAndStaysUntilItIsDone() throws Exception {
+    watch.flush(7).get();
+    CompletableFuture<Void> truncation = watch.truncate(5);
+    watch.flush(9).get();
+    assertThat(new LogEnd(1, 4).lacks(endMarker.read())).isFalse();
+    assertThat(watch.durableIndex()).isEqualTo(4);
+    truncation.get();
+    watch.flush(5).get();
+    assertThat(watch.durableIndex()).isEqualTo(5);
+  }
+
+  @Test
+  void aCheckpointMovesTheEndOfTheLog() throws Exception {
+    watch.installing(new LogEnd(2, 5));
+    assertThat(endMarker.read()).isEqualTo(new LogEnd(2, 5));
+    watch.flush(6).get();
+    assertThat(watch.durableIndex()).isEqualTo(6);
+  }
+
+  @Test
+  void aLogThatIsDeletedWhileItIsWrittenFails() throws Exception {
+    watch.flush(8).get();
+    log.delete("log_inprogress_0");
+    assertThatThrownBy(() -> watch.flush(9).get()).hasMessageContaining("was deleted");
+  }
+
+  @Test
+  void theRecordNamesItsPeerAndSaysNothingWhenDamaged() throws Exception {
+    watch.flush(9).get();
+    assertThatThrownBy(new LogEndMarker(disk, directory, "n1-later")::read)
+        .hasMessageContaining("another peer");
+    Path file = directory.resolve("log-end");
+    byte[] whole = Files.readAllBytes(file);
+    assertThat(HexFormat.of().formatHex(whole))
+        .isEqualTo("0147ae0aec000000000000000300000000000000099ca08f4b");
+    for (int i = 0; i < whole.length; i++) {
+      byte[] damaged = whole.clone();
+      damaged[i] ^= 1;
+      Files.write(file, damaged);
+      assertThat(endMarker.read()).isNull();
+    }
+  }
+
+  @Test
+  void aSyncReportsItsDeviceWritesBeforeAnyEntryIsApplied() throws Exception {
+    Path segment = LogFiles.LOG.resolve("log_inprogress_0");
+    watch.flush(9).get();
+    long before = disk.size(segment);
+    disk.delete(segment);
+    log.open(0, 2_000);
+    watch.flush(2_000).get();
+    watch.flush(2_000).get();
+
+    assertThat(written)
+        .containsExactly(
+            "4096 and metadata", (disk.size(segment) - before + 4096) + " and metadata", "4096");
+  }
+}

@@ -148,22 +148,22 @@ public final class LogSyncHook implements StateMachine.DataApi {
     }
   }
 
-  private interface Step {
+  private interface Action {
     void run() throws IOException;
   }
 
-  /** Runs a step on the thread that waits for it. */
+  /** Runs an action on the thread that waits for it. */
   private static final class Afterwards extends CompletableFuture<Void> {
-    private final Step step;
+    private final Action action;
 
-    Afterwards(Step step) {
-      this.step = step;
+    Afterwards(Action action) {
+      this.action = action;
     }
 
     @Override
     public Void get() throws InterruptedException, ExecutionException {
       try {
-        step.run();
+        action.run();
         complete(null);
       } catch (IOException failure) {
         completeExceptionally(failure);

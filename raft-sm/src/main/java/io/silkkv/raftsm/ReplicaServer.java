@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #start} brings back the groups that are on the disk; {@link #open} gives access to them
  * and adds new ones. Before {@link #close} the node hands over leadership with {@link
- * GroupReplica#handOver}.
+ * GroupReplica#transferLeadership}.
  */
 public final class ReplicaServer implements AutoCloseable {
   private final ReplicaServerOptions options;

@@ -323,7 +323,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return store.intentMemory();
   }
 
-  /** A read met damaged data: the replica is to be repaired. */
+  /** A read hit damaged data: the replica is to be repaired. */
   @Override
   public void damaged(CorruptionException cause) {
     store.health().damaged(cause);

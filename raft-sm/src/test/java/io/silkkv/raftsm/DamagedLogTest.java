@@ -167,7 +167,7 @@ class DamagedLogTest {
       Path quarantine = directory.resolve(forgetful + "/shards/" + SHARD + "/damaged-log");
       assertThat(Files.readAllBytes(quarantine.resolve("1-" + damaged.getFileName()))).isEqualTo(asItIs);
       cluster.replica(forgetful, SHARD).group().caughtUp();
-      // Its vote counts again, and its log is whole.
+      // Its vote counts again, and its log is intact.
       cluster.stop(leader);
       assertThat(cluster.awaitLeader(SHARD)).isNotEqualTo(leader);
       cluster.put(SHARD, "after", text("after"));

@@ -148,7 +148,7 @@ class PlayedFollowerTest {
 
     await(
         () -> {
-          // The transfer fails in any case, since the played follower never stands.
+          // The transfer fails in any case, since the played follower never campaigns.
           cluster
               .server(cluster.awaitLeader(SHARD))
               .group(SHARD)

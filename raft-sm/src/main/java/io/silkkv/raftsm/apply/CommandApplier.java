@@ -113,7 +113,7 @@ public final class CommandApplier {
       }
       return false;
     } catch (EngineException unreadable) {
-      // Applying meets the same fault, and handles it.
+      // Applying hits the same fault, and handles it.
       return true;
     }
   }

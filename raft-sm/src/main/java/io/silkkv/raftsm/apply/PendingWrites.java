@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The mutations of one log entry so far, and the shard as its conditions see it with them.
  *
  * <p>A condition of a few bytes may name a value of megabytes. So no stored value is kept, only its
- * version and length. Once the entry has met a large value, it fetches only those that are short
+ * version and length. Once the entry has read a large value, it fetches only those that are short
  * enough to match. Memory is bounded by the entry's size plus one value, and the values that it
  * touches.
  *

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The search for a follower that would commit, during one stall of a leader. Followers get a
- * {@linkplain StallDetector.Log#takeoverCheck takeoverCheck} one after the other, and ever more rarely. One that has
+ * {@linkplain StallDetector.Log#takeoverCheck takeover check} one after the other, and ever more rarely. One that has
  * passed is the successor once the stall has lasted {@value StallDetector#PAUSE_FACTOR} times as long
  * as its check. On links that are equally slow, the leader commits before that.
  *
@@ -21,12 +21,12 @@ final class SuccessorSearch {
   /** Of a takeover check, and of the pause before the next. */
   private static final long LONGEST = 50;
 
-  private record Trial(String follower, long began, CompletableFuture<Optional<Duration>> took) {}
+  private record Check(String follower, long began, CompletableFuture<Optional<Duration>> took) {}
 
   private record Passed(String follower, long due) {}
 
   private final StallDetector.Log log;
-  private @Nullable Trial running;
+  private @Nullable Check running;
   private @Nullable Passed passed;
   private long nextCheck;
   private long failures;
@@ -50,17 +50,17 @@ final class SuccessorSearch {
     } else if (running == null && now >= nextCheck) {
       String follower = candidates.get((int) (failures % candidates.size()));
       long limit = Math.min(LONGEST, Math.max(SHORTEST_LIMIT, now / StallDetector.PAUSE_FACTOR));
-      running = new Trial(follower, now, log.takeoverCheck(follower, StallDetector.TICK.multipliedBy(limit)));
+      running = new Check(follower, now, log.takeoverCheck(follower, StallDetector.TICK.multipliedBy(limit)));
     }
     return null;
   }
 
-  private void end(Trial takeoverCheck, long now) {
-    Optional<Duration> took = takeoverCheck.took.exceptionally(failure -> Optional.empty()).join();
+  private void end(Check check, long now) {
+    Optional<Duration> took = check.took.exceptionally(failure -> Optional.empty()).join();
     if (took.isPresent()) {
       // The round trip counts too, because it is long where all nodes lack CPU.
-      long ticks = Math.max(now - takeoverCheck.began, took.get().dividedBy(StallDetector.TICK) + 1);
-      passed = new Passed(takeoverCheck.follower, StallDetector.PAUSE_FACTOR * ticks);
+      long ticks = Math.max(now - check.began, took.get().dividedBy(StallDetector.TICK) + 1);
+      passed = new Passed(check.follower, StallDetector.PAUSE_FACTOR * ticks);
     } else {
       passed = null;
       failures++;

@@ -20,9 +20,9 @@ public final class ClockPauses {
 
   /** Of all timestamps that wait. */
   @GuardedBy("this")
-  private @Nullable Turn next;
+  private @Nullable Waiter next;
 
-  private record Turn(long wantedNanos, CompletableFuture<Void> come) {}
+  private record Waiter(long wantedNanos, CompletableFuture<Void> allowed) {}
 
   /** The caller must {@link #resume} soon. */
   public synchronized void pause(long id, long beganNanos) {
@@ -31,7 +31,7 @@ public final class ClockPauses {
 
   /** May propose timestamps; never waits. */
   public void resume(long id) {
-    Turn due;
+    Waiter due;
     synchronized (this) {
       began.remove(id);
       due = next;
@@ -40,14 +40,14 @@ public final class ClockPauses {
       }
       next = null;
     }
-    due.come.complete(null);
+    due.allowed.complete(null);
   }
 
   /** Completes when a timestamp that is wanted now may be made. */
   public synchronized CompletableFuture<Void> whenUnpaused(long nowNanos) {
     if (next == null && !began.isEmpty()) {
-      next = new Turn(nowNanos, new CompletableFuture<>());
+      next = new Waiter(nowNanos, new CompletableFuture<>());
     }
-    return next == null ? CompletableFuture.allOf() : next.come;
+    return next == null ? CompletableFuture.allOf() : next.allowed;
   }
 }

@@ -224,7 +224,7 @@ public final class Expirer {
           .time()
           .whenUnpaused()
           .thenCompose(
- come -> shard.delete(Command.updating(null, List.of(), deletes).at(clock.stamp())))
+ allowed -> shard.delete(Command.updating(null, List.of(), deletes).at(clock.stamp())))
 .handle((result, failure) -> result instanceof CommandResult.Applied);
     }
   }

@@ -66,7 +66,7 @@ public final class Sweep {
   private volatile boolean behind;
   private volatile boolean late;
 
-  /** The stored keys that the last step met. */
+  /** The stored keys that the last step read. */
   private volatile int sweptKeys;
 
   /** The moving average of the keys that it gets through while it is late. */

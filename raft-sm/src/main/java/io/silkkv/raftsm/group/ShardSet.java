@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * step of that shard. So that shard's engine tells all of a solo shard set.
  *
  * <pre>
- * roster   = version:u8 (1)  group:varint  position  map-version:varint  changed-at:index
+ * set      = version:u8 (1)  group:varint  position  map-version:varint  changed-at:index
  *            count:varint  entry*  crc32c:u32
  * entry    = shard:varint  offset:position  since:index  last:position  handover:varint
  * position = term:varint  index

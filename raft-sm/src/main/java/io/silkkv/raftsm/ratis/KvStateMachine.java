@@ -224,7 +224,7 @@ public final class KvStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Called on the applying thread after {@link #pause}. Roster and shards are in place already. */
+  /** Called on the applying thread after {@link #pause}. Shard set and shards are in place already. */
   @Override
   public void reinitialize() {
     getLifeCycle()

@@ -147,7 +147,7 @@ public interface Replica {
   /** Statistics of this moment; those about Raft are the group's. */
   ReplicaState state();
 
-  /** A read met data that cannot be read: the replica is to be repaired. */
+  /** A read hit data that cannot be read: the replica is to be repaired. */
   void damaged(CorruptionException cause);
 
   /** Makes what is applied durable in files. */

@@ -106,7 +106,7 @@ final class CheckpointSwap {
     return files.exists(engine()) || files.exists(ready());
   }
 
-  /** Deletes all of the shard. A crash leaves its engine intact or not at all. */
+  /** Deletes all of the shard. A crash leaves its engine intact or absent. */
   boolean delete() throws IOException {
     if (!files.exists(directory)) {
       return false;
@@ -191,7 +191,7 @@ final class CheckpointSwap {
     return files.exists(damaged());
   }
 
-  /** Deletes the engine, and one that was set aside. A crash leaves it intact or not at all. */
+  /** Deletes the engine, and one that was set aside. A crash leaves it intact or absent. */
   void discard() throws IOException {
     if (files.exists(engine())) {
       files.rename(engine(), scratch("replaced"));

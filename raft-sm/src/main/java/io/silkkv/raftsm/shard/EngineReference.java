@@ -31,7 +31,7 @@ final class EngineReference implements StorageEngine {
   /** Set before the first read. */
   private volatile Consumer<CorruptionException> damaged = cause -> {};
 
-  /** Sets who learns of the corruption that a reader meets. */
+  /** Sets who learns of the corruption that a reader hits. */
   void tellDamage(Consumer<CorruptionException> listener) {
     damaged = listener;
   }
@@ -114,7 +114,7 @@ final class EngineReference implements StorageEngine {
 
   @Override
   public boolean keepsVersions() {
-    // The same for all engines of a replica.
+    // Equal for all engines of a replica.
     StorageEngine engine = current;
     return engine == null || engine.keepsVersions();
   }

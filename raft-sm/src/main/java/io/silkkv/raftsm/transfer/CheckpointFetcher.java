@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
  * that was reached; a process that ended in the middle goes on with the first incomplete file, as
  * long as the other node still pins the same checkpoint. Files that are here already are not
  * fetched ({@link SpareTables}). A fetch for which the disk has no space does not begin, and one
- * that meets a full or broken disk leaves nothing behind: what it had is better fetched again than
+ * that hits a full or broken disk leaves nothing behind: what it had is better fetched again than
  * kept where logs need the space. Thread-safe; two fetches must not share a directory.
  */
 public final class CheckpointFetcher {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 
-/** Commands of every shape, over few keys so that they meet. */
+/** Commands of every shape, over few keys so that they overlap. */
 public final class RandomCommands {
   private RandomCommands() {}
 

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member of a modelled Raft group, as a follower and a candidate; {@link ModelLeader} is its
  * part while it leads. It has those habits of Ratis that code above it relies on or suffers from: a
- * member that learns of its removal closes itself, and a newcomer is first offered a checkpoint.
+ * member that learns of its removal closes itself, and a learner is first offered a checkpoint.
  */
 final class ModelGroup
     implements RaftGroup, GroupMember, Leadership, LeaderWatch.Follower, StallDetector.Log {
@@ -78,7 +78,7 @@ final class ModelGroup
   /**
    * @param forcedUntil until then, by the world's clock, voters do not wait for a lease to end
    */
-  private record Ballot(String from, long term, Position last, boolean takeoverCheck, long forcedUntil) {}
+  private record Ballot(String from, long term, Position last, boolean preVote, long forcedUntil) {}
 
   final ModelConsensus node;
   final ModelLog log;
@@ -103,7 +103,7 @@ final class ModelGroup
   private long elections;
   private int pollsWhileClosed;
 
-  /** False until it has been a voter: a newcomer has no election timer. */
+  /** False until it has been a voter: a learner has no election timer. */
   private boolean started;
 
   private boolean mayVote;
@@ -357,8 +357,8 @@ final class ModelGroup
     }
   }
 
-  /** Stands for election; on trial without raising the term. */
-  void campaign(boolean takeoverCheck, long forcedUntil) {
+  /** Campaigns; in a pre-vote without raising the term. */
+  void campaign(boolean preVote, long forcedUntil) {
     if (!log.voters().contains(peerId())) {
       close();
       return;
@@ -372,19 +372,19 @@ final class ModelGroup
     role = Role.CANDIDATE;
     leader = null;
     postponeElection();
-    if (!takeoverCheck) {
+    if (!preVote) {
       log.term++;
       log.votedFor = peerId();
     }
     long election = ++elections;
-    Ballot ballot = new Ballot(peerId(), log.term, logEnd(), takeoverCheck, forcedUntil);
+    Ballot ballot = new Ballot(peerId(), log.term, logEnd(), preVote, forcedUntil);
     Set<String> votes = new HashSet<>();
     Consumer<String> count =
         voter -> {
           if (election == elections
               && votes.add(voter)
               && log.voters().hasMajority(votes::contains)) {
-            win(takeoverCheck);
+            win(preVote);
           }
         };
     log.voters()
@@ -398,8 +398,8 @@ final class ModelGroup
     count.accept(peerId());
   }
 
-  private void win(boolean takeoverCheck) {
-    if (takeoverCheck) {
+  private void win(boolean preVote) {
+    if (preVote) {
       campaign(false, 0);
     } else {
       elections++;
@@ -421,16 +421,16 @@ final class ModelGroup
     if (!started || !mayVote || leased || !log.voters().contains(ballot.from())) {
       return;
     }
-    if (!ballot.takeoverCheck()) {
+    if (!ballot.preVote()) {
       learnTerm(ballot.term());
     }
     boolean fit = isUpToDate(ballot.last());
-    boolean free = ballot.takeoverCheck() || log.votedFor == null || log.votedFor.equals(ballot.from());
+    boolean free = ballot.preVote() || log.votedFor == null || log.votedFor.equals(ballot.from());
     long term = log.term;
     if (term > ballot.term()) {
       reply(candidate, () -> candidate.learnTerm(term));
     } else if (fit && free && canSync()) {
-      if (ballot.takeoverCheck()) {
+      if (ballot.preVote()) {
         watch.supported();
       } else {
         log.votedFor = ballot.from();

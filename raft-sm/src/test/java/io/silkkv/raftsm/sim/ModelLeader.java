@@ -24,7 +24,7 @@ final class ModelLeader {
   private static final Duration LEASE_PAUSE = TRANSFER_LIMIT.plusSeconds(10);
   private static final int ENTRIES_PER_REQUEST = 64;
 
-  /** A newcomer that lags by no more has caught up. */
+  /** A learner that lags by no more has caught up. */
   private static final int CATCH_UP_GAP = 1_000;
 
   private final ModelGroup group;
@@ -39,7 +39,7 @@ final class ModelLeader {
   /** Entries at the end of the log whose sync is under way. */
   private int syncing;
 
-  /** The voters to come, while newcomers catch up. */
+  /** The voters to come, while learners catch up. */
   private @Nullable Voters staged;
 
   private @Nullable CompletableFuture<Void> change;
@@ -62,7 +62,7 @@ final class ModelLeader {
     long answeredAt = group.now();
     boolean answered;
 
-    /** A newcomer is offered a checkpoint before anything else. */
+    /** A learner is offered a checkpoint before anything else. */
     boolean isNew;
 
     Follower(String peerId, String address) {
@@ -285,7 +285,7 @@ final class ModelLeader {
     var unused =
         cancellable.whenComplete(
             (done, failure) -> {
-              // Only the end of the term stops Ratis from waiting for a newcomer.
+              // Only the end of the term stops Ratis from waiting for a learner.
               if (!ended && next.equals(staged)) {
                 group.stepDown();
               }

@@ -47,7 +47,7 @@ final class SegmentScan {
 
   private final Segment segment;
   private final FileWindow window;
-  private final Consumer<ByteBuffer> valid;
+  private final Consumer<ByteBuffer> visitor;
   private long last;
   private long term;
   private long at;
@@ -80,8 +80,8 @@ final class SegmentScan {
       long index, long term, long end, ByteBuffer body, @Nullable LogEntryProto configuration) {}
 
   private SegmentScan(
-      Segment segment, FileWindow window, long termBefore, Consumer<ByteBuffer> valid) {
-    this.valid = valid;
+      Segment segment, FileWindow window, long termBefore, Consumer<ByteBuffer> visitor) {
+    this.visitor = visitor;
     this.segment = segment;
     this.window = window;
     this.last = segment.first() - 1;
@@ -100,18 +100,18 @@ final class SegmentScan {
   }
 
   /**
-   * @param valid gets the {@code LogEntryProto} of each intact entry; valid during the call
+   * @param visitor gets the {@code LogEntryProto} of each intact entry; valid during the call
    */
   static Found of(
       FileSystem files,
       Path directory,
       Segment segment,
       long termBefore,
-      Consumer<ByteBuffer> valid)
+      Consumer<ByteBuffer> visitor)
       throws IOException {
     try (ReadableFile file = files.open(directory.resolve(segment.name()))) {
       FileWindow window = new FileWindow(file);
-      SegmentScan scan = new SegmentScan(segment, window, termBefore, valid);
+      SegmentScan scan = new SegmentScan(segment, window, termBefore, visitor);
       try {
         return scan.read();
       } catch (IOException unreadable) {
@@ -193,7 +193,7 @@ final class SegmentScan {
       last = entry.index();
       term = entry.term();
       at = entry.end();
-      valid.accept(entry.body());
+      visitor.accept(entry.body());
       if (entry.configuration() != null) {
         configurations.add(entry.configuration());
       }

@@ -1,11 +1,9 @@
 /**
- * Ratis' log files, before Ratis opens them. Every start reads all of them ({@link
- * io.silkkv.raftsm.ratis.log.LogCheck}): Ratis would cut off or delete what it cannot read. What is
- * damaged goes to a {@link io.silkkv.raftsm.ratis.log.LogQuarantine}, and what Ratis then finds is
- * an intact log. It likewise restores the vote ({@link io.silkkv.raftsm.ratis.log.Votes}): it is
- * recorded a second time while the node runs, and Ratis' own record is rewritten from it before Ratis
- * reads it. It also restores the members of the group ({@link
- * io.silkkv.raftsm.ratis.log.StoredMembers}).
+ * Guards Ratis' files. Ratis would cut off or delete what it cannot read, so every start verifies
+ * the log first ({@link io.silkkv.raftsm.ratis.log.LogCheck}) and sets damaged files aside. The vote
+ * and the members have second records, from which Ratis' own are restored ({@link
+ * io.silkkv.raftsm.ratis.log.Votes}, {@link io.silkkv.raftsm.ratis.log.StoredMembers}). While the
+ * node runs, this package completes Ratis' fsyncs and purges its log.
  */
 @NullMarked
 package io.silkkv.raftsm.ratis.log;

@@ -302,7 +302,7 @@ public final class RaftTransport {
 
   /**
    * A group has started completely and may hear from others. What comes earlier is refused: a
-   * notification of a checkpoint that meets a group without its log makes the library wait for ever
+   * notification of a checkpoint that finds a group without its log makes the library wait for ever
    * for a checkpoint that nobody fetches.
    */
   public void admit(RaftGroupId group) {

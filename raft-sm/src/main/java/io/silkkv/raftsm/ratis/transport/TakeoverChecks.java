@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The three sides of a {@linkplain StallDetector.Log#takeoverCheck takeoverCheck}: the leader that asks for it, the
+ * Finds out whether a follower could commit where its leader cannot. These are the three sides of a {@linkplain StallDetector.Log#takeoverCheck takeover check}: the leader that asks for it, the
  * follower that takes it, and the voters that support that follower. A takeover check changes no state.
  * Questions travel with the heartbeats, because the connection of the entries may be stuck.
  * Thread-safe.

@@ -291,7 +291,7 @@ class VotesTest {
         } catch (FaultInjectingFileSystem.SimulatedCrash crash) {
           assertThat(crash).hasMessageContaining("crash");
         } catch (AssertionError fatal) {
-          // The sync of a directory was what the crash met.
+          // The sync of a directory was what the crash hit.
           assertThat(fatal).hasCauseInstanceOf(FaultInjectingFileSystem.SimulatedCrash.class);
         }
         machine = machine.crashClone(seeded.random());

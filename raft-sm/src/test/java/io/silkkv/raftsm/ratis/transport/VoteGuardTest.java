@@ -289,7 +289,7 @@ class VoteGuardTest {
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("heard from leader l 999 ms ago");
     assertThat(vote("l", false).getTerm()).isEqualTo(9);
-    // The library looks after the trial round itself.
+    // The library looks after the pre-vote itself.
     assertThat(vote("c", true).getTerm()).isEqualTo(9);
     clock.addAndGet(1);
     term = 10;

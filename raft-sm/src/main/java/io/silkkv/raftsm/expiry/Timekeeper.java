@@ -170,12 +170,12 @@ public final class Timekeeper {
 
   /** Logs the present time, unless that is under way or waits for the voters' clocks. */
   public void catchUp() {
-    CompletableFuture<Void> whenUnpaused = whenUnpaused();
+    CompletableFuture<Void> unpaused = whenUnpaused();
     // While the clock is behind, all reads wait for this timestamp: those of the view that pauses too.
-    if (whenUnpaused.isDone() || isBehind()) {
+    if (unpaused.isDone() || isBehind()) {
       logPresent();
     } else {
-      var unused = whenUnpaused.thenRun(this::logPresent);
+      var unused = unpaused.thenRun(this::logPresent);
     }
   }
 

@@ -165,8 +165,8 @@ public final class Snapshots {
     return candidate;
   }
 
-  private synchronized long bytesAround(int candidate) {
-    return candidates.get(candidate + 1).bytes() - candidates.get(candidate - 1).bytes();
+  private synchronized long bytesAround(int index) {
+    return candidates.get(index + 1).bytes() - candidates.get(index - 1).bytes();
   }
 
   synchronized Candidate newest() {

@@ -86,20 +86,20 @@ final class AppendChannels implements ClientInterceptor {
   }
 
   private synchronized Use takeLeastUsed() {
-    Use min = Collections.min(uses, Comparator.comparingInt(use -> use.streams().get()));
-    if (min.streams().get() > 0 && uses.size() < limit && !first.isShutdown()) {
+    Use leastUsed = Collections.min(uses, Comparator.comparingInt(use -> use.streams().get()));
+    if (leastUsed.streams().get() > 0 && uses.size() < limit && !first.isShutdown()) {
       try {
         Owned further = opener.open();
         closeWithFirst(further, ConnectivityState.IDLE);
-        min = new Use(further.channel(), new AtomicInteger());
-        uses.add(min);
+        leastUsed = new Use(further.channel(), new AtomicInteger());
+        uses.add(leastUsed);
       } catch (IOException e) {
         LOG.warn(
             "groups share a connection to {}, because no further one opens", first.authority(), e);
       }
     }
-    min.streams().incrementAndGet();
-    return min;
+    leastUsed.streams().incrementAndGet();
+    return leastUsed;
   }
 
   private void closeWithFirst(Owned further, ConnectivityState seen) {

@@ -35,7 +35,7 @@ class QuickAppendsTest {
 
   @TempDir Path directory;
   private RaftServer follower;
-  private boolean capacity = true;
+  private boolean hasCapacity = true;
   private QuickAppends quick;
 
   @BeforeEach
@@ -58,7 +58,7 @@ class QuickAppendsTest {
             .build();
     follower.start();
     RaftServer.Division division = follower.getDivision(GROUP);
-    quick = new QuickAppends(group -> division, group -> capacity, Runnable::run);
+    quick = new QuickAppends(group -> division, group -> hasCapacity, Runnable::run);
   }
 
   @AfterEach
@@ -80,7 +80,7 @@ class QuickAppendsTest {
     LogEntryProto own =
         command(5, 1).toBuilder().setMetadataEntry(MetadataProto.getDefaultInstance()).build();
     assertThat(quick.isQuick(request(5, own))).as("Raft's own entry").isFalse();
-    capacity = false;
+    hasCapacity = false;
     assertThat(quick.isQuick(request(5, command(5, 1)))).as("a backlog").isFalse();
   }
 

@@ -30,7 +30,9 @@ public interface FoundingCheck {
   /** This node's incarnation id; null while it has none. Once there, it never changes. */
   @Nullable UUID own();
 
-  /** Whether nothing is sent to a peer: it is of another incarnation, or too old to refuse a call. */
+  /**
+   * Whether nothing is sent to a peer: it is of another incarnation, or too old to refuse a call.
+   */
   boolean shuns(String peerId);
 
   /**

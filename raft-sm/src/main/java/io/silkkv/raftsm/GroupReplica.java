@@ -229,8 +229,8 @@ public final class GroupReplica implements Group {
     }
 
     /**
-     * A shard position that covers all its acknowledged writes. No other group takes
-     * writes to the shard before the hold ends.
+     * A shard position that covers all its acknowledged writes. No other group takes writes to the
+     * shard before the hold ends.
      *
      * @throws ProposalException when the group does not serve the shard, is giving it away, or has
      *     yet to count its downtime
@@ -405,7 +405,9 @@ public final class GroupReplica implements Group {
     return hosted().handOver(peerIds);
   }
 
-  /** Peers that can take over the leadership now, the best first; empty at a replica that follows. */
+  /**
+   * Peers that can take over the leadership now, the best first; empty at a replica that follows.
+   */
   @Override
   public List<String> successors() {
     return raft.member().successors();

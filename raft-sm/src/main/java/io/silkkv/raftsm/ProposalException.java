@@ -78,12 +78,14 @@ public final class ProposalException extends RuntimeException {
 
   /** The command would wait, or has waited, too long for its caller. */
   public static ProposalException shed(long retryMillis, String message) {
-    return new ProposalException(Reason.OVERLOADED, message, retryMillis, null, null, Overload.SHED);
+    return new ProposalException(
+        Reason.OVERLOADED, message, retryMillis, null, null, Overload.SHED);
   }
 
   /** The engine is in a write stall. */
   public static ProposalException stalled(long retryMillis, String message) {
-    return new ProposalException(Reason.OVERLOADED, message, retryMillis, null, null, Overload.STALL);
+    return new ProposalException(
+        Reason.OVERLOADED, message, retryMillis, null, null, Overload.STALL);
   }
 
   /** The command would wait too long for its time slot at the write rate of a shard or a group. */

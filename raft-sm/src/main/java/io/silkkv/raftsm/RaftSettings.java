@@ -8,7 +8,8 @@ import java.util.List;
 /**
  * The settings of Raft on a node.
  *
- * @param electionTimeoutMin shortest time without a leader's request before a follower campaigns; at least 500 ms. Heartbeats come at half of it
+ * @param electionTimeoutMin shortest time without a leader's request before a follower campaigns;
+ *     at least 500 ms. Heartbeats come at half of it
  * @param electionTimeoutMax longest such time; at least 1.5 times the shortest
  * @param leaseRatio length of the read lease as a part of {@code electionTimeoutMin}; 0.1 to 0.9
  * @param readTimeout how long a read waits for a majority
@@ -61,8 +62,6 @@ public record RaftSettings(
     }
   }
 
-
-
   /** For machines with cores to spare. */
   public static RaftSettings defaults() {
     return new RaftSettings(
@@ -80,10 +79,4 @@ public record RaftSettings(
   public Duration lease() {
     return Duration.ofNanos((long) (electionTimeoutMin.toNanos() * leaseRatio));
   }
-
-
-
-
-
-
 }

@@ -23,11 +23,16 @@ public record ReplicaOptions(
     long unflushedLogBytes,
     HistoryOptions history,
     int diskReaders) {
-  
 
   /** 128 MiB of sessions, 256 MiB of unflushed log, four disk readers. */
   public static final ReplicaOptions DEFAULT =
-      new ReplicaOptions(SessionOptions.DEFAULT, ProposalOptions.DEFAULT, 128L << 20, 256L << 20, HistoryOptions.DEFAULT, 4);
+      new ReplicaOptions(
+          SessionOptions.DEFAULT,
+          ProposalOptions.DEFAULT,
+          128L << 20,
+          256L << 20,
+          HistoryOptions.DEFAULT,
+          4);
 
   /**
    * @throws IllegalArgumentException when the limit is not positive

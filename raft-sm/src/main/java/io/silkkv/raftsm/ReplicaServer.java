@@ -176,7 +176,7 @@ public final class ReplicaServer implements AutoCloseable {
    *     are damaged
    * @throws IOException when what is on the disk cannot be used; the message or its cause names it
    */
-  @SuppressWarnings("checkstyle:ParameterNumber") 
+  @SuppressWarnings("checkstyle:ParameterNumber")
   public static ReplicaServer start(
       ReplicaServerOptions options,
       EngineResources resources,
@@ -237,7 +237,9 @@ public final class ReplicaServer implements AutoCloseable {
             ticks.shareSyncs(entrySpacing, logSyncs.getAsLong(), platform.nanoTime().getAsLong()));
     started.everyTick("reading wall clocks", () -> ticks.followWallClocks(walls));
     Expirer expirer = new Expirer(threads.of(ReplicaThreads.Work.EXPIRY), expiredKeys, platform);
-    started.everyTick("expiring keys", () -> expirer.tick(open.shards().stream().map(ShardReplica::expiry).toList()));
+    started.everyTick(
+        "expiring keys",
+        () -> expirer.tick(open.shards().stream().map(ShardReplica::expiry).toList()));
     started.everyTick(
         "sweeping staged tables",
         new StagedSweeper(staged(), ticks::progress, threads.of(ReplicaThreads.Work.LOG_RECLAIM))

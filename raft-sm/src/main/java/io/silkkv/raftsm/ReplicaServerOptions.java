@@ -9,8 +9,8 @@ import java.util.UUID;
  * What a node's replicas need to know about the node.
  *
  * @param peerId this node's Raft peer id; belongs to the contents of its disk
- * @param dataDirectory the node's data directory; {@code endMarker} and {@code shards} are created in
- *     it
+ * @param dataDirectory the node's data directory; {@code endMarker} and {@code shards} are created
+ *     in it
  * @param raftHost address or name to bind the Raft port to
  * @param raftPort the Raft port, 1 to 65535
  * @param raft how Raft runs

@@ -1,10 +1,7 @@
 package io.silkkv.raftsm;
 
-import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineException;
-import io.silkkv.engine.api.LogPosition;
-import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.apply.RangePrecheck;
@@ -13,29 +10,11 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.consensus.ReadGate;
-import io.silkkv.raftsm.expiry.ClockPauses;
-import io.silkkv.raftsm.expiry.Timekeeper;
-import io.silkkv.raftsm.group.ShardSet;
-import io.silkkv.raftsm.group.ShardSetEntry;
-import io.silkkv.raftsm.read.FollowerReads;
-import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.raftsm.shard.ReplicaStore;
-import io.silkkv.raftsm.transaction.Intent;
-import io.silkkv.raftsm.transaction.IntentMemory;
-import io.silkkv.raftsm.transaction.Locks;
-import io.silkkv.raftsm.transaction.PinnedShard;
-import io.silkkv.raftsm.transaction.RecentChanges;
-import java.time.Duration;
-import java.util.Collection;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +55,8 @@ final class ShardProposer {
     CompletableFuture<CommandResult> result = new CompletableFuture<>();
     try {
       var unused =
-          CompletableFuture.supplyAsync(() -> prechecked(command), replica.group().hosted().state().readers())
+          CompletableFuture.supplyAsync(
+                  () -> prechecked(command), replica.group().hosted().state().readers())
               .thenCompose(checked -> append(checked, sender, caller))
               .whenComplete(
                   (outcome, failure) -> {

@@ -2,17 +2,13 @@ package io.silkkv.raftsm;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
-import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
-import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.apply.RangePrecheck;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.Ingest;
-import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.expiry.ClockPauses;
 import io.silkkv.raftsm.expiry.Timekeeper;
@@ -28,13 +24,8 @@ import io.silkkv.raftsm.transaction.PinnedShard;
 import io.silkkv.raftsm.transaction.RecentChanges;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,8 +48,6 @@ public final class ShardReplica implements Replica, AutoCloseable {
 
   /** Written by the server, when a shard set has changed. */
   private volatile GroupReplica group;
-
-  
 
   ShardReplica(ReplicaStore store, GroupReplica group, Timekeeper.Environment environment) {
     this.store = store;
@@ -99,21 +88,10 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return proposer.propose(command, caller.sender(), caller);
   }
 
-
-
-
-
-
-
-
-
-  
   @Override
   public CompletableFuture<CommandResult> propose(Command command) {
     return propose(command, null);
   }
-
-
 
   /**
    * Puts an ingest into the log. The caller has checked that its keys are the shard's, and that a
@@ -127,8 +105,6 @@ public final class ShardReplica implements Replica, AutoCloseable {
   public CompletableFuture<CommandResult> ingest(Ingest ingest) {
     return proposer.ingest(ingest);
   }
-
-
 
   /**
    * The first key that this shard has given to another one; null when it never did. To be asked
@@ -312,12 +288,6 @@ public final class ShardReplica implements Replica, AutoCloseable {
         : Math.max(-1, index - listed.offset().index());
   }
 
-
-
-
-
-
-
   @Override
   public IntentMemory intentMemory() {
     return store.intentMemory();
@@ -339,10 +309,6 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return store;
   }
 
-
-
-
-
   ShardExpiry expiry() {
     return expiry;
   }
@@ -356,6 +322,4 @@ public final class ShardReplica implements Replica, AutoCloseable {
   public void close() {
     proposer.close();
   }
-
-
 }

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future result of an accepted proposal, with the times of its log entry. Retries share it,
- * so its times may be before their own. Thread-safe.
+ * The future result of an accepted proposal, with the times of its log entry. Retries share it, so
+ * its times may be before their own. Thread-safe.
  */
 public final class TimedOutcome extends CompletableFuture<CommandResult> {
   /** Published by the completion. */

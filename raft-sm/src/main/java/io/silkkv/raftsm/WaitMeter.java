@@ -1,9 +1,10 @@
 package io.silkkv.raftsm;
 
 /**
- * Measures waiting times: their count, their sum, and the longest recent one. "Recent" is the current
- * window of {@value #WINDOW_SECONDS} seconds and the one before it, so that a peak stays visible
- * for at least that long and does not stay for ever. Not thread-safe: its owner's lock guards it.
+ * Measures waiting times: their count, their sum, and the longest recent one. "Recent" is the
+ * current window of {@value #WINDOW_SECONDS} seconds and the one before it, so that a peak stays
+ * visible for at least that long and does not stay for ever. Not thread-safe: its owner's lock
+ * guards it.
  */
 public final class WaitMeter {
   private static final int WINDOW_SECONDS = 10;

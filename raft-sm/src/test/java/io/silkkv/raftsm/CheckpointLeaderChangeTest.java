@@ -1,5 +1,4 @@
 package io.silkkv.raftsm;
-import io.silkkv.router.tls.NodeTls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +19,7 @@ import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.shard.Stores;
 import io.silkkv.raftsm.transfer.TransferOptions;
 import io.silkkv.raftsm.transport.ReplicationMeter;
+import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,9 +81,20 @@ class CheckpointLeaderChangeTest {
     LocalFileSystem files = new LocalFileSystem(new IoCounters());
     resources = EngineResources.create(files, 64L << 20, 8L << 20, System::nanoTime, 1);
     RaftSettings settings =
-        TestSettings.withElectionTimeouts(RaftSettings.defaults(), Duration.ofSeconds(60), Duration.ofSeconds(120));
+        TestSettings.withElectionTimeouts(
+            RaftSettings.defaults(), Duration.ofSeconds(60), Duration.ofSeconds(120));
     ReplicaServerOptions options =
-        new ReplicaServerOptions("n1", directory, "127.0.0.1", port, settings, ReplicaOptions.DEFAULT, TransferOptions.DEFAULT, 1, NodeTls.OFF, directory);
+        new ReplicaServerOptions(
+            "n1",
+            directory,
+            "127.0.0.1",
+            port,
+            settings,
+            ReplicaOptions.DEFAULT,
+            TransferOptions.DEFAULT,
+            1,
+            NodeTls.OFF,
+            directory);
     ReplicaListener listener =
         new ReplicaListener() {
           @Override

@@ -206,7 +206,8 @@ abstract class ConsensusContract {
   @Test
   void followersOfALeaderThatHangsUpDoNotWaitForTheirTimers() throws IOException {
     RaftSettings patient =
-        TestSettings.withElectionTimeouts(SETTINGS, SETTINGS.electionTimeoutMin(), Duration.ofDays(20));
+        TestSettings.withElectionTimeouts(
+            SETTINGS, SETTINGS.electionTimeoutMin(), Duration.ofDays(20));
     start("n1", FOUNDERS);
     start("n2", FOUNDERS, patient);
     start("n3", FOUNDERS, patient);

@@ -1,10 +1,10 @@
 package io.silkkv.raftsm;
-import io.silkkv.raftsm.log.KeptLog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.EngineOptions;
+import io.silkkv.raftsm.log.KeptLog;
 import io.silkkv.raftsm.log.LogDamagedException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -51,7 +51,15 @@ class DamagedLogTest {
 
   /** Closed files come early, and hold few entries each. */
   private static RaftSettings smallFiles() {
-    return new RaftSettings(Duration.ofSeconds(1), Duration.ofMillis(1_500), 0.8, Duration.ofSeconds(5), 3 << 20, 6 << 20, 128, KeptLog.NONE);
+    return new RaftSettings(
+        Duration.ofSeconds(1),
+        Duration.ofMillis(1_500),
+        0.8,
+        Duration.ofSeconds(5),
+        3 << 20,
+        6 << 20,
+        128,
+        KeptLog.NONE);
   }
 
   /** Fills some log files; nothing of it is flushed. */
@@ -165,7 +173,8 @@ class DamagedLogTest {
       assertThat(cluster.events())
           .anyMatch(event -> event.startsWith(forgetful + " LOG_CUT 2 {state=DAMAGED"));
       Path quarantine = directory.resolve(forgetful + "/shards/" + SHARD + "/damaged-log");
-      assertThat(Files.readAllBytes(quarantine.resolve("1-" + damaged.getFileName()))).isEqualTo(asItIs);
+      assertThat(Files.readAllBytes(quarantine.resolve("1-" + damaged.getFileName())))
+          .isEqualTo(asItIs);
       cluster.replica(forgetful, SHARD).group().caughtUp();
       // Its vote counts again, and its log is intact.
       cluster.stop(leader);

@@ -1,5 +1,4 @@
 package io.silkkv.raftsm;
-import io.silkkv.router.tls.NodeTls;
 
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
@@ -10,6 +9,7 @@ import io.silkkv.raftsm.ratis.RaftHost;
 import io.silkkv.raftsm.ratis.transport.CacheEviction;
 import io.silkkv.raftsm.transfer.TransferOptions;
 import io.silkkv.raftsm.transport.ReplicationMeter;
+import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +60,8 @@ public final class HostCluster implements AutoCloseable {
   }
 
   public static RaftSettings fast() {
-    return TestSettings.withElectionTimeouts(RaftSettings.defaults(), Duration.ofMillis(1000), Duration.ofMillis(1500));
+    return TestSettings.withElectionTimeouts(
+        RaftSettings.defaults(), Duration.ofMillis(1000), Duration.ofMillis(1500));
   }
 
   RaftGroupId group() {
@@ -81,7 +82,17 @@ public final class HostCluster implements AutoCloseable {
 
   ReplicaServerOptions options(String name) {
     int port = ports.get(names().indexOf(name));
-    return new ReplicaServerOptions(name, directory.resolve(name), "127.0.0.1", port, settings.apply(name), ReplicaOptions.DEFAULT, TransferOptions.DEFAULT, 1, NodeTls.OFF, directory.resolve(name));
+    return new ReplicaServerOptions(
+        name,
+        directory.resolve(name),
+        "127.0.0.1",
+        port,
+        settings.apply(name),
+        ReplicaOptions.DEFAULT,
+        TransferOptions.DEFAULT,
+        1,
+        NodeTls.OFF,
+        directory.resolve(name));
   }
 
   public HostCluster startAll() throws IOException {

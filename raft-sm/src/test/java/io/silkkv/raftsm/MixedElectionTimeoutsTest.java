@@ -13,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class MixedElectionTimeoutsTest {
   private static final RaftSettings PATIENT =
-      TestSettings.withElectionTimeouts(RaftSettings.defaults(), Duration.ofSeconds(60), Duration.ofSeconds(120));
+      TestSettings.withElectionTimeouts(
+          RaftSettings.defaults(), Duration.ofSeconds(60), Duration.ofSeconds(120));
 
   @Test
   void aLeaseDoesNotOutlastTheVotersPromises(@TempDir Path directory) throws IOException {

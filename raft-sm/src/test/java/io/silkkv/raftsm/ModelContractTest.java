@@ -1,5 +1,4 @@
 package io.silkkv.raftsm;
-import io.silkkv.router.tls.NodeTls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +11,7 @@ import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.Ports;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.raftsm.transfer.TransferOptions;
+import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +43,17 @@ class ModelContractTest extends ConsensusContract {
     Disk disk =
         disks.compute(name, (same, old) -> old == null ? Disk.blank(name) : old.afterKill());
     var options =
-        new ReplicaServerOptions(name, Path.of("/data"), name, 1, settings, ReplicaOptions.DEFAULT, TransferOptions.DEFAULT, 1, NodeTls.OFF, Path.of("/data"));
+        new ReplicaServerOptions(
+            name,
+            Path.of("/data"),
+            name,
+            1,
+            settings,
+            ReplicaOptions.DEFAULT,
+            TransferOptions.DEFAULT,
+            1,
+            NodeTls.OFF,
+            Path.of("/data"));
     SimulatedServer machine = new SimulatedServer(host, disk, () -> {});
     ReplicaServer server =
         machine.startReplicas(

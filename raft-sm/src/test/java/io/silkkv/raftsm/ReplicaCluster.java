@@ -1,5 +1,4 @@
 package io.silkkv.raftsm;
-import io.silkkv.router.tls.NodeTls;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -21,6 +20,7 @@ import io.silkkv.engine.testkit.Together;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.transfer.TransferOptions;
+import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -199,8 +199,26 @@ final class ReplicaCluster implements AutoCloseable {
             System::nanoTime,
             1);
     ReplicaServer server =
-        ReplicaServer.start(new ReplicaServerOptions(name, directory.resolve(name), "127.0.0.1", raftPorts.get(name), settings, ReplicaOptions.DEFAULT, TransferOptions.DEFAULT, expectedShards, NodeTls.OFF, directory.resolve(name)), resources, new EngineSettings(engine), new Listener(name), peer ->
-                Optional.ofNullable(channels.get(peer)).orElseThrow(IllegalArgumentException::new), space::get, space::get, () -> System.nanoTime() + skipped.get());
+        ReplicaServer.start(
+            new ReplicaServerOptions(
+                name,
+                directory.resolve(name),
+                "127.0.0.1",
+                raftPorts.get(name),
+                settings,
+                ReplicaOptions.DEFAULT,
+                TransferOptions.DEFAULT,
+                expectedShards,
+                NodeTls.OFF,
+                directory.resolve(name)),
+            resources,
+            new EngineSettings(engine),
+            new Listener(name),
+            peer ->
+                Optional.ofNullable(channels.get(peer)).orElseThrow(IllegalArgumentException::new),
+            space::get,
+            space::get,
+            () -> System.nanoTime() + skipped.get());
     Server grpc =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(server.transferService())

@@ -76,10 +76,7 @@ class SharedGroupsTest {
     directory = temporary;
     cluster =
         new ReplicaCluster(
-            directory,
-            TestSettings.keepingNoLog(),
-            EngineOptions.DEFAULTS,
-            List.of());
+            directory, TestSettings.keepingNoLog(), EngineOptions.DEFAULTS, List.of());
     cluster.expectShards(10_000);
     cluster.disk(WatchedDisk::new);
     cluster.startAll();

@@ -55,8 +55,6 @@ public final class CommandApplier {
   /** What it has added to {@link #memory}. */
   private long intentBytes;
 
-
-
   /**
    * @param memory counts the shard's intents until {@link #close}
    */

@@ -10,9 +10,9 @@ import java.util.random.RandomGenerator;
 /**
  * A {@link ShardClock} as one replica counts it on between timestamps, with its monotonic clock. A
  * timestamp is applied after it was made, so a follower is never ahead of its leader. When it takes
- * over, the election has counted, and only the delay of one timestamp is lost. No two machines' clocks
- * are compared. It always counts from the newest timestamp: from an older one, the drift between its
- * clock and the leader's would add up, and end TTLs early when it takes over.
+ * over, the election has counted, and only the delay of one timestamp is lost. No two machines'
+ * clocks are compared. It always counts from the newest timestamp: from an older one, the drift
+ * between its clock and the leader's would add up, and end TTLs early when it takes over.
  *
  * <p>Thread-safe. The monitor is a leaf.
  */
@@ -71,7 +71,9 @@ public final class RunningClock {
     return new TimeStamp(run.id, run.after, run.millisAt(nanoTime.getAsLong()));
   }
 
-  /** A timestamp that counts only if no other comes between it and an earlier state of the clock. */
+  /**
+   * A timestamp that counts only if no other comes between it and an earlier state of the clock.
+   */
   public synchronized TimeStamp stampRightAfter(ShardClock earlier) {
     return new TimeStamp(runs.nextLong(), earlier.stamps(), millis());
   }
@@ -125,8 +127,8 @@ public final class RunningClock {
   }
 
   /**
-   * Counts the time between its parents' last timestamps and the making of a new shard. Does nothing if
-   * the shard has timestamps of its own already.
+   * Counts the time between its parents' last timestamps and the making of a new shard. Does
+   * nothing if the shard has timestamps of its own already.
    *
    * @param stamps of the parents together
    */

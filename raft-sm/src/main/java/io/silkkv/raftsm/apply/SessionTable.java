@@ -349,7 +349,7 @@ public final class SessionTable {
     if (session != null) {
       session.outcomes.discard();
     } else if (isClosed(close.clientId()) || !admit()) {
-      // Safe without a tombstone too: a write that is still to come would be applied for the first time.
+      // Safe without a tombstone too: a write that is still to come would be its first.
       return;
     }
     assert !isClosed(close.clientId()) : "invariant 4: " + close;

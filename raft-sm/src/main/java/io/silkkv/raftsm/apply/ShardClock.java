@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
  * The time by which a shard's keys expire. Only the log moves it, so all replicas agree. Between
  * two timestamps it never moves further than real time did.
  *
- * <p>That holds within a run of timestamps, which come from one monotonic clock. A new run must begin
- * at the newest timestamp, as its replica saw it applied ({@link RunningClock}). A replica that missed
- * timestamps, such as a deposed leader, may be ahead of them, and would end their TTLs early.
+ * <p>That holds within a run of timestamps, which come from one monotonic clock. A new run must
+ * begin at the newest timestamp, as its replica saw it applied ({@link RunningClock}). A replica
+ * that missed timestamps, such as a deposed leader, may be ahead of them, and would end their TTLs
+ * early.
  *
  * @param run of the newest timestamp
  * @param stamps how many were accepted; 0 until a key of the shard gets a TTL

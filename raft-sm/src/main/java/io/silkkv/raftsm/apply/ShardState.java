@@ -18,8 +18,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard's replicated state beside its keys: which writes of which clients it applied, its clock, its
- * transactions, and where its keys end since it was split. Stored with every flush and in
+ * A shard's replicated state beside its keys: which writes of which clients it applied, its clock,
+ * its transactions, and where its keys end since it was split. Stored with every flush and in
  * checkpoints:
  *
  * <pre>

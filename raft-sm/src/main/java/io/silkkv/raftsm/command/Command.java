@@ -149,9 +149,7 @@ public record Command(
     return finishes() && !(step instanceof TransactionStep.Commit commit && commit.awaited());
   }
 
-  /**
-   * Whether it begins a TTL, which must count from the present and not from the last entry.
-   */
+  /** Whether it begins a TTL, which must count from the present and not from the last entry. */
   public boolean needsTime() {
     return !updates.isEmpty() && updates.stream().anyMatch(update -> update.lifetimeMillis() > 0);
   }

@@ -39,8 +39,8 @@ public sealed interface CommandResult {
   }
 
   /**
-   * A transaction is committed, and its versions are still in the commit markers of its attempt. {@link
-   * TransactionStep.Settle} replaces this outcome by {@link Written}.
+   * A transaction is committed, and its versions are still in the commit markers of its attempt.
+   * {@link TransactionStep.Settle} replaces this outcome by {@link Written}.
    */
   record Unsettled(Attempt attempt, List<Long> counters) implements CommandResult {
     public Unsettled {

@@ -60,9 +60,7 @@ public sealed interface RosterChange {
     }
   }
 
-  /**
-   * The group goes on with a shard that another released, at this shard position.
-   */
+  /** The group goes on with a shard that another released, at this shard position. */
   record Adopt(long shardId, long term, long index) implements RosterChange {
     @Override
     public String describe() {

@@ -3,8 +3,8 @@ package io.silkkv.raftsm.command;
 import io.silkkv.engine.api.Slice;
 
 /**
- * The key span of one part of a transaction. They lay in one shard when the attempt
- * began. Steps find a part by these keys, whatever has split or merged since.
+ * The key span of one part of a transaction. They lay in one shard when the attempt began. Steps
+ * find a part by these keys, whatever has split or merged since.
  *
  * @param endsBefore whether {@code last} is left out. A part that ends with a range has no last key
  */

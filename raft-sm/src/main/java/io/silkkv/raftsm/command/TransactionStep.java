@@ -73,8 +73,9 @@ public sealed interface TransactionStep {
     }
 
     /**
-     * This prepare for an attempt of which only part 0, the root, keeps all spans. Any other part keeps
-     * the root's and its own, so the bytes of an attempt are linear in the number of its parts.
+     * This prepare for an attempt of which only part 0, the root, keeps all spans. Any other part
+     * keeps the root's and its own, so the bytes of an attempt are linear in the number of its
+     * parts.
      */
     public Prepare rooted() {
       List<Span> kept = part == 0 ? spans : List.of(spans.get(0), span());
@@ -129,8 +130,8 @@ public sealed interface TransactionStep {
   }
 
   /**
-   * All parts have voted yes. Writes what the shard has prepared, and leaves a commit marker, which goes on
-   * saying yes.
+   * All parts have voted yes. Writes what the shard has prepared, and leaves a commit marker, which
+   * goes on saying yes.
    *
    * @param counters of all parts, for the session
    * @param awaited whether a client waits for the versions
@@ -179,8 +180,8 @@ public sealed interface TransactionStep {
 
   /**
    * Gives the deduplication records of committed calls the versions of all their shards, and drops
-   * their commit markers here. The other commit markers must stay until then, so that any node can gather the
-   * versions again. A call whose home key the shard has given away is left out.
+   * their commit markers here. The other commit markers must stay until then, so that any node can
+   * gather the versions again. A call whose home key the shard has given away is left out.
    */
   record Settle(List<Call> calls) implements TransactionStep {
 

@@ -51,8 +51,6 @@ public final class Versions {
     return new Versions(out.finish());
   }
 
-
-
   /** Of all shards of a batch. */
   public static Versions union(Collection<Versions> pieces) {
     SortedMap<Integer, Long> all = new TreeMap<>();

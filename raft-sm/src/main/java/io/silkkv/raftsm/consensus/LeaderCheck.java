@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms leadership for reads: asks peers whether they are still in the terms in which this node leads. One per node: a message
- * carries the questions of all groups whose reads wait, and each peer has one message in flight.
+ * Confirms leadership for reads: asks peers whether they are still in the terms in which this node
+ * leads. One per node: a message carries the questions of all groups whose reads wait, and each
+ * peer has one message in flight.
  *
  * <p>A voter enters a term before it votes in it. So its "yes" proves as much as an accepted
  * heartbeat, but needs neither its log nor a lock.

@@ -12,13 +12,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks a follower's last contact with its leader, and starts an early election once that leader has closed its stream.
+ * Tracks a follower's last contact with its leader, and starts an early election once that leader
+ * has closed its stream.
  *
  * <p>Silence may be a pause, so the library waits a random time beyond the shortest election
  * timeout. A leader whose stream has ended, and that opens no other, is most likely dead. Its
- * followers then campaign as soon as that timeout has passed, one after the other. The library's own
- * timer could fire at the same moment, and the election begins with a pre-vote, so a wrong guess
- * endangers no lease and deposes no leader that a majority hears.
+ * followers then campaign as soon as that timeout has passed, one after the other. The library's
+ * own timer could fire at the same moment, and the election begins with a pre-vote, so a wrong
+ * guess endangers no lease and deposes no leader that a majority hears.
  *
  * <p>One per group. Thread-safe, without locks.
  */

@@ -4,7 +4,8 @@ import java.util.Collection;
 import java.util.function.Predicate;
 
 /**
- * A read-only view of a Raft member's role, term and voters, which the Raft library implements. Thread-safe.
+ * A read-only view of a Raft member's role, term and voters, which the Raft library implements.
+ * Thread-safe.
  */
 public interface Leadership {
   /** This node's peer id. */

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of one group that wait until a majority has accepted requests younger than they are.
- * The requests are questions of the {@link LeaderCheck}, and heartbeats for a follower that does not
- * affirm those. Calls and requests are ordered by tickets from one counter, so clocks only end
+ * The requests are questions of the {@link LeaderCheck}, and heartbeats for a follower that does
+ * not affirm those. Calls and requests are ordered by tickets from one counter, so clocks only end
  * waits.
  *
  * <p>Thread-safe. The lock is a leaf: nothing is called under it but {@link Leadership} and {@link
@@ -93,7 +93,11 @@ final class PendingReads {
   private long ticketAtTick;
 
   PendingReads(
-      UUID group, Leadership view, LeaderCheck leaderCheck, Duration timeout, LongSupplier nanoTime) {
+      UUID group,
+      Leadership view,
+      LeaderCheck leaderCheck,
+      Duration timeout,
+      LongSupplier nanoTime) {
     this.group = group;
     this.view = view;
     this.leaderCheck = leaderCheck;
@@ -124,7 +128,8 @@ final class PendingReads {
         }
       }
       assert waiting.isEmpty() || waiting.getLast().ticket <= ticket : "calls wait in order";
-      waiting.add(new Batch(ticket, term, nanoTime.getAsLong(), thread, new ArrayList<>(List.of(call))));
+      waiting.add(
+          new Batch(ticket, term, nanoTime.getAsLong(), thread, new ArrayList<>(List.of(call))));
       asked = quickest;
       startsTimer = !timed && !asked.isEmpty();
       timed |= startsTimer;
@@ -178,7 +183,9 @@ final class PendingReads {
     return follower == null || !isAwaited(follower)
         ? null
         : new LeaderCheck.Asked(
-            this, new LeaderCheck.Question(group, follower.acks.term()), nextTicket.getAndIncrement());
+            this,
+            new LeaderCheck.Question(group, follower.acks.term()),
+            nextTicket.getAndIncrement());
   }
 
   /** A peer has answered a question, or could not be asked. */
@@ -276,7 +283,8 @@ final class PendingReads {
 
   /**
    * A follower has one heartbeat in flight for the calls that wait. A trigger is lost when it races
-   * with a request that is just leaving, so it is repeated with each reply until a younger one has left.
+   * with a request that is just leaving, so it is repeated with each reply until a younger one has
+   * left.
    */
   @GuardedBy("this")
   private Runnable dueHeartbeat(Follower follower) {

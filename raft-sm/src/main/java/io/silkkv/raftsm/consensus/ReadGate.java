@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>No read passes in a term before the leader has applied an entry of that term. From then on
- *       it has applied every write that any leader has acknowledged, or that a follower shows, unless
- *       a later leader exists. The rest proves that none did when the read began.
+ *       it has applied every write that any leader has acknowledged, or that a follower shows,
+ *       unless a later leader exists. The rest proves that none did when the read began.
  *   <li>{@link #confirm} succeeds only if a majority has accepted requests of the read's term that
  *       were sent after the call, and this node still leads in that term. Tickets decide the order,
  *       never a clock; see {@link PendingReads}.
  *   <li>The lease counts from when a request was created, not from its reply, and only if the
- *       follower accepted it in the current term. It is shorter than the time for which that follower
- *       then refuses to vote. It does not count across a suspend of the machine.
+ *       follower accepted it in the current term. It is shorter than the time for which that
+ *       follower then refuses to vote. It does not count across a suspend of the machine.
  *   <li>A leader suspends its lease before it tells a follower to campaign, and ends it before any
  *       voter is released from that promise. A lease that has ended never comes back in its term.
  *   <li>While the members change, "a majority" is one of both configurations. The only voter of a
@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Raft's ReadIndex notes the commit index and waits until that is applied. Invariant 1 saves the
  * wait: the leader acknowledges a write, and announces its commit, only after applying it. So reads
  * do not queue behind writes. Ratis' own reads are not used, because they break invariants 2 and 3
- * (docs/ratis.md). The lease saves the round, but is wrong if both of the node's clocks stand still,
- * so it serves linearizable reads only where the operator has chosen that.
+ * (docs/ratis.md). The lease saves the round, but is wrong if both of the node's clocks stand
+ * still, so it serves linearizable reads only where the operator has chosen that.
  *
  * <p>Thread-safe. The lock is a leaf: nothing is called under it but {@link Leadership} and {@link
  * FollowerAcks}.

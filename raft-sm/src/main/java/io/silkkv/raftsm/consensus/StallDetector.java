@@ -118,7 +118,8 @@ public final class StallDetector {
   /**
    * @param electionTimeout the shortest
    */
-  public StallDetector(long group, Leadership view, Log log, ReadGate gate, Duration electionTimeout) {
+  public StallDetector(
+      long group, Leadership view, Log log, ReadGate gate, Duration electionTimeout) {
     this.group = group;
     this.view = view;
     this.log = log;
@@ -136,9 +137,9 @@ public final class StallDetector {
   }
 
   /**
-   * Whether this replica must not campaign. After a failed replication it has the longest
-   * log and would often win. So it campaigns only when it is {@linkplain #invited invited}, or when
-   * the others have had their time and elected nobody.
+   * Whether this replica must not campaign. After a failed replication it has the longest log and
+   * would often win. So it campaigns only when it is {@linkplain #invited invited}, or when the
+   * others have had their time and elected nobody.
    */
   public boolean hasAbdicated() {
     return diskStalled || ticksUntilCampaign.get() > 0;
@@ -150,8 +151,8 @@ public final class StallDetector {
   }
 
   /**
-   * False for a while after an abdication, or a fault that takeover checks miss would move the leadership in a
-   * circle.
+   * False for a while after an abdication, or a fault that takeover checks miss would move the
+   * leadership in a circle.
    */
   public boolean maySucceed() {
     return !diskStalled && ticksUntilTrusted == 0;

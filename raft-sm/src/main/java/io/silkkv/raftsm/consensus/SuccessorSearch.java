@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The search for a follower that would commit, during one stall of a leader. Followers get a
- * {@linkplain StallDetector.Log#takeoverCheck takeover check} one after the other, and ever more rarely. One that has
- * passed is the successor once the stall has lasted {@value StallDetector#PAUSE_FACTOR} times as long
- * as its check. On links that are equally slow, the leader commits before that.
+ * {@linkplain StallDetector.Log#takeoverCheck takeover check} one after the other, and ever more
+ * rarely. One that has passed is the successor once the stall has lasted {@value
+ * StallDetector#PAUSE_FACTOR} times as long as its check. On links that are equally slow, the
+ * leader commits before that.
  *
  * <p>Times are ticks since the stall began. Not thread-safe.
  */
@@ -50,7 +51,9 @@ final class SuccessorSearch {
     } else if (running == null && now >= nextCheck) {
       String follower = candidates.get((int) (failures % candidates.size()));
       long limit = Math.min(LONGEST, Math.max(SHORTEST_LIMIT, now / StallDetector.PAUSE_FACTOR));
-      running = new Check(follower, now, log.takeoverCheck(follower, StallDetector.TICK.multipliedBy(limit)));
+      running =
+          new Check(
+              follower, now, log.takeoverCheck(follower, StallDetector.TICK.multipliedBy(limit)));
     }
     return null;
   }

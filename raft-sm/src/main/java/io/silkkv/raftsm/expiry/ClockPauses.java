@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the timestamps that a leader logs of its own accord, so that a view finds a moment in which no
- * key of the shard expires. A timestamp waits only for pauses that are older than it, so views cannot
- * keep keys from expiring. No result relies on a pause.
+ * Delays the timestamps that a leader logs of its own accord, so that a view finds a moment in
+ * which no key of the shard expires. A timestamp waits only for pauses that are older than it, so
+ * views cannot keep keys from expiring. No result relies on a pause.
  *
  * <p>Thread-safe. The monitor is a leaf.
  */

@@ -13,8 +13,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a shard in the order of their expiry: those that expire first, as many as fit. A key keeps its
- * earliest time, so a renewal costs one lookup, and whoever takes the key must ask the engine.
+ * The keys of a shard in the order of their expiry: those that expire first, as many as fit. A key
+ * keeps its earliest time, so a renewal costs one lookup, and whoever takes the key must ask the
+ * engine.
  *
  * <p>Thread-safe. The monitor is a leaf.
  */

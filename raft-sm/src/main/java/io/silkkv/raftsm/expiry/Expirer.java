@@ -114,12 +114,10 @@ public final class Expirer {
     }
   }
 
-
-
   /** The work for one shard, while this node leads it with the same engine. */
   private final class ShardTask {
     private final Shard shard;
-    
+
     private final RunningClock clock;
     private final Sweep sweep;
 
@@ -130,7 +128,7 @@ public final class Expirer {
 
     ShardTask(Shard shard) {
       this.shard = shard;
-      
+
       this.clock = shard.clock();
       this.sweep = new Sweep(shard.engine(), shared);
       shard.sweepBy(sweep);
@@ -224,8 +222,8 @@ public final class Expirer {
           .time()
           .whenUnpaused()
           .thenCompose(
- allowed -> shard.delete(Command.updating(null, List.of(), deletes).at(clock.stamp())))
-.handle((result, failure) -> result instanceof CommandResult.Applied);
+              allowed -> shard.delete(Command.updating(null, List.of(), deletes).at(clock.stamp())))
+          .handle((result, failure) -> result instanceof CommandResult.Applied);
     }
   }
 }

@@ -3,9 +3,9 @@ package io.silkkv.raftsm.expiry;
 import java.time.Duration;
 
 /**
- * Decides how long the expiry sweeps of a node rest between their steps. A burst is spread out, to spare the
- * clients. A backlog that lasts shows that keys come faster than they go, so the rests shrink to
- * nothing. Not thread-safe.
+ * Decides how long the expiry sweeps of a node rest between their steps. A burst is spread out, to
+ * spare the clients. A backlog that lasts shows that keys come faster than they go, so the rests
+ * shrink to nothing. Not thread-safe.
  */
 public final class SweepPacer {
   /** A sweep that keeps up rests so many times as long as it has worked. */

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each timestamp renews the {@link WallOrigins} if they have moved. When the leader's wall clock
  * runs away from its origin, the clock is <em>in doubt</em>: the replica was stopped or suspended,
- * or somebody has set the time. Then nothing is stamped or judged until the {@link VoterClocks} have
- * spoken.
+ * or somebody has set the time. Then nothing is stamped or judged until the {@link VoterClocks}
+ * have spoken.
  *
  * <p>Thread-safe; nothing here waits.
  */
@@ -78,7 +78,8 @@ public final class Timekeeper {
   /**
    * @param mayShowExpiredKeys false only if no key has expired since the last timestamp
    */
-  public Timekeeper(RunningClock clock, Log log, Environment environment, BooleanSupplier mayShowExpiredKeys) {
+  public Timekeeper(
+      RunningClock clock, Log log, Environment environment, BooleanSupplier mayShowExpiredKeys) {
     this.clock = clock;
     this.log = log;
     this.environment = environment;
@@ -91,8 +92,8 @@ public final class Timekeeper {
   }
 
   /**
-   * Whether a read that began at a time of the nano clock must wait for a timestamp that hides a key.
-   * It has no grace: an expired session must not come alive because the log stands still.
+   * Whether a read that began at a time of the nano clock must wait for a timestamp that hides a
+   * key. It has no grace: an expired session must not come alive because the log stands still.
    */
   public boolean holdsReadOf(long expiresAt, long beganNanos) {
     return VersionedValue.isOver(expiresAt, clock.millisAt(beganNanos));
@@ -171,7 +172,7 @@ public final class Timekeeper {
   /** Logs the present time, unless that is under way or waits for the voters' clocks. */
   public void catchUp() {
     CompletableFuture<Void> unpaused = whenUnpaused();
-    // While the clock is behind, all reads wait for this timestamp: those of the view that pauses too.
+    // While the clock is behind, all reads wait for this timestamp, even the pausing view's.
     if (unpaused.isDone() || isBehind()) {
       logPresent();
     } else {
@@ -182,7 +183,8 @@ public final class Timekeeper {
   /**
    * As {@link #catchUp()}, with a callback.
    *
-   * @param logged runs on the applying thread after the next timestamp, unless a later call replaces it
+   * @param logged runs on the applying thread after the next timestamp, unless a later call
+   *     replaces it
    */
   public void catchUp(Runnable logged) {
     waiter.set(logged);
@@ -207,7 +209,8 @@ public final class Timekeeper {
     doubtSince = since;
     ShardClock logged = clock.logged();
     long counted = clock.millis();
-    OptionalLong time = voterClocks(logged).time(counted, TimeUnit.NANOSECONDS.toMillis(now - since));
+    OptionalLong time =
+        voterClocks(logged).time(counted, TimeUnit.NANOSECONDS.toMillis(now - since));
     return time.isPresent() && clock.skipTo(time.getAsLong(), logged);
   }
 

@@ -64,8 +64,8 @@ record VoterClocks(WallClocks clocks, Set<String> voters, WallOrigins logged) {
   }
 
   /**
-   * The shard's time by the voter that has seen the least of it pass. Without a majority of
-   * clocks no time has passed.
+   * The shard's time by the voter that has seen the least of it pass. Without a majority of clocks
+   * no time has passed.
    *
    * @param counted the shard's time by the monotonic clock
    * @param waitedMillis for voters that have not answered

@@ -25,9 +25,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves a shard set through the log, and offers each shard its steps. A store that cannot take one is
- * left behind; the others go on. A store moves before its shard set entry, so that readers never find
- * it behind by mistake. Not thread-safe.
+ * Moves a shard set through the log, and offers each shard its steps. A store that cannot take one
+ * is left behind; the others go on. A store moves before its shard set entry, so that readers never
+ * find it behind by mistake. Not thread-safe.
  */
 final class EntryApplier {
   private static final CommandResult MOVED = new CommandResult.Moved();
@@ -168,7 +168,8 @@ final class EntryApplier {
     Split split = entry.split();
     ReplicaStore parent = stores.get(listed.shardId());
     boolean first = parent.holds(split.at());
-    if (first && !stores.newShards().stageSoloChild(parent, listed.last().index(), split.newShardId())) {
+    if (first
+        && !stores.newShards().stageSoloChild(parent, listed.last().index(), split.newShardId())) {
       passed(listed, at);
       return null;
     }

@@ -1,6 +1,9 @@
 package io.silkkv.raftsm.group;
 
-/** Receives the changes and failures of a {@link GroupState}. Calls come from any thread, and must be quick. */
+/**
+ * Receives the changes and failures of a {@link GroupState}. Calls come from any thread, and must
+ * be quick.
+ */
 public interface GroupListener {
   /** Shards may have come, gone or been released. */
   void changed(String how);

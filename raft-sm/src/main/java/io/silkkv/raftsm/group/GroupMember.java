@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** This replica's membership and election controls, which the Raft library implements. Thread-safe. */
+/**
+ * This replica's membership and election controls, which the Raft library implements. Thread-safe.
+ */
 public interface GroupMember {
   /** Whether this replica believes to lead. */
   boolean leads();
@@ -51,8 +53,8 @@ public interface GroupMember {
   void letVote();
 
   /**
-   * Whether this replica may vote and campaign. Only forbidding it works before the group
-   * is there; call {@link #enforce} then.
+   * Whether this replica may vote and campaign. Only forbidding it works before the group is there;
+   * call {@link #enforce} then.
    */
   void mayVote(boolean allowed);
 

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * A group's replica without Raft: its shard set as of the last applied entry, and the stores of its
  * shards. Applying never waits for a repair. Who serves a shard asks {@link #serves} first.
  *
- * <p>Thread-safe. The lock covers one entry or one copy of the shard set; stores are locked inside it.
+ * <p>Thread-safe. The lock covers one entry or one copy of the shard set; stores are locked inside
+ * it.
  */
 public final class GroupState implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupState.class);
@@ -58,7 +59,9 @@ public final class GroupState implements AutoCloseable {
   @GuardedBy("lock")
   private final Map<Long, Long> left = new HashMap<>();
 
-  /** By the id of the parent. Added under the lock, and gone before the shard set passes the split. */
+  /**
+   * By the id of the parent. Added under the lock, and gone before the shard set passes the split.
+   */
   private final Map<Long, ReplicaStore> earlyChildren = new ConcurrentHashMap<>();
 
   @GuardedBy("storing")
@@ -72,7 +75,9 @@ public final class GroupState implements AutoCloseable {
   private volatile ShardSet roster;
   private volatile boolean closed;
 
-  /** The last entry that Raft has passed. Beyond the shard set only when entries before were lost. */
+  /**
+   * The last entry that Raft has passed. Beyond the shard set only when entries before were lost.
+   */
   private volatile long passed;
 
   /** Confined to the thread that ticks. */
@@ -300,7 +305,9 @@ public final class GroupState implements AutoCloseable {
     }
   }
 
-  /** Offers a store, which has all steps up to a shard set, those since; returns how many entries. */
+  /**
+   * Offers a store, which has all steps up to a shard set, those since; returns how many entries.
+   */
   public long catchUp(long shardId, ShardSet from) {
     try {
       return replays.runFor(shardId, from);

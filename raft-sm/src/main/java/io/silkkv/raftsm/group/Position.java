@@ -2,7 +2,10 @@ package io.silkkv.raftsm.group;
 
 import io.silkkv.engine.api.LogPosition;
 
-/** A place in the log of a group, or a shard position: that plus the shard's {@linkplain ShardSetEntry#offset offset}. */
+/**
+ * A place in the log of a group, or a shard position: that plus the shard's {@linkplain
+ * ShardSetEntry#offset offset}.
+ */
 public record Position(long term, long index) {
   /** Before the first entry. */
   public static final Position NONE = new Position(0, -1);

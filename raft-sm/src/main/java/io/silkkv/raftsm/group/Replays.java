@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Offers stores the steps that they missed, by going through the group's log once more with a
- * shard set of its own. That repairs a shard whose files came from a peer, or whose last group had not
+ * Offers stores the steps that they missed, by going through the group's log once more with a shard
+ * set of its own. That repairs a shard whose files came from a peer, or whose last group had not
  * released it here yet, and it builds merged shards. Stores that missed nothing ignore it. A merge
  * for which the disk has no space stays missed, and is tried again after a pause.
  *

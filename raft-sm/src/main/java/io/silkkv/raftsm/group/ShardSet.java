@@ -92,8 +92,8 @@ public final class ShardSet {
   }
 
   /**
-   * Whether a change takes effect. A repeat does not fit the shard set entries. One that comes so late
-   * that it fits them again was planned in an older map than the changes since.
+   * Whether a change takes effect. A repeat does not fit the shard set entries. One that comes so
+   * late that it fits them again was planned in an older map than the changes since.
    */
   boolean accepts(long plannedIn, RosterChange change) {
     if (plannedIn < Math.max(1, mapVersion)

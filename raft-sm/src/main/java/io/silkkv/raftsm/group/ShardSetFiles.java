@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shard set that a restart begins with, in the file {@code roster} of several directories. Without
- * it a group's only replica could use none of its shards. Not thread-safe.
+ * The shard set that a restart begins with, in the file {@code roster} of several directories.
+ * Without it a group's only replica could use none of its shards. Not thread-safe.
  */
 public record ShardSetFiles(FileSystem files, long group, List<Path> directories) {
   private static final Logger LOG = LoggerFactory.getLogger(ShardSetFiles.class);

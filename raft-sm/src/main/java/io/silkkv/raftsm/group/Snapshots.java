@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how much of a group's log is still needed. A <em>snapshot</em> holds no data: it is the
- * {@link ShardSet} of a past log position. A restart replays the log from there, and what lies before
- * may be purged.
+ * {@link ShardSet} of a past log position. A restart replays the log from there, and what lies
+ * before may be purged.
  *
  * <p>Invariants:
  *
@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The usual way to take a snapshot is to flush everything at the applied index. With hundreds of
- * shards in a group, that would write hundreds of small SST files at once. Here shards flush when it
- * suits them, and the snapshot follows: it moves to the newest candidate that all have passed. A
+ * shards in a group, that would write hundreds of small SST files at once. Here shards flush when
+ * it suits them, and the snapshot follows: it moves to the newest candidate that all have passed. A
  * shard without writes holds nothing back. Only when the log gets long, in bytes or in entries, are
  * the shards flushed that hold its oldest part, a few at a time.
  *
@@ -251,7 +251,8 @@ public final class Snapshots {
   }
 
   /**
-   * From now on the shard set has its files: the engine of a solo group is about to stop telling it.
+   * From now on the shard set has its files: the engine of a solo group is about to stop telling
+   * it.
    */
   public void store() throws IOException {
     if (!stored) {
@@ -283,8 +284,8 @@ public final class Snapshots {
   }
 
   /**
-   * The stores that hold back the oldest shard set which should be flushed by now: the one before it
-   * would keep too long a log. Its own age says little, because candidates may lie far apart.
+   * The stores that hold back the oldest shard set which should be flushed by now: the one before
+   * it would keep too long a log. Its own age says little, because candidates may lie far apart.
    */
   private synchronized List<ReplicaStore> due() {
     long entries = limitEntries.getAsLong();
@@ -304,7 +305,9 @@ public final class Snapshots {
         : List.of();
   }
 
-  /** Without those that are behind: no flush helps them, and a later shard set may not need them. */
+  /**
+   * Without those that are behind: no flush helps them, and a later shard set may not need them.
+   */
   private List<ReplicaStore> unflushed(ShardSet roster) {
     List<ReplicaStore> found = new ArrayList<>();
     for (ShardSetEntry listed : roster.entries()) {

@@ -15,7 +15,9 @@ import java.util.List;
  */
 public record StartingShardSet(
     ShardSet roster, boolean stored, ShardSetFiles files, ShardStores.Claims stores) {
-  /** Reads the shard set and opens its stores. When it is lost, it is that before the first entry. */
+  /**
+   * Reads the shard set and opens its stores. When it is lost, it is that before the first entry.
+   */
   public static StartingShardSet read(ShardSetFiles files, ShardStores.Claims stores)
       throws IOException {
     ShardSet roster = files.read();
@@ -52,8 +54,8 @@ public record StartingShardSet(
   }
 
   /**
-   * Gives up what is lost: each store goes on with what it has. The shard set moves to the store that
-   * is furthest if the log ends before that, since new entries must not be taken for old ones.
+   * Gives up what is lost: each store goes on with what it has. The shard set moves to the store
+   * that is furthest if the log ends before that, since new entries must not be taken for old ones.
    *
    * @param logEnd the last entry that can be applied after the shard set
    * @param alone whether no peer could give a lost shard

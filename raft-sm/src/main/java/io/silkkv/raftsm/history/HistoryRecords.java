@@ -11,7 +11,10 @@ import io.silkkv.v1.HistoryRecord;
 import io.silkkv.v1.WatchChange;
 import io.silkkv.v1.WatchChange.Kind;
 
-/** Builds the watch history's records of what a shard has applied. The records are views of the given bytes. */
+/**
+ * Builds the watch history's records of what a shard has applied. The records are views of the
+ * given bytes.
+ */
 public final class HistoryRecords {
   private HistoryRecords() {}
 

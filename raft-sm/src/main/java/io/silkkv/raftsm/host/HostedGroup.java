@@ -75,7 +75,8 @@ public final class HostedGroup {
       BooleanSupplier mayPurge,
       GroupEnvironment environment) {
     this.number = start.roster().group();
-    this.notifier = new ReplicaNotifier(number, environment.listener(), environment.shardSetsChanged());
+    this.notifier =
+        new ReplicaNotifier(number, environment.listener(), environment.shardSetsChanged());
     this.state = new GroupState(start, passed, log, notifier, environment.stateSetup());
     this.replayed = new ReplayedLog(environment.loggedBytes());
     this.lag = new ApplyLag(member);
@@ -258,7 +259,9 @@ public final class HostedGroup {
     return state.snapshots().unflushedBytes() < HELD_LOG_BYTES
         && environment.logLimits().allowHolding(state)
         && (served.test(number)
-            || state.roster().entries().stream().mapToLong(ShardSetEntry::shardId).anyMatch(served));
+            || state.roster().entries().stream()
+                .mapToLong(ShardSetEntry::shardId)
+                .anyMatch(served));
   }
 
   /** What was flushed before a stop is not replayed after it. */

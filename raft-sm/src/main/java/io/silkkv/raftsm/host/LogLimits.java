@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 /**
- * Limits the length of the unflushed logs of a node's groups. Ratis keeps an index of all entries on
- * the heap, so the groups share a number of entries by need. Thread-safe.
+ * Limits the length of the unflushed logs of a node's groups. Ratis keeps an index of all entries
+ * on the heap, so the groups share a number of entries by need. Thread-safe.
  */
 public final class LogLimits {
   private static final int HEAP_BYTES_PER_ENTRY = 160;

@@ -6,7 +6,10 @@ import io.silkkv.raftsm.group.GroupListener;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Turns what happens to a group's replica into events for the node's {@link ReplicaListener}. Thread-safe. */
+/**
+ * Turns what happens to a group's replica into events for the node's {@link ReplicaListener}.
+ * Thread-safe.
+ */
 final class ReplicaNotifier implements GroupListener {
   private final long group;
   private final ReplicaListener listener;

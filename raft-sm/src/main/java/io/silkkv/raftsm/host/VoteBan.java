@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Remembers on disk that a replica lost entries that it may have acknowledged: it neither votes nor
- * campaigns until it has caught up with a leader. Two replicas that acknowledged an entry
- * and one of them that forgot it could otherwise elect a leader without it.
+ * campaigns until it has caught up with a leader. Two replicas that acknowledged an entry and one
+ * of them that forgot it could otherwise elect a leader without it.
  *
  * <pre>
  * vote-ban/log-damaged   the ban, with its reason as a line of text

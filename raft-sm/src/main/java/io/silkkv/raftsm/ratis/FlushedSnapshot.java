@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.ratis;
-import io.silkkv.raftsm.group.Position;
 
+import io.silkkv.raftsm.group.Position;
 import java.util.List;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;

@@ -20,17 +20,12 @@ import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.ratis.log.LogBudget;
 import io.silkkv.raftsm.ratis.log.LogDirectory;
 import io.silkkv.raftsm.ratis.log.LogEnd;
-import io.silkkv.raftsm.ratis.log.LogPurger;
 import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.LogSyncs;
 import io.silkkv.raftsm.ratis.log.Segment;
-import io.silkkv.raftsm.ratis.transport.CacheEviction;
-import io.silkkv.raftsm.ratis.transport.CachedEntries;
-import io.silkkv.raftsm.ratis.transport.SegmentSize;
 import io.silkkv.raftsm.shard.ShardStores;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -65,10 +60,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects Ratis to the {@link HostedGroup} of one group; decides nothing about data. It translates Ratis' calls, and leaves checkpoints to {@link SnapshotInstaller} and the care of the log to {@link LogMaintenance}.
+ * Connects Ratis to the {@link HostedGroup} of one group; decides nothing about data. It translates
+ * Ratis' calls, and leaves checkpoints to {@link SnapshotInstaller} and the care of the log to
+ * {@link LogMaintenance}.
  *
- * <p>A Ratis snapshot is nothing but the position of a shard set whose shards are flushed: it costs no
- * copy, and after a restart Ratis replays what comes after it. Ratis is never asked to take one.
+ * <p>A Ratis snapshot is nothing but the position of a shard set whose shards are flushed: it costs
+ * no copy, and after a restart Ratis replays what comes after it. Ratis is never asked to take one.
  *
  * <p>Threads: Ratis applies entries and reinitializes on one thread per group, starts transactions
  * on the proposing thread, and sends notifications from any thread, some while it holds its lock.
@@ -77,7 +74,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class KvStateMachine extends BaseStateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(KvStateMachine.class);
-  
 
   private final long number;
   private final ReplicaFiles own;
@@ -118,7 +114,8 @@ public final class KvStateMachine extends BaseStateMachine {
     this.syncs = new LogSyncs(environment.nanoTime(), listener::logSynced);
     this.clock = new EntryClock(syncs, ratis::committedIndex, environment.nanoTime());
     this.installer =
- new SnapshotInstaller(ratis, () -> Objects.requireNonNull(syncHook).durableIndex(), environment.later());
+        new SnapshotInstaller(
+            ratis, () -> Objects.requireNonNull(syncHook).durableIndex(), environment.later());
   }
 
   public boolean isInitialized() {
@@ -174,7 +171,8 @@ public final class KvStateMachine extends BaseStateMachine {
     Position position = start.roster().position();
     new StartingLog(number, files, own, listener, environment.wallClock())
         .prepare(storage, new LogEnd(position.term(), position.index()), voters);
-    syncHook = new LogSyncHook(files, log, own.endMarker(), syncs, this::logWritten, listener::fatal);
+    syncHook =
+        new LogSyncHook(files, log, own.endMarker(), syncs, this::logWritten, listener::fatal);
     if (own.ban().inForce()) {
       member.mayVote(false);
     }
@@ -193,8 +191,6 @@ public final class KvStateMachine extends BaseStateMachine {
     listener.logWritten(bytes, extended);
     listener.logPreallocated(zeros);
   }
-
-
 
   private Set<String> givenVoters(RaftServer server) {
     try {
@@ -224,7 +220,9 @@ public final class KvStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Called on the applying thread after {@link #pause}. Shard set and shards are in place already. */
+  /**
+   * Called on the applying thread after {@link #pause}. Shard set and shards are in place already.
+   */
   @Override
   public void reinitialize() {
     getLifeCycle()
@@ -278,7 +276,6 @@ public final class KvStateMachine extends BaseStateMachine {
     if (first != null && first.getIndex() == position.index() + 1 && !group().state().isCurrent()) {
       reported.compareAndSet(position, new Position(first.getTerm(), position.index()));
     }
-    
   }
 
   private Position reported() {
@@ -305,14 +302,10 @@ public final class KvStateMachine extends BaseStateMachine {
   @Override
   public void notifySnapshotInstalled(InstallSnapshotResult result, long index, RaftPeer peer) {
     // A leader is told of its followers' installs, and SUCCESS follows later, outside the lock.
-    if (result != InstallSnapshotResult.SUCCESS && peer.getId().equals(getId()) ) {
+    if (result != InstallSnapshotResult.SUCCESS && peer.getId().equals(getId())) {
       installer.answerTaken();
     }
   }
-
-
-
-
 
   /** Called under Ratis' lock, before it looks at what the new leader sent. */
   @Override
@@ -417,16 +410,6 @@ public final class KvStateMachine extends BaseStateMachine {
     String what = entry == null ? "" : " at entry " + entry.getIndex();
     listener.fatal(this + " cannot write its Raft log" + what, cause);
   }
-
-
-
-
-
-
-
-
-
-
 
   @Override
   public String toString() {

@@ -6,7 +6,6 @@ import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaServerOptions;
-import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.log.LogDamagedException;
 import io.silkkv.raftsm.ratis.log.Votes;
 import io.silkkv.raftsm.ratis.transport.PeerConnections;
@@ -244,8 +243,6 @@ public final class RaftHost implements AutoCloseable {
   public RaftTransport transport() {
     return transport;
   }
-
-
 
   /**
    * A group; added when it is not here yet.

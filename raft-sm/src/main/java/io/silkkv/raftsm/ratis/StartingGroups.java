@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Checks the directories of groups before Ratis does, which would take a lost one for a new one
- * and format it. What is in them is left to {@link StartingLog}.
+ * Checks the directories of groups before Ratis does, which would take a lost one for a new one and
+ * format it. What is in them is left to {@link StartingLog}.
  */
 public final class StartingGroups {
   private final FileSystem files;

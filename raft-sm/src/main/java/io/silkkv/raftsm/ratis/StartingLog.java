@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies and repairs the Raft log of a replica that starts: all of it is read before Ratis opens it, and what is
- * damaged is set aside. Its end is compared with the end marker, its beginning with the engine.
- * What that takes away from this replica it gets again from the others, and does not vote before
- * ({@link VoteBan}). Where there are no others, the start is refused.
+ * Verifies and repairs the Raft log of a replica that starts: all of it is read before Ratis opens
+ * it, and what is damaged is set aside. Its end is compared with the end marker, its beginning with
+ * the engine. What that takes away from this replica it gets again from the others, and does not
+ * vote before ({@link VoteBan}). Where there are no others, the start is refused.
  */
 final class StartingLog {
   private static final Logger LOG = LoggerFactory.getLogger(StartingLog.class);
@@ -64,8 +64,7 @@ final class StartingLog {
     LogEnd marked = own.endMarker().read();
 
     LogCheck check =
-        LogCheck.of(
-            files, log, flushed.index(), marked == null ? Long.MAX_VALUE : marked.index());
+        LogCheck.of(files, log, flushed.index(), marked == null ? Long.MAX_VALUE : marked.index());
     LOG.info("group {}: read {} bytes of its log: {}", group, check.bytes(), check.state());
     LogEnd had = marked == null ? LogEnd.NONE : marked;
     Set<String> voters = check.voters().isEmpty() ? givenVoters : check.voters();

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Verifies the shards of a replica that starts. One that has lost files is built again from the log, or else
- * fetched from a peer while the replica keeps its vote: its log is intact, and it does not serve
- * that shard before. Where there is no peer, the start is refused.
+ * Verifies the shards of a replica that starts. One that has lost files is built again from the
+ * log, or else fetched from a peer while the replica keeps its vote: its log is intact, and it does
+ * not serve that shard before. Where there is no peer, the start is refused.
  */
 record StartingShards(FileSystem files, ReplicaFiles own, Path log) {
   /**

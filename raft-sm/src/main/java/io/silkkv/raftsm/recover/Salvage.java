@@ -156,7 +156,7 @@ public final class Salvage {
     if (store.reaches(0)) {
       LogPosition unused = store.flushes().flush().join();
     } else if (engine != null && engine.applied().isAfter(engine.flushed())) {
-      // A condition hit a corrupt block. The entries before it are applied, but the sessions are not.
+      // A condition hit a corrupt block. The data before it is intact, but the sessions are not.
       LogPosition unused = engine.rotate(engine.attachment()).join();
     }
   }

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a replica to a peer's position without the log. As a rule that is only the peer's shard set:
- * the replica follows the log from there, and {@link GroupRepair} fetches its shards.
+ * Brings a replica to a peer's position without the log. As a rule that is only the peer's shard
+ * set: the replica follows the log from there, and {@link GroupRepair} fetches its shards.
  *
  * <p>Otherwise, and in a solo group, the shards that changed come first, one by one. Each takes its
  * place at once, so a later attempt goes on with the rest. That has to outrun the peer's log.
@@ -30,7 +30,8 @@ public final class GroupFetch {
   private final Predicate<String> mayFollowAtOnce;
 
   /**
-   * @param mayFollowAtOnce by the peer that gives the shard set; see {@link IntactPeers#allowFollowing}
+   * @param mayFollowAtOnce by the peer that gives the shard set; see {@link
+   *     IntactPeers#allowFollowing}
    */
   public GroupFetch(GroupState state, PeerCopies copies, Predicate<String> mayFollowAtOnce) {
     this.mayFollowAtOnce = mayFollowAtOnce;

@@ -43,8 +43,7 @@ import org.slf4j.LoggerFactory;
  * meanwhile, it hands over.
  *
  * <p>The log is kept for the shard that is on its way. It need not be for those that wait, as far
- * as {@link IntactPeers} have them. So the copy of one shard has to fit the log, not that of
- * all.
+ * as {@link IntactPeers} have them. So the copy of one shard has to fit the log, not that of all.
  *
  * <p>If no replica gives an intact copy, a {@link ShardRebuild} makes one.
  *

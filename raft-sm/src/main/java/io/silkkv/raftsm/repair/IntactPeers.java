@@ -12,9 +12,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks up to which index enough other replicas of a group have all its shards. A replica that follows the log while it lacks
- * shards counts towards majorities without having all data. That loses nothing as long as it keeps
- * its log, or so many others are intact that one outlives any minority. Thread-safe, without locks.
+ * Tracks up to which index enough other replicas of a group have all its shards. A replica that
+ * follows the log while it lacks shards counts towards majorities without having all data. That
+ * loses nothing as long as it keeps its log, or so many others are intact that one outlives any
+ * minority. Thread-safe, without locks.
  */
 public final class IntactPeers {
   private final long group;
@@ -49,8 +50,8 @@ public final class IntactPeers {
   }
 
   /**
-   * Whether this replica may go on from a peer's shard set before it has the shards. A silent voter is
-   * no obstacle, because then the group needs this one most. Blocks.
+   * Whether this replica may go on from a peer's shard set before it has the shards. A silent voter
+   * is no obstacle, because then the group needs this one most. Blocks.
    */
   public boolean allowFollowing(String source) {
     if (ask(source).join().isEmpty()) {
@@ -96,7 +97,8 @@ public final class IntactPeers {
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .thenApply(
             done -> {
-              List<ReplicaProgress> all = answers.stream().flatMap(each -> each.join().stream()).toList();
+              List<ReplicaProgress> all =
+                  answers.stream().flatMap(each -> each.join().stream()).toList();
               intactIndex.accumulateAndGet(enough(all), Math::max);
               return all;
             });

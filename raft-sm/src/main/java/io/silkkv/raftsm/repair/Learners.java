@@ -15,9 +15,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * At the leader: keeps new replicas as learners, without a vote, until they have all shards. They follow the log
- * long before, which is all that Raft waits for. With a vote, the death of one would count against
- * the group during the whole copy. Thread-safe, without locks.
+ * At the leader: keeps new replicas as learners, without a vote, until they have all shards. They
+ * follow the log long before, which is all that Raft waits for. With a vote, the death of one would
+ * count against the group during the whole copy. Thread-safe, without locks.
  */
 public final class Learners {
   private final long group;
@@ -47,7 +47,7 @@ public final class Learners {
     if (peers.isEmpty()) {
       return member.changeMembers(expected, voters);
     }
-    // Raft may not know of the first change yet, and would make this one without waiting for the shards.
+    // Raft may not know of the first change yet, and would not wait for the shards in this one.
     if (!next.equals(promotion.updateAndGet(now -> isOpen(now) ? now : next))) {
       return CompletableFuture.failedFuture(
           ProposalException.of(
@@ -108,7 +108,8 @@ public final class Learners {
                 });
   }
 
-  private CompletableFuture<Void> askAll(List<String> peers, BiConsumer<String, ReplicaProgress> answer) {
+  private CompletableFuture<Void> askAll(
+      List<String> peers, BiConsumer<String, ReplicaProgress> answer) {
     return CompletableFuture.allOf(
         peers.stream()
             .map(peer -> copies.progress(group, peer).thenAccept(said -> answer.accept(peer, said)))

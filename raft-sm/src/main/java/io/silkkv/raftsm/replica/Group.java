@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's member of a Raft group: one log, leader and lease for all shards on the group's
- * shard set. Futures may complete on the thread that applies log entries, so what hangs on them must
- * be short. Thread-safe.
+ * This node's member of a Raft group: one log, leader and lease for all shards on the group's shard
+ * set. Futures may complete on the thread that applies log entries, so what hangs on them must be
+ * short. Thread-safe.
  */
 public interface Group {
   long number();
@@ -48,7 +48,10 @@ public interface Group {
     return Duration.ZERO;
   }
 
-  /** Whether this member gave up the leadership some seconds ago, because its entries reached nobody. */
+  /**
+   * Whether this member gave up the leadership some seconds ago, because its entries reached
+   * nobody.
+   */
   default boolean hasJustFailedToReplicate() {
     return false;
   }
@@ -88,7 +91,9 @@ public interface Group {
   /** This member has applied all that a leader had committed after this node started. */
   void caughtUp();
 
-  /** Whether it has a shard set. Until then it carries the shard with its own number, and no other. */
+  /**
+   * Whether it has a shard set. Until then it carries the shard with its own number, and no other.
+   */
   boolean founded();
 
   /** The shards that it carries and has not released. */
@@ -115,8 +120,8 @@ public interface Group {
   boolean prepare(RosterChange change, Runnable askAgain);
 
   /**
-   * Changes the shard set, at the leader. Completes with false for a repeat or a refusal; fails with
-   * {@link io.silkkv.raftsm.ProposalException}.
+   * Changes the shard set, at the leader. Completes with false for a repeat or a refusal; fails
+   * with {@link io.silkkv.raftsm.ProposalException}.
    *
    * @param mapVersion of the shard map that asks for the change
    */

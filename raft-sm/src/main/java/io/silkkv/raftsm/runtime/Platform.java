@@ -12,8 +12,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
- * The threads, clocks and randomness of a node. Code that takes them from here, and from nowhere else,
- * also runs in a simulation: on one thread, in virtual time, by a seed. Thread-safe.
+ * The threads, clocks and randomness of a node. Code that takes them from here, and from nowhere
+ * else, also runs in a simulation: on one thread, in virtual time, by a seed. Thread-safe.
  */
 public interface Platform {
   /** That of this process, but for its monotonic clock. */

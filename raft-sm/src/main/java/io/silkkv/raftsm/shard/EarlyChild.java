@@ -81,8 +81,8 @@ public final class EarlyChild {
   /**
    * Starts to store what the child has got from its parent, up to an index.
    *
-   * @return its deleted marker. Fails with a {@link CorruptionException}, so that a parent that waits
-   *     for it is repaired: it goes back to its files, and makes the child again
+   * @return its deleted marker. Fails with a {@link CorruptionException}, so that a parent that
+   *     waits for it is repaired: it goes back to its files, and makes the child again
    */
   CompletableFuture<EarlyMarker> takeOver(long index) {
     return store

@@ -287,7 +287,10 @@ public final class StagedTables {
     return renew(path(id, table));
   }
 
-  /** Whether the table of an ingest is staged, whose lease then begins anew; true when that has none. */
+  /**
+   * Whether the table of an ingest is staged, whose lease then begins anew; true when that has
+   * none.
+   */
   public boolean has(Ingest ingest) {
     return ingest.table() == null || has(ingest.id(), ingest.table());
   }

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A store takes a step only if it has reached the step before and has not reached this one.
- *       Its data is therefore always the result of a prefix of the shard's steps, each applied once.
+ *       Its data is therefore always the result of a prefix of the shard's steps, each applied
+ *       once.
  *   <li>A step leaves the engine at exactly that step's index, also when it writes no key.
  *   <li>The engine and the {@link io.silkkv.raftsm.apply.ShardState} (sessions, intents, TTL clock)
  *       change together under the store's mutex, and a flush begins under it too. So a flush stores
@@ -152,7 +153,7 @@ public final class StoreSteps {
         return null;
       }
       assert now.engine().applied().index() == step.index()
- : "invariant 2: " + step + " has left the engine at " + now.engine().applied();
+          : "invariant 2: " + step + " has left the engine at " + now.engine().applied();
       store.expiry().passOnWritten(now.applier());
       store.publish(now);
       if (now.engine().wantsRotation()) {

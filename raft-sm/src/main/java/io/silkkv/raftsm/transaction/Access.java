@@ -127,7 +127,8 @@ public record Access(List<Keys> keys) {
             .anyMatch(
                 each -> {
                   Predicate<Boolean> blocks = exclusive -> exclusive || each.written();
-                  return each.in(written).stream().anyMatch(blocks) || each.overlaps(ranges, blocks);
+                  return each.in(written).stream().anyMatch(blocks)
+                      || each.overlaps(ranges, blocks);
                 });
   }
 }

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard's prepared writes and locks of a transaction attempt, from a yes until the abort or forget. Once it is committed it
- * is a commit marker, without keys. Its bytes:
+ * One shard's prepared writes and locks of a transaction attempt, from a yes until the abort or
+ * forget. Once it is committed it is a commit marker, without keys. Its bytes:
  *
  * <pre>
  * intent = attempt  parts  flags:u8 (bit 0: committed, bit 1: session, bit 2: ranges,
@@ -106,7 +106,8 @@ public record Intent(
    * @param firstVersion of its writes, which take one sequence each
    */
   public Intent commitMarker(long firstVersion) {
-    VersionReceipt done = receipt == null ? null : receipt.plus(new VersionReceipt(versions(firstVersion), null));
+    VersionReceipt done =
+        receipt == null ? null : receipt.plus(new VersionReceipt(versions(firstVersion), null));
     SessionStamp unsettled = done == null || done.home() == null ? null : session;
     return new Intent(
         attempt, layout, true, unsettled, List.of(), List.of(), List.of(), counters, 0, done);

@@ -88,7 +88,9 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
   @GuardedBy("this")
   private final Map<String, Pin> pins = new HashMap<>();
 
-  /** When a checkpoint or shard set of a number was asked for or released last, by the nano clock. */
+  /**
+   * When a checkpoint or shard set of a number was asked for or released last, by the nano clock.
+   */
   @GuardedBy("this")
   private final Map<Long, Long> servedAt = new HashMap<>();
 

@@ -11,7 +11,6 @@ public final class ReplicationMeter {
   public record Totals(
       long appendBytesSent,
       long raftBytesReceived,
-      
       long checkpointBytesSent,
       long checkpointBytesReceived,
       long appendsSent) {}
@@ -33,10 +32,6 @@ public final class ReplicationMeter {
     raftBytesReceived.add(bytes);
   }
 
-
-
-
-
   /** A piece of a checkpoint was handed to the network. */
   public void checkpointSent(long bytes) {
     checkpointBytesSent.add(bytes);
@@ -52,7 +47,6 @@ public final class ReplicationMeter {
     return new Totals(
         appendBytesSent.sum(),
         raftBytesReceived.sum(),
-        
         checkpointBytesSent.sum(),
         checkpointBytesReceived.sum(),
         appendsSent.sum());

@@ -53,7 +53,8 @@ class RangeConditionTest {
   private final StorageEngine engine =
       Stores.lsm(resources).open(Path.of("/data/engine"), new Deaf());
   private final ShardState state = ShardState.decode(new byte[0], SessionOptions.DEFAULT);
-  private final CommandApplier applier = new CommandApplier(engine, state, ApplyMemory.ofThisProcess().intents().newShard());
+  private final CommandApplier applier =
+      new CommandApplier(engine, state, ApplyMemory.ofThisProcess().intents().newShard());
   private long index;
 
   @AfterEach

@@ -26,7 +26,8 @@ class ShardClockTest {
   }
 
   /**
-   * Any replica timestamps, however far behind; timestamps wait, overtake each other, and replicas restart.
+   * Any replica timestamps, however far behind; timestamps wait, overtake each other, and replicas
+   * restart.
    */
   @Test
   void noTtlEndsEarly() {

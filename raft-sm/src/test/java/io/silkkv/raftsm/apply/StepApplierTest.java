@@ -550,8 +550,7 @@ class StepApplierTest {
             VersionedValue found = get(key);
             return found == null
                 ? null
-                : new VersionedValue(
-                    found.value(), found.version(), ttls.getOrDefault(key, 0L));
+                : new VersionedValue(found.value(), found.version(), ttls.getOrDefault(key, 0L));
           }
         };
     final ShardState state;

@@ -74,7 +74,10 @@ class UpdateResolverTest {
                 List.of(new Condition.Present(KEY)),
                 List.of(new Update.Expire(KEY), new Update.Replace(KEY, KEY))));
     var applier =
-        new CommandApplier(engine, ShardState.decode(new byte[0], SessionOptions.DEFAULT), ApplyMemory.ofThisProcess().intents().newShard());
+        new CommandApplier(
+            engine,
+            ShardState.decode(new byte[0], SessionOptions.DEFAULT),
+            ApplyMemory.ofThisProcess().intents().newShard());
 
     assertThat(applier.apply(new ShardEntry(0, 0, commands), 1, 1))
         .containsExactly(
@@ -88,7 +91,10 @@ class UpdateResolverTest {
   @Test
   void smallTouchesWaitForNoOtherGroup() {
     var applier =
-        new CommandApplier(new FakeEngine(new FakeEngine.Disk(), null), ShardState.decode(new byte[0], SessionOptions.DEFAULT), ApplyMemory.ofThisProcess().intents().newShard());
+        new CommandApplier(
+            new FakeEngine(new FakeEngine.Disk(), null),
+            ShardState.decode(new byte[0], SessionOptions.DEFAULT),
+            ApplyMemory.ofThisProcess().intents().newShard());
     var unused =
         applier.apply(
             new ShardEntry(0, 0, List.of(Command.of(new WriteBatch().put(KEY, KEY)))), 1, 1);

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A replica that is behind the log takes a peer's shard set, follows the log and fetches its shards.
+ * A replica that is behind the log takes a peer's shard set, follows the log and fetches its
+ * shards.
  */
 class CatchUpTest {
   @RegisterExtension final Seeded seeded = new Seeded();

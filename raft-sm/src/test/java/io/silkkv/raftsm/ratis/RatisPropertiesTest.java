@@ -1,11 +1,11 @@
 package io.silkkv.raftsm.ratis;
-import io.silkkv.raftsm.log.KeptLog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.ReplicaOptions;
+import io.silkkv.raftsm.log.KeptLog;
 import io.silkkv.raftsm.ratis.transport.SilkRpcType;
 import java.io.File;
 import java.io.IOException;
@@ -104,7 +104,15 @@ class RatisPropertiesTest {
   @Test
   void theLibraryReadsWhatWasMeant() {
     RaftSettings changed =
-        new RaftSettings(Duration.ofSeconds(2), Duration.ofSeconds(3), settings.leaseRatio(), settings.readTimeout(), settings.entryBytes(), 16 * MIB, 7, KeptLog.NONE);
+        new RaftSettings(
+            Duration.ofSeconds(2),
+            Duration.ofSeconds(3),
+            settings.leaseRatio(),
+            settings.readTimeout(),
+            settings.entryBytes(),
+            16 * MIB,
+            7,
+            KeptLog.NONE);
     RaftProperties other =
         new RatisProperties(changed)
             .of(Path.of("/d/raft"), Path.of("/d/removed"), "127.0.0.1", 7401);
@@ -131,7 +139,15 @@ class RatisPropertiesTest {
   void badValuesAreAllNamedAtOnce() {
     assertThatThrownBy(
             () ->
-                new RaftSettings(Duration.ofMillis(100), Duration.ofMillis(100), 1.0, Duration.ZERO, 1_000, 1_000, -1, KeptLog.NONE))
+                new RaftSettings(
+                    Duration.ofMillis(100),
+                    Duration.ofMillis(100),
+                    1.0,
+                    Duration.ZERO,
+                    1_000,
+                    1_000,
+                    -1,
+                    KeptLog.NONE))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("electionTimeoutMin must be at least 500 ms")
         .hasMessageContaining("electionTimeoutMax must be at least 1.5 times")

@@ -10,9 +10,9 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Limits the log that a node keeps for lagging members, to the bytes of {@link KeptLog}, half of the
- * disk space that would be free without them, and an eighth of the heap. When they need more, the
- * largest yields. Thread-safe; the lock is a leaf.
+ * Limits the log that a node keeps for lagging members, to the bytes of {@link KeptLog}, half of
+ * the disk space that would be free without them, and an eighth of the heap. When they need more,
+ * the largest yields. Thread-safe; the lock is a leaf.
  */
 public final class LogBudget {
   /** Ratis indexes every entry on the heap, also those of segments that it does not cache. */

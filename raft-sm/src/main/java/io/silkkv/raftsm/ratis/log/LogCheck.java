@@ -9,10 +9,10 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of verifying all files of a Ratis log, with the repair that it needs before Ratis opens
- * it. Ratis cuts a file off at the first entry that it cannot read, or deletes it, and goes on when
- * no later file shows the gap. After a power cut that is right for the last entry: it was being
- * written and nobody acknowledged it. Everything else is damage.
+ * The result of verifying all files of a Ratis log, with the repair that it needs before Ratis
+ * opens it. Ratis cuts a file off at the first entry that it cannot read, or deletes it, and goes
+ * on when no later file shows the gap. After a power cut that is right for the last entry: it was
+ * being written and nobody acknowledged it. Everything else is damage.
  *
  * <p>Damage to entries that are in the engine's files costs nothing: the log may begin after them.
  * What lies before any other damage is kept; the damaged entry and all after it are lost to this

@@ -12,9 +12,9 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Moves damaged log files aside, so that Ratis finds an intact log and a person can still look at them:
- * a directory with files {@code <n>-<name>}, where {@code n} counts the times that this happened.
- * Those of the last two times are kept.
+ * Moves damaged log files aside, so that Ratis finds an intact log and a person can still look at
+ * them: a directory with files {@code <n>-<name>}, where {@code n} counts the times that this
+ * happened. Those of the last two times are kept.
  *
  * <p>A crash leaves a log that the next check repairs to the same end. Not thread-safe; used before
  * the log is open.

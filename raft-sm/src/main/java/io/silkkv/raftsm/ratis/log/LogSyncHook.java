@@ -13,9 +13,9 @@ import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs SilkKV's own work around each fsync of a Ratis log. Before it, it preallocates ({@link ZerosAhead}). Between the
- * fsync and its acknowledgement, it syncs the directory for a new segment, which Ratis leaves out,
- * and moves the {@link LogEndMarker}.
+ * Runs SilkKV's own work around each fsync of a Ratis log. Before it, it preallocates ({@link
+ * ZerosAhead}). Between the fsync and its acknowledgement, it syncs the directory for a new
+ * segment, which Ratis leaves out, and moves the {@link LogEndMarker}.
  *
  * <p>Ratis has no callback for that moment. But its log thread asks for a future before an fsync or
  * a truncation, and calls {@code get()} on it right after. That call does the work. When it fails,

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * <p>Invariants, for each group:
  *
  * <ol>
- *   <li>At most one vote of a term leaves the node, and none of an earlier term than the last. Ratis
- *       can vote for itself and for another in one term; {@link #cast} throws for the second.
+ *   <li>At most one vote of a term leaves the node, and none of an earlier term than the last.
+ *       Ratis can vote for itself and for another in one term; {@link #cast} throws for the second.
  *   <li>A vote is durable before anybody counts it: before the reply to a candidate is sent, and
  *       before this node, as a candidate, sees any reply. A failed fsync ends the process.
  *   <li>The record of a vote is deleted only once a later one is durable. So after any crash the
@@ -43,9 +43,9 @@ import org.slf4j.LoggerFactory;
  *       can be read, the vote is lost, and the replica refuses to start.
  * </ol>
  *
- * <p>A vote is only the name of an empty file. Rewriting one file, as Ratis does, needs a free block
- * and a lock, and has a moment in which the old vote is gone. A name usually fits on a full disk,
- * and threads need no lock, because they only add names and delete outdated ones.
+ * <p>A vote is only the name of an empty file. Rewriting one file, as Ratis does, needs a free
+ * block and a lock, and has a moment in which the old vote is gone. A name usually fits on a full
+ * disk, and threads need no lock, because they only add names and delete outdated ones.
  *
  * <p>The record need not know every term that Ratis knew. What a replica has acknowledged to a
  * leader is in its log, with that leader's term, and {@code StartingLog} raises the term to the

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests are counted into windows, by the size of their entries before compression. A new
  * window opens once the one before the last is applied, as far as it is committed. Until then the
  * stream's thread polls, and flow control stops the leader. It does the same while the disk has no
- * space for a request: a leader that has not heard of that yet, or sends what was written while this
- * node was down, would end it. Thread-safe.
+ * space for a request: a leader that has not heard of that yet, or sends what was written while
+ * this node was down, would end it. Thread-safe.
  */
 final class ApplyBacklog implements ServerInterceptor {
   private static final long POLL_NANOS = 1_000_000;

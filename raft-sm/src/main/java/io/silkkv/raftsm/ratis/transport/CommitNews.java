@@ -3,8 +3,9 @@ package io.silkkv.raftsm.ratis.transport;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Batches the commit index that a leader announces to a follower. Otherwise each entry would wake its applying
- * thread for the one before; nobody waits for that, so a newer index is held back for a moment. For one thread.
+ * Batches the commit index that a leader announces to a follower. Otherwise each entry would wake
+ * its applying thread for the one before; nobody waits for that, so a newer index is held back for
+ * a moment. For one thread.
  */
 final class CommitNews {
   private static final long PERIOD_NANOS = 20_000_000;

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the connections of the Raft port, so that a client with the wrong port cannot take the
- * node's file descriptors. Connections without calls are closed, which frees places for peers again.
+ * node's file descriptors. Connections without calls are closed, which frees places for peers
+ * again.
  *
  * <p>It is a protocol negotiator because gRPC shows a socket nowhere else before the handshake,
  * unless one owns the event loops. Thread-safe.

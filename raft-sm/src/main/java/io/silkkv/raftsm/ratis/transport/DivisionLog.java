@@ -148,7 +148,9 @@ record DivisionLog(
             .join();
   }
 
-  /** A successor that has missed the notice would lose. It campaigns by itself, as after a crash. */
+  /**
+   * A successor that has missed the notice would lose. It campaigns by itself, as after a crash.
+   */
   private void orderElection(RaftPeerId successor, TermIndex matched) throws IOException {
     if (LeaseNotice.send(division, matched.getTerm(), successor)) {
       CandidateServices.grpc(division.getRaftServer())

@@ -20,9 +20,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Applies a {@link FoundingCheck} to all calls between Raft ports. The incarnation id travels in the
- * headers of each call and of its answer, so a stream of entries pays for it once. As a server's
- * interceptor it must be the outermost. Thread-safe.
+ * Applies a {@link FoundingCheck} to all calls between Raft ports. The incarnation id travels in
+ * the headers of each call and of its answer, so a stream of entries pays for it once. As a
+ * server's interceptor it must be the outermost. Thread-safe.
  */
 final class IncarnationGuard implements ServerInterceptor {
   static final Metadata.Key<String> INCARNATION =

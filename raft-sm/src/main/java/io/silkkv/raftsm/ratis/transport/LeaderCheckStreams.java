@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's streams to the {@link LeaderCheckService} of its peers. They share the connection of the
- * heartbeats, where no entry is in their way, and end with it when {@link SilentPeers} replaces it.
- * Thread-safe.
+ * This node's streams to the {@link LeaderCheckService} of its peers. They share the connection of
+ * the heartbeats, where no entry is in their way, and end with it when {@link SilentPeers} replaces
+ * it. Thread-safe.
  */
 final class LeaderCheckStreams implements LeaderCheck.Transport {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderCheckStreams.class);
@@ -44,7 +44,8 @@ final class LeaderCheckStreams implements LeaderCheck.Transport {
   /**
    * @param channels may block
    */
-  LeaderCheckStreams(CheckedFunction<RaftPeerId, Channel, IOException> channels, Executor blocking) {
+  LeaderCheckStreams(
+      CheckedFunction<RaftPeerId, Channel, IOException> channels, Executor blocking) {
     this.channels = channels;
     this.blocking = blocking;
   }

@@ -64,7 +64,8 @@ final class LinkProbes {
         long size = Math.min(bytes - sent, Math.min(MAX_MESSAGE_BYTES, MIN_BYTES + sent));
         Duration left = limit.minusNanos(transport.nanoTime().getAsLong() - began);
         var unused =
-            TakeoverCheckCalls.call(connection.channel(), TakeoverCheckCalls.CARRY, new byte[(int) size], left);
+            TakeoverCheckCalls.call(
+                connection.channel(), TakeoverCheckCalls.CARRY, new byte[(int) size], left);
         sent += size;
       }
       return Duration.ofNanos(transport.nanoTime().getAsLong() - began);

@@ -21,12 +21,8 @@ final class MeteringTracer extends ServerStreamTracer {
     };
   }
 
-
-
   @Override
   public void inboundWireSize(long bytes) {
     meter.received(bytes);
   }
-
-
 }

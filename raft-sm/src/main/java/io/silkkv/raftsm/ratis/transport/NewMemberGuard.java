@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a new member's election timer off until its own log lists it. Ratis starts the timer as
- * soon as the leader counts the member. If that leader then fails, the member campaigns,
- * finds that it is not in its own configuration, and closes its group, which ends the node.
- * Thread-safe.
+ * soon as the leader counts the member. If that leader then fails, the member campaigns, finds that
+ * it is not in its own configuration, and closes its group, which ends the node. Thread-safe.
  */
 record NewMemberGuard(Function<RaftGroupId, RaftServer.@Nullable Division> divisions)
     implements ServerInterceptor {

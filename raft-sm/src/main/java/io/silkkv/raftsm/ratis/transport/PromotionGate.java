@@ -9,9 +9,9 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Keeps a group's leader from promoting a learner to a voter as soon as its log has caught up. Ratis decides that by a gap of
- * log entries and offers no hook, so the gap is made one that nobody reaches. Thread-safe; the
- * monitor is a leaf.
+ * Keeps a group's leader from promoting a learner to a voter as soon as its log has caught up.
+ * Ratis decides that by a gap of log entries and offers no hook, so the gap is made one that nobody
+ * reaches. Thread-safe; the monitor is a leaf.
  */
 public final class PromotionGate {
   @GuardedBy("this")

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets a follower that keeps up pass entries from the event loop straight to its log's thread. That
  * spares two wakeups for each request: of gRPC's executor, and of the loop when it asks for more.
- * The leader check stays on the loop too. Any other request may wait for the disk, and goes to a pool.
- * Must be the outermost interceptor. Thread-safe.
+ * The leader check stays on the loop too. Any other request may wait for the disk, and goes to a
+ * pool. Must be the outermost interceptor. Thread-safe.
  */
 final class QuickAppends implements ServerInterceptor, ServerCallExecutorSupplier {
   private static final Logger LOG = LoggerFactory.getLogger(QuickAppends.class);
@@ -38,8 +38,8 @@ final class QuickAppends implements ServerInterceptor, ServerCallExecutorSupplie
   private final Executor pool;
 
   /**
-   * @param hasCapacity whether {@link ApplyBacklog} lets the next request of a group pass at once, and
-   *     no earlier one may be blocked
+   * @param hasCapacity whether {@link ApplyBacklog} lets the next request of a group pass at once,
+   *     and no earlier one may be blocked
    */
   QuickAppends(
       Function<RaftGroupId, RaftServer.@Nullable Division> divisions,

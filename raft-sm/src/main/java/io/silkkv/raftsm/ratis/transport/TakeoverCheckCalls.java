@@ -17,8 +17,8 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 
 /**
- * The calls of {@link TakeoverChecks} on the Raft port. A "no" is an error status, as is the answer of a
- * release without these calls. Numbers are big-endian.
+ * The calls of {@link TakeoverChecks} on the Raft port. A "no" is an error status, as is the answer
+ * of a release without these calls. Numbers are big-endian.
  *
  * <pre>
  * Trial   question(bytes, limit in ms)     -> the time needed, in ms:i64

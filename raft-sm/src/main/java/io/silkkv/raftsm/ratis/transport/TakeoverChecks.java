@@ -29,9 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a follower could commit where its leader cannot. These are the three sides of a {@linkplain StallDetector.Log#takeoverCheck takeover check}: the leader that asks for it, the
- * follower that takes it, and the voters that support that follower. A takeover check changes no state.
- * Questions travel with the heartbeats, because the connection of the entries may be stuck.
+ * Finds out whether a follower could commit where its leader cannot. These are the three sides of a
+ * {@linkplain StallDetector.Log#takeoverCheck takeover check}: the leader that asks for it, the
+ * follower that takes it, and the voters that support that follower. A takeover check changes no
+ * state. Questions travel with the heartbeats, because the connection of the entries may be stuck.
  * Thread-safe.
  */
 final class TakeoverChecks {
@@ -115,7 +116,8 @@ final class TakeoverChecks {
     if (!transport.maySucceed(takeoverCheck.group())) {
       throw no("this replica has abdicated lately");
     }
-    Duration took = reachMajority(division, takeoverCheck).orElseThrow(() -> no("it reaches no majority"));
+    Duration took =
+        reachMajority(division, takeoverCheck).orElseThrow(() -> no("it reaches no majority"));
     var unused = unhindered(takeoverCheck);
     return ByteBuffer.allocate(Long.BYTES).putLong(took.toMillis()).array();
   }
@@ -134,7 +136,12 @@ final class TakeoverChecks {
     Function<String, Runnable> attempt =
         voter ->
             () -> {
-              deliver(takeoverCheck.group(), RaftPeerId.valueOf(voter), logEnd, takeoverCheck.first(), limit)
+              deliver(
+                      takeoverCheck.group(),
+                      RaftPeerId.valueOf(voter),
+                      logEnd,
+                      takeoverCheck.first(),
+                      limit)
                   .ifPresent(took -> reached.put(voter, took));
               if (view.isMajority(reached::containsKey)) {
                 result.complete(Optional.of(Collections.max(reached.values())));

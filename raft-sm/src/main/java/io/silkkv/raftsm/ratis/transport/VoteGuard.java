@@ -35,10 +35,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a voter's promise to the leader whose request it accepted: no vote for anybody else until
- * the shortest election timeout has passed. The library keeps it in the pre-vote
- * only; a candidate that passed the pre-vote and was then held up could still be elected under a live
- * lease. A voter that restarts forgets whom it acknowledged, so it does not vote before a full
- * timeout has passed since its start.
+ * the shortest election timeout has passed. The library keeps it in the pre-vote only; a candidate
+ * that passed the pre-vote and was then held up could still be elected under a live lease. A voter
+ * that restarts forgets whom it acknowledged, so it does not vote before a full timeout has passed
+ * since its start.
  *
  * <p>A leader's own vote is not guarded, and ends its lease. A candidate that has this vote, or the
  * leader's {@link LeaseNotice}, frees the other voters of their promise ({@link #withLeaseEnded}).
@@ -46,8 +46,9 @@ import org.slf4j.LoggerFactory;
  * <p>A vote that was given is recorded ({@link Votes}) before the candidate hears of it.
  *
  * <p>Also refuses what is meant for another peer. A node that lost its disk comes back under a new
- * peer id at the same address, and the library does not check whom a request is for: the new replica
- * would vote and acknowledge in the name of the old one, of whose promises it knows nothing.
+ * peer id at the same address, and the library does not check whom a request is for: the new
+ * replica would vote and acknowledge in the name of the old one, of whose promises it knows
+ * nothing.
  *
  * <p>Also refuses the library's client and administration calls, which share the port: everything
  * of that kind is called inside the process.
@@ -90,15 +91,15 @@ final class VoteGuard implements ServerInterceptor {
    *
    * @param absent whether a group is not here, or not yet
    * @param forbidden whether this node votes for nobody in a group
-   * @param stalled whether this node has given up the leadership, and its disk is still stalled. Ratis
-   *     would block under its lock on any request, in order to store the new term
+   * @param stalled whether this node has given up the leadership, and its disk is still stalled.
+   *     Ratis would block under its lock on any request, in order to store the new term
    * @param ledTerm the term in which this node leads a group now; -1 when it does not
    * @param takingOffice whether this node is elected, and has not applied its first entry yet
-   * @param leaderMonitor has the leader's last request. The library's own time of last contact does not
-   *     serve: it also moves when a pre-vote is given, and a candidate that keeps trying would
+   * @param leaderMonitor has the leader's last request. The library's own time of last contact does
+   *     not serve: it also moves when a pre-vote is given, and a candidate that keeps trying would
    *     then be refused for ever
-   * @param invited whether this node has told the candidate to campaign, and so will vote for it. If
-   *     so, it also ends its lease and says so
+   * @param invited whether this node has told the candidate to campaign, and so will vote for it.
+   *     If so, it also ends its lease and says so
    * @param ordered hears that a leader tells this node to campaign
    * @param heard is told the sender of each request
    */
@@ -261,7 +262,10 @@ final class VoteGuard implements ServerInterceptor {
 
     private void hungUp() {
       if (appended != null) {
-        groups.leaderMonitor().apply(group(appended)).hungUp(appended.getRequestorId().toStringUtf8());
+        groups
+            .leaderMonitor()
+            .apply(group(appended))
+            .hungUp(appended.getRequestorId().toStringUtf8());
       }
     }
   }
@@ -363,7 +367,10 @@ final class VoteGuard implements ServerInterceptor {
   }
 
   private void note(RaftRpcRequestProto request, long term) {
-    groups.leaderMonitor().apply(group(request)).heard(request.getRequestorId().toStringUtf8(), term);
+    groups
+        .leaderMonitor()
+        .apply(group(request))
+        .heard(request.getRequestorId().toStringUtf8(), term);
   }
 
   private static RaftGroupId group(RaftRpcRequestProto request) {

@@ -157,7 +157,9 @@ class RatisFaultsTest {
         Fsyncs.during(() -> assertThat(n1.accepts("n2", 1, -1, null, entry(1, 0))).isTrue());
 
     assertThat(synced).contains(n1.storage().resolve("log_inprogress_0"));
-    assertThat(synced).as(fixed("syncDirectory in LogSyncHook.synced")).doesNotContain(n1.storage());
+    assertThat(synced)
+        .as(fixed("syncDirectory in LogSyncHook.synced"))
+        .doesNotContain(n1.storage());
   }
 
   @Test
@@ -337,7 +339,7 @@ class RatisFaultsTest {
 
   @Test
   void anIdleLeaderServesReadsWithoutAMajority() throws IOException {
-    lead(new Readable());
+    lead(new Echo());
     assertThat(read()).succeedsWithin(HANG).returns(true, RaftClientReply::isSuccess);
 
     n1.peers().answerAppends(Answer.NONE);
@@ -351,7 +353,7 @@ class RatisFaultsTest {
   @Test
   void repliesThatDeposeALeaderExtendItsLease() throws IOException {
     Read.setLeaderLeaseEnabled(n1.properties(), true);
-    lead(new Readable());
+    lead(new Echo());
     List<CompletableFuture<RaftClientReply>> reads = new CopyOnWriteArrayList<>();
 
     // The leader steps down only under this lock, which another thread may hold for an fsync.
@@ -383,7 +385,7 @@ class RatisFaultsTest {
     return n1.submit(RaftClientRequest.readRequestType());
   }
 
-  private static final class Readable extends BaseStateMachine {
+  private static final class Echo extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> query(Message request) {
       return CompletableFuture.completedFuture(request);

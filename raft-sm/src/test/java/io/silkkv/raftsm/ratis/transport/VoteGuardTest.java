@@ -66,7 +66,8 @@ class VoteGuardTest {
   private volatile List<String> voters = List.of();
   private volatile boolean stood;
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
-  private final LeaderWatch leaderMonitor = new LeaderWatch(2, new Member(), PROMISE, clock::get, timer);
+  private final LeaderWatch leaderMonitor =
+      new LeaderWatch(2, new Member(), PROMISE, clock::get, timer);
   private Server server;
   private ManagedChannel channel;
 
@@ -262,7 +263,8 @@ class VoteGuardTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aVoterCampaignsEarlyAgainstASlowCandidateOnlyAfterAPreVote(boolean preVote) throws Exception {
+  void aVoterCampaignsEarlyAgainstASlowCandidateOnlyAfterAPreVote(boolean preVote)
+      throws Exception {
     voters = List.of("l", "c", "n1");
     leaderMonitor.heard("l", 5);
     clock.addAndGet(PROMISE.toNanos());

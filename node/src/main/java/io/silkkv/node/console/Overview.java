@@ -1,6 +1,5 @@
 package io.silkkv.node.console;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.silkkv.node.console.Polled.Reading;
 import io.silkkv.node.diagnosis.Figure;
@@ -83,7 +82,10 @@ final class Overview {
       return;
     }
     Recording recent = Objects.requireNonNull(reading.value()).recording();
-    Interval newest = Iterables.getLast(recent.getIntervalsList(), Interval.getDefaultInstance());
+    if (recent.getIntervalsCount() == 0) {
+      return;
+    }
+    Interval newest = recent.getIntervals(recent.getIntervalsCount() - 1);
     if (recent.getNowMillis() - newest.getEndMillis() <= FRESH_MILLIS) {
       Figure.DRAWN.forEach(figure -> row.putNow(figure.key(), figure.of(newest)));
     }

@@ -187,9 +187,14 @@ public final class KvStateMachine extends BaseStateMachine {
             start, passed, tail, member, own.ban(), own.members()::durable, environment);
   }
 
+  /** On the log's thread, after each sync. */
   private void logWritten(long bytes, long zeros, boolean extended) {
     listener.logWritten(bytes, extended);
     listener.logPreallocated(zeros);
+    LogMaintenance log = maintenance;
+    if (log != null) {
+      log.synced();
+    }
   }
 
   private Set<String> givenVoters(RaftServer server) {

@@ -7,13 +7,14 @@ import io.silkkv.raftsm.ratis.log.LogBudget;
 import io.silkkv.raftsm.ratis.log.LogPurger;
 import io.silkkv.raftsm.ratis.transport.CacheEviction;
 import io.silkkv.raftsm.ratis.transport.CachedEntries;
+import io.silkkv.raftsm.ratis.transport.LogChecksum;
 import io.silkkv.raftsm.ratis.transport.SegmentSize;
 import java.util.concurrent.Executor;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Keeps an open Ratis log small: sizes its segments, evicts cached entries that nobody needs, and
+ * Maintains an open Ratis log: sizes its segments, evicts cached entries that nobody needs, and
  * purges what is flushed. One thread ticks.
  */
 final class LogMaintenance {
@@ -46,6 +47,11 @@ final class LogMaintenance {
     if (state.isCurrent()) {
       purger.tick(snapshotIndex, background);
     }
+  }
+
+  /** On the log's thread, after each sync. */
+  void synced() {
+    LogChecksum.install(log);
   }
 
   /** Ratis is about to close the log. Any thread may call it. */

@@ -2,22 +2,18 @@ package io.silkkv.raftsm;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
-import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
-import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.apply.RangePrecheck;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.Ingest;
-import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.expiry.ClockPauses;
 import io.silkkv.raftsm.expiry.Timekeeper;
-import io.silkkv.raftsm.group.Roster;
-import io.silkkv.raftsm.group.RosterEntry;
+import io.silkkv.raftsm.group.ShardSet;
+import io.silkkv.raftsm.group.ShardSetEntry;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.shard.ReplicaStore;
@@ -28,52 +24,39 @@ import io.silkkv.raftsm.transaction.PinnedShard;
 import io.silkkv.raftsm.transaction.RecentChanges;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's replica of one shard: what calls use. It follows its shard from group to group;
- * leader, members and lanes are those of its present {@link #group}. Thread-safe; nothing here
- * blocks except {@link #flush} and {@link #pin}, which wait for the entry that is being applied.
+ * This node's replica of one shard, as calls use it. It decides whether the shard may be read here,
+ * and passes writes to its {@link ShardProposer}. It follows the shard from group to group; leader,
+ * members and lanes are those of its present {@link #group}. Thread-safe; nothing here blocks
+ * except {@link #flush} and {@link #pin}, which wait for the entry that is being applied.
  */
 public final class ShardReplica implements Replica, AutoCloseable {
   /** A replica that is further behind than this does not answer in the leader's place. */
   private static final Duration READ_WAIT = Duration.ofMillis(500);
 
-  private static final long INGEST_RETRY_MILLIS = 20;
-  private static final long CLOCK_RETRY_MILLIS = 10;
-  private static final long PRECHECK_RETRY_MILLIS = 20;
-
   private final ReplicaStore store;
   private final String name;
   private final FollowerReads reads;
   private final Timekeeper time;
-  private final LongAdder proposedCommands = new LongAdder();
+  private final ShardExpiry expiry;
+  private final ShardProposer proposer;
 
-  /** Whether an ingest is in flight. One at a time, so that admission sees what the last did. */
-  private final AtomicBoolean ingesting = new AtomicBoolean();
-
-  /** Written by the server, when a roster has changed. */
+  /** Written by the server, when a shard set has changed. */
   private volatile GroupReplica group;
 
-  /** Never false again. */
-  private volatile boolean closed;
-
-  ShardReplica(ReplicaStore store, GroupReplica group, Timekeeper.Means means) {
+  ShardReplica(ReplicaStore store, GroupReplica group, Timekeeper.Environment environment) {
     this.store = store;
     this.group = group;
     this.name = "shard " + store.shardId();
-    this.reads = new FollowerReads(this::appliedIndex, READ_WAIT, means.nanoTime());
-    this.time =
-        new Timekeeper(
-            store.expiry().clock(), new StampLog(), means, store.expiry()::mayShowExpiredKeys);
+    this.reads = new FollowerReads(this::appliedIndex, READ_WAIT, environment.nanoTime());
+    this.expiry = new ShardExpiry(this, store, environment);
+    this.time = expiry.time();
+    this.proposer = new ShardProposer(this, name, expiry);
     store.steps().tellApplied(reads::applied);
   }
 
@@ -97,96 +80,17 @@ public final class ShardReplica implements Replica, AutoCloseable {
    */
   @Override
   public CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender) {
-    return propose(command, sender, null);
+    return proposer.propose(command, sender, null);
   }
 
   @Override
   public CompletableFuture<CommandResult> proposeFor(Caller caller, Command command) {
-    return propose(command, caller.sender(), caller);
+    return proposer.propose(command, caller.sender(), caller);
   }
 
-  private CompletableFuture<CommandResult> propose(
-      Command command, @Nullable Object sender, @Nullable Caller caller) {
-    if (!needsPrecheck(command)) {
-      return append(command, sender, caller);
-    }
-    CompletableFuture<CommandResult> result = new CompletableFuture<>();
-    try {
-      var unused =
-          CompletableFuture.supplyAsync(() -> prechecked(command), group.hosted().state().readers())
-              .thenCompose(checked -> append(checked, sender, caller))
-              .whenComplete(
-                  (outcome, failure) -> {
-                    if (failure == null) {
-                      result.complete(outcome);
-                    } else {
-                      result.completeExceptionally(
-                          Objects.requireNonNullElse(failure.getCause(), failure));
-                    }
-                  });
-    } catch (RejectedExecutionException full) {
-      result.completeExceptionally(
-          ProposalException.retryAfter(
-              Reason.OVERLOADED,
-              PRECHECK_RETRY_MILLIS,
-              name + " has too many ranges to check; retry later"));
-    }
-    return result;
-  }
-
-  private boolean needsPrecheck(Command command) {
-    try {
-      return RangePrecheck.isNeeded(command, engine()) && leads() && engine().keepsVersions();
-    } catch (EngineClosedException replaced) {
-      return false;
-    }
-  }
-
-  private Command prechecked(Command command) {
-    try {
-      return RangePrecheck.of(command, engine());
-    } catch (EngineException unreadable) {
-      // It means the same unchecked, and applying handles the fault.
-      return command;
-    }
-  }
-
-  private CompletableFuture<CommandResult> append(
-      Command command, @Nullable Object sender, @Nullable Caller caller) {
-    GroupReplica now = group;
-    ProposalException refusal = notLeading(now);
-    if (refusal == null && command.comparesVersions() && !engine().keepsVersions()) {
-      refusal =
-          ProposalException.of(
-              Reason.NO_VERSIONS,
-              name
-                  + " keeps no versions of keys (engine.key-versions is false), which ifVersion"
-                  + " and a transact that writes need; compare values instead");
-    }
-    if (refusal != null) {
-      return CompletableFuture.failedFuture(refusal);
-    }
-    Command timed = time.timed(command);
-    if (timed == null) {
-      return CompletableFuture.failedFuture(catchUp());
-    }
-    CompletableFuture<CommandResult> result = now.propose(shardId(), timed, sender, caller);
-    if (!result.isCompletedExceptionally()) {
-      proposedCommands.increment();
-    }
-    return result;
-  }
-
-  /** The same for a command of the node itself. */
   @Override
   public CompletableFuture<CommandResult> propose(Command command) {
     return propose(command, null);
-  }
-
-  private @Nullable ProposalException notLeading(GroupReplica now) {
-    return closed
-        ? ProposalException.of(Reason.CLOSED, name + " is closed on this node")
-        : now.refusals().notLeading(name);
   }
 
   /**
@@ -199,34 +103,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
    *     the table, {@code Locked} when a transaction has locked a key in its range
    */
   public CompletableFuture<CommandResult> ingest(Ingest ingest) {
-    GroupReplica now = group;
-    boolean staged = now.hosted().state().stores().staged().has(ingest);
-    var entry = new LogEntry.Ingestion(now.now(), now.sessionBytes(), shardId(), ingest, staged);
-    byte[] bytes = EntryCodec.entry(entry);
-    ProposalException refusal = admitIngest(now);
-    if (refusal != null) {
-      return CompletableFuture.failedFuture(refusal);
-    }
-    // A caller's timeout must not keep the flag set.
-    return now.append(entry, bytes).whenComplete((done, failure) -> ingesting.set(false)).copy();
-  }
-
-  private @Nullable ProposalException admitIngest(GroupReplica now) {
-    ProposalException refusal = notLeading(now);
-    refusal = refusal == null ? now.refusals().refusal(shardId()) : refusal;
-    if (refusal != null) {
-      return refusal;
-    }
-    try {
-      return engine().acceptsIngest() && ingesting.compareAndSet(false, true)
-          ? null
-          : ProposalException.retryAfter(
-              Reason.OVERLOADED,
-              INGEST_RETRY_MILLIS,
-              name + " is busy with earlier SST files; retry later");
-    } catch (EngineClosedException replaced) {
-      return GroupRefusals.notServed(shardId());
-    }
+    return proposer.ingest(ingest);
   }
 
   /**
@@ -289,7 +166,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
                 throw GroupRefusals.notServed(shardId());
               }
               if (time.holdsReads()) {
-                throw catchUp();
+                throw expiry.countDowntime();
               }
             });
   }
@@ -300,7 +177,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return now.leaderPeerId() != null && now.serves(shardId());
   }
 
-  /** The last entry of this shard that readers see, on the shard's own clock. */
+  /** The last entry of this shard that readers see, as a shard position. */
   @Override
   public long appliedIndex() {
     return store.applied().index();
@@ -391,39 +268,24 @@ public final class ShardReplica implements Replica, AutoCloseable {
   @Override
   public ReplicaState state() {
     GroupReplica now = group;
-    Roster roster = now.hosted().state().roster();
+    ShardSet roster = now.hosted().state().roster();
     return now.state(
         inLog(roster, store::applied),
         inLog(roster, store::flushed),
         store.applied().sequence(),
         store.sessionCount(),
-        proposedCommands.sum(),
+        proposer.proposedCommands(),
         now.hosted().repair().status(shardId()));
   }
 
   /** Entries of other shards count as soon as the shard's own last one does. */
-  private long inLog(Roster roster, Supplier<LogPosition> reached) {
+  private long inLog(ShardSet roster, Supplier<LogPosition> reached) {
     long passed = roster.index();
-    RosterEntry listed = roster.entry(shardId());
+    ShardSetEntry listed = roster.entry(shardId());
     long index = reached.get().index();
     return listed == null || index >= listed.last().index()
         ? passed
         : Math.max(-1, index - listed.offset().index());
-  }
-
-  /** See {@link GroupReplica#transferLeadership}. */
-  public CompletableFuture<Void> transferLeadership(String peerId) {
-    return group.transferLeadership(peerId);
-  }
-
-  /** See {@link GroupReplica#members}. */
-  public GroupMembers members() {
-    return group.members();
-  }
-
-  /** See {@link GroupReplica#caughtUp}. */
-  public void caughtUp() {
-    group.caughtUp();
   }
 
   @Override
@@ -431,13 +293,13 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return store.intentMemory();
   }
 
-  /** A read met damaged data: the replica is to be healed. */
+  /** A read hit damaged data: the replica is to be repaired. */
   @Override
   public void damaged(CorruptionException cause) {
     store.health().damaged(cause);
   }
 
-  /** Makes everything that is applied now durable in files; completes with the shard's clock. */
+  /** Makes everything that is applied now durable in files; completes with the shard position. */
   @Override
   public CompletableFuture<LogPosition> flush() {
     return store.flushes().flush();
@@ -447,17 +309,8 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return store;
   }
 
-  Timekeeper time() {
-    return time;
-  }
-
-  /** Starts to move the clock, and tells the caller to come again. */
-  private ProposalException catchUp() {
-    time.catchUp();
-    return ProposalException.retryAfter(
-        Reason.NOT_READY,
-        CLOCK_RETRY_MILLIS,
-        name + " is counting the time that it was out of service");
+  ShardExpiry expiry() {
+    return expiry;
   }
 
   void moveTo(GroupReplica next) {
@@ -467,31 +320,6 @@ public final class ShardReplica implements Replica, AutoCloseable {
   /** Refuses new commands. */
   @Override
   public void close() {
-    closed = true;
-  }
-
-  private final class StampLog implements Timekeeper.Log {
-    @Override
-    public Set<String> voters() {
-      return members().voters();
-    }
-
-    @Override
-    public boolean leaderReady() {
-      return group.leaderReady();
-    }
-
-    @Override
-    public boolean leaseHeld() {
-      return group.gate().leaseHeld();
-    }
-
-    @Override
-    public CompletableFuture<?> propose(Command stamp) {
-      // Followers count on from when they apply a stamp.
-      return group
-          .propose(shardId(), stamp, null, null)
-          .whenComplete((result, failure) -> tellCommitted());
-    }
+    proposer.close();
   }
 }

@@ -19,6 +19,7 @@ import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.shard.Stores;
 import io.silkkv.raftsm.transfer.TransferOptions;
 import io.silkkv.raftsm.transport.ReplicationMeter;
+import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,8 +81,8 @@ class CheckpointLeaderChangeTest {
     LocalFileSystem files = new LocalFileSystem(new IoCounters());
     resources = EngineResources.create(files, 64L << 20, 8L << 20, System::nanoTime, 1);
     RaftSettings settings =
-        RaftSettings.defaults()
-            .withElectionTimeouts(Duration.ofSeconds(60), Duration.ofSeconds(120));
+        TestSettings.withElectionTimeouts(
+            RaftSettings.defaults(), Duration.ofSeconds(60), Duration.ofSeconds(120));
     ReplicaServerOptions options =
         new ReplicaServerOptions(
             "n1",
@@ -91,7 +92,9 @@ class CheckpointLeaderChangeTest {
             settings,
             ReplicaOptions.DEFAULT,
             TransferOptions.DEFAULT,
-            1);
+            1,
+            NodeTls.OFF,
+            directory);
     ReplicaListener listener =
         new ReplicaListener() {
           @Override

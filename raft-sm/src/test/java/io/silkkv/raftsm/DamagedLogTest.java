@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.EngineOptions;
+import io.silkkv.raftsm.log.KeptLog;
 import io.silkkv.raftsm.log.LogDamagedException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -57,7 +58,8 @@ class DamagedLogTest {
         Duration.ofSeconds(5),
         3 << 20,
         6 << 20,
-        128);
+        128,
+        KeptLog.NONE);
   }
 
   /** Fills some log files; nothing of it is flushed. */
@@ -138,7 +140,7 @@ class DamagedLogTest {
       assertThat(cluster.awaitLeader(SHARD)).isEqualTo(leader);
       cluster.awaitAllApplied(SHARD);
       assertThat(cluster.get(forgetful, SHARD, "precious")).isEqualTo(text("precious"));
-      cluster.replica(forgetful, SHARD).caughtUp();
+      cluster.replica(forgetful, SHARD).group().caughtUp();
       assertThat(cluster.events())
           .anyMatch(event -> event.startsWith(forgetful + " VOTES_AGAIN 2"));
       // Now its vote is worth something again.
@@ -152,7 +154,7 @@ class DamagedLogTest {
 
   @Test
   @Tag("soak")
-  void aDamagedByteInAClosedFileIsMendedByTheOthersWhileTheyGoOn() throws Exception {
+  void aDamagedByteInAClosedFileIsRepairedByTheOthersWhileTheyGoOn() throws Exception {
     try (ReplicaCluster cluster =
         new ReplicaCluster(directory, smallFiles(), EngineOptions.DEFAULTS, List.of(SHARD))
             .startAll()) {
@@ -170,10 +172,11 @@ class DamagedLogTest {
       assertThat(cluster.content(forgetful, SHARD)).isEqualTo(cluster.content(leader, SHARD));
       assertThat(cluster.events())
           .anyMatch(event -> event.startsWith(forgetful + " LOG_CUT 2 {state=DAMAGED"));
-      Path shelf = directory.resolve(forgetful + "/shards/" + SHARD + "/damaged-log");
-      assertThat(Files.readAllBytes(shelf.resolve("1-" + damaged.getFileName()))).isEqualTo(asItIs);
-      cluster.replica(forgetful, SHARD).caughtUp();
-      // Its vote counts again, and its log is whole.
+      Path quarantine = directory.resolve(forgetful + "/shards/" + SHARD + "/damaged-log");
+      assertThat(Files.readAllBytes(quarantine.resolve("1-" + damaged.getFileName())))
+          .isEqualTo(asItIs);
+      cluster.replica(forgetful, SHARD).group().caughtUp();
+      // Its vote counts again, and its log is intact.
       cluster.stop(leader);
       assertThat(cluster.awaitLeader(SHARD)).isNotEqualTo(leader);
       cluster.put(SHARD, "after", text("after"));

@@ -9,6 +9,7 @@ import io.silkkv.raftsm.ratis.RaftHost;
 import io.silkkv.raftsm.ratis.transport.CacheEviction;
 import io.silkkv.raftsm.transfer.TransferOptions;
 import io.silkkv.raftsm.transport.ReplicationMeter;
+import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,8 +60,8 @@ public final class HostCluster implements AutoCloseable {
   }
 
   public static RaftSettings fast() {
-    return RaftSettings.defaults()
-        .withElectionTimeouts(Duration.ofMillis(1000), Duration.ofMillis(1500));
+    return TestSettings.withElectionTimeouts(
+        RaftSettings.defaults(), Duration.ofMillis(1000), Duration.ofMillis(1500));
   }
 
   RaftGroupId group() {
@@ -89,7 +90,9 @@ public final class HostCluster implements AutoCloseable {
         settings.apply(name),
         ReplicaOptions.DEFAULT,
         TransferOptions.DEFAULT,
-        1);
+        1,
+        NodeTls.OFF,
+        directory.resolve(name));
   }
 
   public HostCluster startAll() throws IOException {
@@ -164,7 +167,7 @@ public final class HostCluster implements AutoCloseable {
   }
 
   ReadGate gate(String name) {
-    return hosts.get(name).gate(group());
+    return hosts.get(name).transport().gate(group());
   }
 
   public String awaitLeader() {

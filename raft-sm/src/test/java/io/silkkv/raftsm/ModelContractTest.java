@@ -11,6 +11,7 @@ import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.Ports;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.raftsm.transfer.TransferOptions;
+import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +51,9 @@ class ModelContractTest extends ConsensusContract {
             settings,
             ReplicaOptions.DEFAULT,
             TransferOptions.DEFAULT,
-            1);
+            1,
+            NodeTls.OFF,
+            Path.of("/data"));
     SimulatedServer machine = new SimulatedServer(host, disk, () -> {});
     ReplicaServer server =
         machine.startReplicas(

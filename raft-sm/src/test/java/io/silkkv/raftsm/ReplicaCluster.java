@@ -20,6 +20,7 @@ import io.silkkv.engine.testkit.Together;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.transfer.TransferOptions;
+import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -59,7 +60,7 @@ final class ReplicaCluster implements AutoCloseable {
   private final List<String> events = new ArrayList<>();
 
   /** What received checkpoints may fill of the disk of each node. */
-  private final AtomicLong room = new AtomicLong(Long.MAX_VALUE);
+  private final AtomicLong space = new AtomicLong(Long.MAX_VALUE);
 
   /** How far the nano clock of the replica servers is ahead. */
   private final AtomicLong skipped = new AtomicLong();
@@ -171,8 +172,8 @@ final class ReplicaCluster implements AutoCloseable {
     skipped.addAndGet(time.toNanos());
   }
 
-  void room(long bytes) {
-    room.set(bytes);
+  void space(long bytes) {
+    space.set(bytes);
   }
 
   void start(String name) throws IOException {
@@ -207,13 +208,16 @@ final class ReplicaCluster implements AutoCloseable {
                 settings,
                 ReplicaOptions.DEFAULT,
                 TransferOptions.DEFAULT,
-                expectedShards),
+                expectedShards,
+                NodeTls.OFF,
+                directory.resolve(name)),
             resources,
             new EngineSettings(engine),
             new Listener(name),
             peer ->
                 Optional.ofNullable(channels.get(peer)).orElseThrow(IllegalArgumentException::new),
-            room::get,
+            space::get,
+            space::get,
             () -> System.nanoTime() + skipped.get());
     Server grpc =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The mutations of one log entry so far, and the shard as its conditions see it with them.
  *
  * <p>A condition of a few bytes may name a value of megabytes. So no stored value is kept, only its
- * version and length. Once the entry has met a large value, it fetches only those that are short
+ * version and length. Once the entry has read a large value, it fetches only those that are short
  * enough to match. Memory is bounded by the entry's size plus one value, and the values that it
  * touches.
  *
@@ -169,7 +169,7 @@ final class PendingWrites {
     return stored == null || VersionedValue.isOver(stored.expiresAt(), clock) ? null : stored;
   }
 
-  /** 0 when the key has no lifetime, or is absent. */
+  /** 0 when the key has no TTL, or is absent. */
   long expiresAt(Slice key) {
     KeyState state = state(key);
     return isLive(state) ? state.expiresAt() : 0;

@@ -46,8 +46,13 @@ final class SessionOutcomes {
     this.weighed = weighed;
   }
 
+  /** Of all its outcomes. */
+  int weight() {
+    return results.values().stream().mapToInt(SessionOutcomes::weightOf).sum();
+  }
+
   /** As how many outcomes one counts: three values of counters take the memory of another. */
-  private static int weight(CommandResult result) {
+  private static int weightOf(CommandResult result) {
     List<Long> values = List.of();
     if (result instanceof Counted counted) {
       values = counted.values();
@@ -66,7 +71,7 @@ final class SessionOutcomes {
   }
 
   private void weigh(CommandResult result, int sign) {
-    weighed.accept(sign * weight(result));
+    weighed.accept(sign * weightOf(result));
     versionWeight += sign * versionWeight(result);
   }
 
@@ -140,18 +145,18 @@ final class SessionOutcomes {
   }
 
   /** Forgets the lowest sequences until at most so many are left. */
-  void keep(int most) {
-    while (results.size() > most) {
+  void keep(int max) {
+    while (results.size() > max) {
       forgetBelow(results.firstKey() + 1);
     }
   }
 
   /** Forgets the lowest sequence, if there are more than so many. */
-  void forgetOneOver(int most) {
-    keep(Math.max(most, results.size() - 1));
+  void forgetOneOver(int max) {
+    keep(Math.max(max, results.size() - 1));
   }
 
-  /** At once and not one by one, because finding the largest session takes a look at all. */
+  /** At once and not one by one, because finding the largest session visits all of them. */
   void forgetHalf() {
     keep(results.size() / 2);
   }

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the stamps that a leader logs of its own accord, so that a view finds a moment in which no
- * key of the shard expires. A stamp waits only for pauses that are older than it, so views cannot
- * keep keys from expiring. No result relies on a pause.
+ * Delays the timestamps that a leader logs of its own accord, so that a view finds a moment in
+ * which no key of the shard expires. A timestamp waits only for pauses that are older than it, so
+ * views cannot keep keys from expiring. No result relies on a pause.
  *
  * <p>Thread-safe. The monitor is a leaf.
  */
@@ -18,20 +18,20 @@ public final class ClockPauses {
   @GuardedBy("this")
   private final Map<Long, Long> began = new HashMap<>();
 
-  /** Of all stamps that wait. */
+  /** Of all timestamps that wait. */
   @GuardedBy("this")
-  private @Nullable Turn next;
+  private @Nullable Waiter next;
 
-  private record Turn(long wantedNanos, CompletableFuture<Void> come) {}
+  private record Waiter(long wantedNanos, CompletableFuture<Void> allowed) {}
 
   /** The caller must {@link #resume} soon. */
   public synchronized void pause(long id, long beganNanos) {
     began.put(id, beganNanos);
   }
 
-  /** May propose stamps; never waits. */
+  /** May propose timestamps; never waits. */
   public void resume(long id) {
-    Turn due;
+    Waiter due;
     synchronized (this) {
       began.remove(id);
       due = next;
@@ -40,14 +40,14 @@ public final class ClockPauses {
       }
       next = null;
     }
-    due.come.complete(null);
+    due.allowed.complete(null);
   }
 
-  /** Completes when a stamp that is wanted now may be made. */
-  public synchronized CompletableFuture<Void> turn(long nowNanos) {
+  /** Completes when a timestamp that is wanted now may be made. */
+  public synchronized CompletableFuture<Void> whenUnpaused(long nowNanos) {
     if (next == null && !began.isEmpty()) {
-      next = new Turn(nowNanos, new CompletableFuture<>());
+      next = new Waiter(nowNanos, new CompletableFuture<>());
     }
-    return next == null ? CompletableFuture.allOf() : next.come;
+    return next == null ? CompletableFuture.allOf() : next.allowed;
   }
 }

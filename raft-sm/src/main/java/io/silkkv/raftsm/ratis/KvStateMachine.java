@@ -1,5 +1,7 @@
 package io.silkkv.raftsm.ratis;
 
+import static io.silkkv.raftsm.ratis.FlushedSnapshot.termIndexOf;
+
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.ReplicaListener;
@@ -10,25 +12,20 @@ import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.group.StartingShardSet;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.host.ReplicaThreads;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.ratis.log.LogBudget;
+import io.silkkv.raftsm.ratis.log.LogDirectory;
 import io.silkkv.raftsm.ratis.log.LogEnd;
-import io.silkkv.raftsm.ratis.log.LogPurger;
+import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.LogSyncs;
-import io.silkkv.raftsm.ratis.log.LogWatch;
 import io.silkkv.raftsm.ratis.log.Segment;
-import io.silkkv.raftsm.ratis.transport.CacheEviction;
-import io.silkkv.raftsm.ratis.transport.CachedEntries;
-import io.silkkv.raftsm.ratis.transport.LogChecksum;
-import io.silkkv.raftsm.ratis.transport.SegmentSize;
 import io.silkkv.raftsm.shard.ShardStores;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -63,10 +60,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects Ratis to the {@link HostedGroup} of one group; decides nothing about data.
+ * Connects Ratis to the {@link HostedGroup} of one group; decides nothing about data. It translates
+ * Ratis' calls, and leaves checkpoints to {@link SnapshotInstaller} and the care of the log to
+ * {@link LogMaintenance}.
  *
- * <p>A Ratis snapshot is nothing but the position of a roster whose shards are flushed: it costs no
- * copy, and after a restart Ratis replays what comes after it. Ratis is never asked to take one.
+ * <p>A Ratis snapshot is nothing but the position of a shard set whose shards are flushed: it costs
+ * no copy, and after a restart Ratis replays what comes after it. Ratis is never asked to take one.
  *
  * <p>Threads: Ratis applies entries and reinitializes on one thread per group, starts transactions
  * on the proposing thread, and sends notifications from any thread, some while it holds its lock.
@@ -75,7 +74,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class KvStateMachine extends BaseStateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(KvStateMachine.class);
-  private static final Duration LOG_POLL = Duration.ofMillis(10);
 
   private final long number;
   private final ReplicaFiles own;
@@ -86,24 +84,20 @@ public final class KvStateMachine extends BaseStateMachine {
   private final ShardStores.Claims stores;
 
   private final LogSyncs syncs;
+  private final DivisionLookup ratis = new DivisionLookup(this);
   private final EntryClock clock;
+  private final SnapshotInstaller installer;
   private final EntryCompression compression = new EntryCompression();
 
   /** The snapshot that Ratis knows. Never goes back: the log is purged up to it. */
   private final AtomicReference<Position> reported = new AtomicReference<>(Position.NONE);
 
   // Set before the log is opened.
-  private volatile @Nullable LogWatch watch;
+  private volatile @Nullable LogSyncHook syncHook;
   private volatile @Nullable HostedGroup hosted;
 
-  // Set once the log is open.
-  private volatile @Nullable LogPurger purger;
-  private volatile @Nullable RaftLog openLog;
-  private volatile @Nullable SegmentSize segments;
-  private volatile @Nullable CachedEntries cached;
-
-  /** The newest one. Guarded by Ratis' lock. */
-  private @Nullable CheckpointOffer offer;
+  /** Set once the log is open. */
+  private volatile @Nullable LogMaintenance maintenance;
 
   /**
    * @param member this replica in its Raft group
@@ -118,7 +112,10 @@ public final class KvStateMachine extends BaseStateMachine {
     this.listener = environment.listener();
     this.stores = environment.stores().newClaims();
     this.syncs = new LogSyncs(environment.nanoTime(), listener::logSynced);
-    this.clock = new EntryClock(syncs, this::committedIndex, environment.nanoTime());
+    this.clock = new EntryClock(syncs, ratis::committedIndex, environment.nanoTime());
+    this.installer =
+        new SnapshotInstaller(
+            ratis, () -> Objects.requireNonNull(syncHook).durableIndex(), environment.later());
   }
 
   public boolean isInitialized() {
@@ -137,35 +134,19 @@ public final class KvStateMachine extends BaseStateMachine {
   public void tick() {
     Executor background = environment.threads().apply(ReplicaThreads.Work.LOG_RECLAIM);
     own.members().tick(background);
-    if (getLifeCycleState() != LifeCycle.State.RUNNING || isOpeningLog()) {
+    if (getLifeCycleState() != LifeCycle.State.RUNNING || ratis.isOpeningLog()) {
       return;
     }
-    group().tick(committedIndex(), getLastAppliedTermIndex().getIndex());
+    group().tick(ratis.committedIndex(), getLastAppliedTermIndex().getIndex());
     Position durable = group().state().snapshots().durable().position();
-    // A peer's roster may be ahead of what Ratis has applied.
+    // A peer's shard set may be ahead of what Ratis has applied.
     if (durable.index() <= getLastAppliedTermIndex().getIndex()) {
       report(durable);
     }
-    SegmentSize size = segments;
-    if (size != null) {
-      size.follow(group().state().passed(), group().replayed().loggedBytes());
+    LogMaintenance log = maintenance;
+    if (log != null) {
+      log.tick(group(), reported().index(), background);
     }
-    CachedEntries entries = cached;
-    if (entries != null && !expectsReplay()) {
-      entries.tick();
-    }
-    LogPurger open = purger;
-    if (open != null && group().state().isCurrent()) {
-      open.tick(reported().index(), background);
-    }
-  }
-
-  private boolean isOpeningLog() {
-    return division() != null && raftLog() == null;
-  }
-
-  private boolean expectsReplay() {
-    return !group().state().isWhole() || !group().preparations().isEmpty();
   }
 
   // ---- start, replacement, end
@@ -185,22 +166,22 @@ public final class KvStateMachine extends BaseStateMachine {
   private void start(RaftStorage storage, Set<String> voters) throws IOException {
     Path log = storage.getStorageDir().getCurrentDir().toPath();
     own.members().in(log);
-    syncNames(log);
-    StartingRoster start = new StartingShards(files, own, log).open(stores, voters);
+    LogDirectory.syncNames(files, log);
+    StartingShardSet start = new StartingShards(files, own, log).open(stores, voters);
     Position position = start.roster().position();
     new StartingLog(number, files, own, listener, environment.wallClock())
         .prepare(storage, new LogEnd(position.term(), position.index()), voters);
-    watch = new LogWatch(files, log, own.endMarker(), syncs, this::logWritten, listener::fatal);
+    syncHook =
+        new LogSyncHook(files, log, own.endMarker(), syncs, this::logWritten, listener::fatal);
     if (own.ban().inForce()) {
       member.mayVote(false);
     }
     // Ratis would wait for ever for entries that are neither flushed nor in the log. A repair
-    // brings
-    // what they did. The term is put right once the log is open; nobody needs it before.
+    // brings what they did. The term is put right once the log is open; nobody needs it before.
     long passed = Math.max(position.index(), Segment.firstIndex(files, log) - 1);
     report(new Position(position.term(), passed));
-    setLastAppliedTermIndex(termIndex(reported()));
-    LogTail tail = new RaftLogTail(number, this::raftLog);
+    setLastAppliedTermIndex(termIndexOf(reported()));
+    LogTail tail = new RaftLogTail(number, ratis::log);
     hosted =
         new HostedGroup(
             start, passed, tail, member, own.ban(), own.members()::durable, environment);
@@ -210,18 +191,9 @@ public final class KvStateMachine extends BaseStateMachine {
   private void logWritten(long bytes, long zeros, boolean extended) {
     listener.logWritten(bytes, extended);
     listener.logPreallocated(zeros);
-    RaftLog log = openLog;
+    LogMaintenance log = maintenance;
     if (log != null) {
-      LogChecksum.install(log);
-    }
-  }
-
-  /** Ratis syncs none of the directories that it creates. */
-  private void syncNames(Path log) throws IOException {
-    Path directory = log;
-    for (int level = 0; level < 3 && directory != null; level++) {
-      files.syncDirectory(directory);
-      directory = directory.getParent();
+      log.synced();
     }
   }
 
@@ -237,7 +209,7 @@ public final class KvStateMachine extends BaseStateMachine {
 
   @Override
   public DataApi data() {
-    LogWatch started = watch;
+    LogSyncHook started = syncHook;
     return started == null ? DataApi.DEFAULT : started;
   }
 
@@ -249,17 +221,19 @@ public final class KvStateMachine extends BaseStateMachine {
     Position received = group().download().received();
     if (received != null) {
       report(received);
-      Objects.requireNonNull(watch).installing(new LogEnd(received.term(), received.index()));
+      Objects.requireNonNull(syncHook).installing(new LogEnd(received.term(), received.index()));
     }
   }
 
-  /** Called on the applying thread after {@link #pause}. Roster and shards are in place already. */
+  /**
+   * Called on the applying thread after {@link #pause}. Shard set and shards are in place already.
+   */
   @Override
   public void reinitialize() {
     getLifeCycle()
         .startAndTransition(
             () -> {
-              setLastAppliedTermIndex(termIndex(reported()));
+              setLastAppliedTermIndex(termIndexOf(reported()));
               LOG.info("{}: now at the received checkpoint {}", this, reported());
               group().installed(reported().index());
             });
@@ -280,14 +254,14 @@ public final class KvStateMachine extends BaseStateMachine {
   public void close() {
     getLifeCycle().checkStateAndClose(this::beginClose);
     // Ratis closes the log next, however the group ends.
-    RaftLog log = openLog;
+    LogMaintenance log = maintenance;
     if (log != null) {
-      CacheEviction.stop(log);
+      log.beforeClose();
     }
     try {
       own.endMarker().close();
     } catch (IOException e) {
-      LOG.warn("{}: cannot close its witness", this, e);
+      LOG.warn("{}: cannot close its log end marker", this, e);
     }
   }
 
@@ -300,17 +274,13 @@ public final class KvStateMachine extends BaseStateMachine {
 
   /** From now on the log is purged up to the snapshot, but for what other members lack. */
   public void logIsOpen(RaftServer.Division division, LogBudget budget) {
+    maintenance = new LogMaintenance(division, files, own, budget);
     RaftLog log = division.getRaftLog();
-    openLog = log;
-    LogCalls.announce(division, files);
-    segments = new SegmentSize(log);
-    cached = new CachedEntries(division);
     TermIndex first = log.getTermIndex(log.getStartIndex());
     Position position = reported();
     if (first != null && first.getIndex() == position.index() + 1 && !group().state().isCurrent()) {
       reported.compareAndSet(position, new Position(first.getTerm(), position.index()));
     }
-    purger = new LogPurger(files, division, own.purgedLog(), budget, own.members()::durable);
   }
 
   private Position reported() {
@@ -324,62 +294,22 @@ public final class KvStateMachine extends BaseStateMachine {
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
     Position position = reported();
-    return position.index() < 0 ? null : new FlushedSnapshot(termIndex(position));
+    return position.index() < 0 ? null : new FlushedSnapshot(termIndexOf(position));
   }
 
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstAvailable) {
-    RaftServer.Division division = division();
-    CheckpointOffer offered =
-        division == null ? null : new CheckpointOffer(division, firstAvailable);
-    offer = offered;
     String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
-    // Below the end of our log Ratis would find entries that it thinks it has not written.
-    long minIndex = Math.max(firstAvailable.getIndex() - 1, lastLogIndex());
-    return group()
-        .download()
-        .start(leader, minIndex, firstAvailable.getIndex() <= 0)
-        .thenCompose(
-            received -> {
-              var answer = new CompletableFuture<TermIndex>();
-              whenLogIsWritten(
-                  () -> {
-                    answer.complete(received.map(KvStateMachine::termIndex).orElse(null));
-                    if (offered != null) {
-                      offered.answered(environment.later());
-                    }
-                  });
-              return answer;
-            });
+    return installer.install(group(), leader, firstAvailable);
   }
 
   @Override
   public void notifySnapshotInstalled(InstallSnapshotResult result, long index, RaftPeer peer) {
     // A leader is told of its followers' installs, and SUCCESS follows later, outside the lock.
-    if (result != InstallSnapshotResult.SUCCESS && peer.getId().equals(getId()) && offer != null) {
-      offer.taken();
+    if (result != InstallSnapshotResult.SUCCESS && peer.getId().equals(getId())) {
+      installer.answerTaken();
     }
-  }
-
-  /**
-   * An install drops the tasks that the log has queued, and Ratis closes the group when it then
-   * misses a segment. It takes no entries while it waits for a checkpoint, so the queue runs empty.
-   * It has no signal for that.
-   */
-  private void whenLogIsWritten(Runnable then) {
-    RaftLog log = raftLog();
-    if (log == null || group().state().isClosed() || isWritten(log)) {
-      then.run();
-    } else {
-      environment.later().apply(LOG_POLL).execute(() -> whenLogIsWritten(then));
-    }
-  }
-
-  /** Ratis' own index stays ahead while a truncation is queued, and ours moves before it. */
-  private boolean isWritten(RaftLog log) {
-    long durable = Objects.requireNonNull(watch).durableIndex();
-    return Math.min(durable, log.getFlushIndex()) >= lastLogIndex();
   }
 
   /** Called under Ratis' lock, before it looks at what the new leader sent. */
@@ -407,7 +337,7 @@ public final class KvStateMachine extends BaseStateMachine {
 
   @Override
   public TransactionContext startTransaction(RaftClientRequest request) {
-    group().replayed().begin(this::lastLogIndex);
+    group().replayed().begin(ratis::lastIndex);
     TransactionContext.Builder context =
         TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request);
     if (request.getMessage() instanceof EntryMessage message) {
@@ -430,7 +360,7 @@ public final class KvStateMachine extends BaseStateMachine {
 
   @Override
   public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
-    group().replayed().begin(this::lastLogIndex);
+    group().replayed().begin(ratis::lastIndex);
     return super.startTransaction(entry, role);
   }
 
@@ -446,7 +376,7 @@ public final class KvStateMachine extends BaseStateMachine {
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext context) {
     LogEntryProto raw = context.getLogEntry();
-    group().replayed().begin(this::lastLogIndex);
+    group().replayed().begin(ratis::lastIndex);
     ByteString bytes = raw.getStateMachineLogEntry().getLogData();
     int size = EntryCompression.uncompressedBytes(bytes.asReadOnlyByteBuffer());
     Position at = new Position(raw.getTerm(), raw.getIndex());
@@ -472,7 +402,7 @@ public final class KvStateMachine extends BaseStateMachine {
 
   @CanIgnoreReturnValue
   private List<@Nullable CommandResult> apply(Supplier<LogEntry> entry, Position at, int bytes) {
-    List<@Nullable CommandResult> results = group().apply(entry, at, bytes, this::committedIndex);
+    List<@Nullable CommandResult> results = group().apply(entry, at, bytes, ratis::committedIndex);
     if (!group().state().isClosed()) {
       updateLastAppliedTermIndex(at.term(), at.index());
     }
@@ -484,43 +414,6 @@ public final class KvStateMachine extends BaseStateMachine {
     // Ratis lives on as a zombie: every later write to its log fails, and followers are misled.
     String what = entry == null ? "" : " at entry " + entry.getIndex();
     listener.fatal(this + " cannot write its Raft log" + what, cause);
-  }
-
-  private long lastLogIndex() {
-    RaftLog log = raftLog();
-    TermIndex last = log == null ? null : log.getLastEntryTermIndex();
-    return last == null ? -1 : last.getIndex();
-  }
-
-  private long committedIndex() {
-    RaftLog log = raftLog();
-    return log == null ? -1 : log.getLastCommittedIndex();
-  }
-
-  /** Null until Ratis has opened it, which it does after it has started the state machine. */
-  private @Nullable RaftLog raftLog() {
-    RaftServer.Division division = division();
-    try {
-      return division == null ? null : division.getRaftLog();
-    } catch (IllegalStateException notOpenYet) {
-      return null;
-    }
-  }
-
-  private RaftServer.@Nullable Division division() {
-    try {
-      RaftServer server = getServer().getNow(null);
-      return server == null ? null : server.getDivision(getGroupId());
-    } catch (IOException gone) {
-      LOG.debug("{}: the group is not here yet or is being removed", this, gone);
-      return null;
-    }
-  }
-
-  private static TermIndex termIndex(Position position) {
-    return position.index() < 0
-        ? TermIndex.INITIAL_VALUE
-        : TermIndex.valueOf(position.term(), position.index());
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.ReplicaOptions;
+import io.silkkv.raftsm.log.KeptLog;
 import io.silkkv.raftsm.ratis.transport.SilkRpcType;
 import java.io.File;
 import java.io.IOException;
@@ -103,10 +104,15 @@ class RatisPropertiesTest {
   @Test
   void theLibraryReadsWhatWasMeant() {
     RaftSettings changed =
-        settings
-            .withElectionTimeouts(Duration.ofSeconds(2), Duration.ofSeconds(3))
-            .withPreservedEntries(7)
-            .withSegmentBytes(16 * MIB);
+        new RaftSettings(
+            Duration.ofSeconds(2),
+            Duration.ofSeconds(3),
+            settings.leaseRatio(),
+            settings.readTimeout(),
+            settings.entryBytes(),
+            16 * MIB,
+            7,
+            KeptLog.NONE);
     RaftProperties other =
         new RatisProperties(changed)
             .of(Path.of("/d/raft"), Path.of("/d/removed"), "127.0.0.1", 7401);
@@ -140,7 +146,8 @@ class RatisPropertiesTest {
                     Duration.ZERO,
                     1_000,
                     1_000,
-                    -1))
+                    -1,
+                    KeptLog.NONE))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("electionTimeoutMin must be at least 500 ms")
         .hasMessageContaining("electionTimeoutMax must be at least 1.5 times")

@@ -22,17 +22,7 @@ final class MeteringTracer extends ServerStreamTracer {
   }
 
   @Override
-  public void inboundMessage(int sequence) {
-    meter.messageReceived();
-  }
-
-  @Override
   public void inboundWireSize(long bytes) {
     meter.received(bytes);
-  }
-
-  @Override
-  public void outboundWireSize(long bytes) {
-    meter.replied(bytes);
   }
 }

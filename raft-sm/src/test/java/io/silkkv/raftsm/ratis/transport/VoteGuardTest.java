@@ -66,7 +66,8 @@ class VoteGuardTest {
   private volatile List<String> voters = List.of();
   private volatile boolean stood;
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
-  private final LeaderWatch watch = new LeaderWatch(2, new Member(), PROMISE, clock::get, timer);
+  private final LeaderWatch leaderMonitor =
+      new LeaderWatch(2, new Member(), PROMISE, clock::get, timer);
   private Server server;
   private ManagedChannel channel;
 
@@ -82,7 +83,7 @@ class VoteGuardTest {
     }
 
     @Override
-    public void stand(BooleanSupplier due) {
+    public void campaign(BooleanSupplier due) {
       if (due.getAsBoolean()) {
         stood = true;
       }
@@ -101,7 +102,7 @@ class VoteGuardTest {
                 group -> abdicated,
                 group -> ledTerm,
                 group -> takingOffice,
-                group -> watch,
+                group -> leaderMonitor,
                 (group, vote) -> invited,
                 group -> {},
                 peer -> {}),
@@ -238,9 +239,9 @@ class VoteGuardTest {
     var reply = ask(VoteGuard.withLeaseEnded(ballot("l", true)));
 
     assertThat(reply).isEqualTo(LeaseNotice.UNDERSTOOD);
-    assertThat(watch.leaseEnded(term - 1)).isNotDone();
-    assertThat(watch.leaseEnded(term)).isCompletedWithValue(true);
-    assertThat(watch.leaseEnded(term + 1)).isNotDone();
+    assertThat(leaderMonitor.leaseEnded(term - 1)).isNotDone();
+    assertThat(leaderMonitor.leaseEnded(term)).isCompletedWithValue(true);
+    assertThat(leaderMonitor.leaseEnded(term + 1)).isNotDone();
   }
 
   @Test
@@ -250,7 +251,7 @@ class VoteGuardTest {
   }
 
   @Test
-  void aTrialVoteCannotDeposeALeaderThatIsTakingOffice() {
+  void aPreVoteCannotDeposeALeaderThatIsTakingOffice() {
     takingOffice = true;
     assertThatThrownBy(() -> vote("c", true)).hasMessageContaining("just been elected");
     assertThat(ask(VoteGuard.withLeaseEnded(ballot("l", true)))).isEqualTo(LeaseNotice.UNDERSTOOD);
@@ -262,14 +263,15 @@ class VoteGuardTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aVoterStandsEarlyAgainstASlowCandidateOnlyAfterAPreVote(boolean preVote) throws Exception {
+  void aVoterCampaignsEarlyAgainstASlowCandidateOnlyAfterAPreVote(boolean preVote)
+      throws Exception {
     voters = List.of("l", "c", "n1");
-    watch.heard("l", 5);
+    leaderMonitor.heard("l", 5);
     clock.addAndGet(PROMISE.toNanos());
     assertThat(vote("c", preVote).getServerReply().getSuccess()).isTrue();
     clock.addAndGet(PROMISE.toNanos() / 2);
 
-    watch.hungUp("l");
+    leaderMonitor.hungUp("l");
     // The first attempt is overdue, and so runs before this task.
     timer.submit(() -> {}).get();
 
@@ -289,7 +291,7 @@ class VoteGuardTest {
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("heard from leader l 999 ms ago");
     assertThat(vote("l", false).getTerm()).isEqualTo(9);
-    // The library looks after the trial round itself.
+    // The library looks after the pre-vote itself.
     assertThat(vote("c", true).getTerm()).isEqualTo(9);
     clock.addAndGet(1);
     term = 10;
@@ -315,7 +317,7 @@ class VoteGuardTest {
   }
 
   @Test
-  void aTrialVoteDoesNotMakeTheVoterDeafToTheRealOne() throws Exception {
+  void aPreVoteDoesNotMakeTheVoterDeafToTheRealOne() throws Exception {
     append("l");
     clock.addAndGet(PROMISE.toNanos());
     for (int i = 0; i < 3; i++) {

@@ -1,12 +1,13 @@
 package io.silkkv.spring;
 
+import io.silkkv.client.KvClientBuilder;
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 
 /**
- * The node of a {@code @ServiceConnection}. It takes the place of the properties that say where the
- * cluster is and who calls it.
+ * The test kit's node or cluster behind a {@code @ServiceConnection}. It replaces the properties
+ * for endpoints, cluster id, TLS and tokens.
  */
 interface ServiceEndpoint extends ConnectionDetails {
-  /** As {@code host:port}. */
-  String address();
+  /** Sets the endpoints and the credentials. */
+  void applyTo(KvClientBuilder builder);
 }

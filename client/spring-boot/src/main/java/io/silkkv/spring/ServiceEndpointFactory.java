@@ -1,4 +1,5 @@
 package io.silkkv.spring;
+import io.silkkv.client.KvClientBuilder;
 
 import io.silkkv.testkit.SilkKvContainer;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionDetailsFactory;
@@ -27,8 +28,9 @@ final class ServiceEndpointFactory
     }
 
     @Override
-    public String address() {
-      return getContainer().endpoint();
+    public void applyTo(KvClientBuilder builder) {
+      // The address that a container advertises may be that of another node on this machine.
+      builder.endpoint(getContainer().endpoint()).endpointsOnly(true);
     }
   }
 }

@@ -1,4 +1,7 @@
 package io.silkkv.spring;
+import org.springframework.context.annotation.Import;
+import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
+import io.silkkv.testkit.cluster.FaultyCluster;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.silkkv.client.KvClient;
@@ -68,6 +71,11 @@ public final class SilkKvAutoConfiguration {
     }
     return client;
   }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass({ServiceConnection.class, FaultyCluster.class})
+  @Import(ClusterConnections.class)
+  static class TestClusters {}
 
   /** Micrometer Tracing and OpenTelemetry's agent both keep the trace id in the logging context. */
   @Configuration(proxyBeanMethods = false)

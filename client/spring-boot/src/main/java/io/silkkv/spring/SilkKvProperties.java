@@ -118,9 +118,8 @@ record SilkKvProperties(
     if (service == null) {
       applyConnection(builder, environment);
     } else {
-      // The address that a container advertises may be that of another node on this machine.
-      builder.endpoint(service.address()).endpointsOnly(true);
-    }
+      service.applyTo(builder);
+}
   }
 
   private void applyConnection(KvClientBuilder builder, Environment environment) {

@@ -114,21 +114,31 @@ public abstract class FaultyCluster implements AutoCloseable {
     return hosting(node).httpEndpoint(node);
   }
 
-  /** A new client with a deadline of 30 s and all rights, which the caller closes. */
+  /** A new client with a deadline of 30 s and all permissions, which the caller closes. */
   public final KvClient newClient() {
-    return running().tls() == null ? clientBuilder().build() : newClient(Certificates.ROOT);
+    return applyTo(clientBuilder()).build();
   }
 
-  /** The same, with the rights of a user. */
+  /** A new client with a deadline of 30 s and a user's permissions, which the caller closes. */
   public final KvClient newClient(String user) {
-    return clientBuilder().tls(caFile()).certificate(certificateFile(user), keyFile(user)).build();
+    return logIn(applyTo(clientBuilder()), user).build();
   }
 
-  private KvClientBuilder clientBuilder() {
-    return KvClient.builder()
-        .endpoints(endpoints())
-        .endpointsOnly(true)
-        .deadline(Duration.ofSeconds(30));
+  private static KvClientBuilder clientBuilder() {
+    return KvClient.builder().deadline(Duration.ofSeconds(30));
+  }
+
+  /**
+   * Points a builder at this cluster's endpoints, and returns it. With TLS, the client logs in as
+   * {@code root}.
+   */
+  public final KvClientBuilder applyTo(KvClientBuilder builder) {
+    builder.endpoints(endpoints()).endpointsOnly(true);
+    return running().tls() == null ? builder : logIn(builder, Certificates.ROOT);
+  }
+
+  private KvClientBuilder logIn(KvClientBuilder builder, String user) {
+    return builder.tls(caFile()).certificate(certificateFile(user), keyFile(user));
   }
 
   /** With TLS, the PEM file of the CA that clients must trust. It lasts until {@link #stop}. */

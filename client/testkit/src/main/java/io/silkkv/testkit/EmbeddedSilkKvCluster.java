@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads cannot be killed or frozen, so two faults only look like it from outside. {@link
  * #kill} resets the node's connections, and then shuts it down unheard. {@link #pause} holds back
  * all that the node sends and gets, while its threads and HTTP routes go on.
+ *
+ * <p>With {@code -XX:TieredStopAtLevel=1}, also give the JVM {@code
+ * -XX:ReservedCodeCacheSize=240m}. {@link #start} refuses a code cache that is too small.
  */
 public final class EmbeddedSilkKvCluster extends FaultyCluster {
   /** Each has its own copy of the node's classes. */
@@ -53,6 +56,7 @@ public final class EmbeddedSilkKvCluster extends FaultyCluster {
 
   @Override
   protected Deployment deploy(Blueprint plan, @Nullable Certificates tls) {
+    CodeCache.require(plan.nodes().size());
     return new EmbeddedDeployment(plan, tls);
   }
 }

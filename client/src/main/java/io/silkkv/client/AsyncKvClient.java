@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * The asynchronous view of a {@link KvClient}. No method blocks, unless the client was built to
  * {@link KvClientBuilder#waitForRoom}, and none throws for a bad request: each future ends, soon
  * after the deadline at the latest, with a value or a {@link KvException}. When too much is in
- * flight it is {@link KvException.Overloaded}, at once. Cancelling a future gives the call up; a
+ * flight it is {@link KvException.Overloaded}, at once. Cancelling a future abandons the call; a
  * write may be applied all the same. Thread-safe.
  *
  * <p>Writes to one key take effect in the order of their calls. A read may overtake them.
@@ -287,7 +287,7 @@ public final class AsyncKvClient {
 
   /** See {@link KvClient#lock(LockOptions)}. It has no deadline: cancel the future to give up. */
   public CompletableFuture<KvLock> lock(LockOptions options) {
-    return LockCall.patient(core, options, deadlineNanos).start();
+    return LockCall.unbounded(core, options, deadlineNanos).start();
   }
 
   /** See {@link KvClient#tryLock(LockOptions, Duration)}. */

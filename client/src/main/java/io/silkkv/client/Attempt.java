@@ -4,7 +4,7 @@ import io.silkkv.router.Shard;
 import io.silkkv.v1.StreamCall;
 import org.jspecify.annotations.Nullable;
 
-/** One sending of a call to one node. Confined to the I/O thread. */
+/** One attempt of a call: a request to one node. Confined to the I/O thread. */
 final class Attempt {
   private final Operation<?> operation;
   private final Shard shard;
@@ -19,7 +19,7 @@ final class Attempt {
 
   private long timeoutNanos;
   private @Nullable String awaitedLeader;
-  private boolean makeshift;
+  private boolean fallback;
 
   /** The calls in its window when it entered; 0 while it has no place there. */
   private int ahead;
@@ -49,7 +49,7 @@ final class Attempt {
     return operation;
   }
 
-  /** What it was routed by. */
+  /** The shard by which it was routed. */
   Shard shard() {
     return shard;
   }
@@ -104,17 +104,19 @@ final class Attempt {
     awaitedLeader = leader;
   }
 
-  /** It goes to any replica, because the leader that it needs is unknown or out of reach. */
+  /**
+   * Marks it as sent to any replica, because the leader that it needs is unknown or unreachable.
+   */
   void markMakeshift() {
-    makeshift = true;
+    fallback = true;
   }
 
   boolean needsLeader() {
-    return awaitedLeader != null || makeshift;
+    return awaitedLeader != null || fallback;
   }
 
-  boolean isMakeshift() {
-    return makeshift;
+  boolean isFallback() {
+    return fallback;
   }
 
   long timeoutNanos() {

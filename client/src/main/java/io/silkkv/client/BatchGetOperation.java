@@ -19,10 +19,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest values of several keys, in their order. Keys of several shards, or very many, are
- * asked for by parts, which are batch gets themselves. Keys beyond what a node takes in one request
- * are asked for in rounds, one after the other, so that a call of any size has a bounded load in
- * flight.
+ * A batch get. Keys of several shards, or very many, are split into parts, which are batch gets
+ * themselves. Keys beyond what a node takes in one request are read in rounds, one after the other,
+ * so that a call of any size has a bounded load in flight.
  */
 final class BatchGetOperation extends Operation<List<Optional<KvEntry>>> {
   /** Keys of one message: keeps replies of usual values well below the message limit. */

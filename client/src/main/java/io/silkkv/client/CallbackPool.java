@@ -9,7 +9,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The real threads of {@link Callbacks}, which limits their number. Thread-safe. */
+/** The thread pool of {@link Callbacks}, which limits its size. Thread-safe. */
 final class CallbackPool implements Callbacks.Threads {
   private static final int IDLE_SECONDS = 5;
 

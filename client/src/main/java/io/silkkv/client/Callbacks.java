@@ -88,8 +88,8 @@ final class Callbacks implements Executor {
     return queue.size();
   }
 
-  /** Whether the remaining threads are needed to end the waits of the others. */
-  synchronized boolean isCrowded() {
+  /** Whether so many threads are busy that the rest are needed to end their waits. */
+  synchronized boolean isSaturated() {
     return running > MAX_THREADS / 2;
   }
 
@@ -167,11 +167,11 @@ final class Callbacks implements Executor {
     if (!watching) {
       watching = true;
       long due = taken + queue.size();
-      nextPeriod.execute(() -> reinforce(due));
+      nextPeriod.execute(() -> addThreads(due));
     }
   }
 
-  private void reinforce(long due) {
+  private void addThreads(long due) {
     int more;
     synchronized (this) {
       watching = false;

@@ -8,7 +8,10 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
 
-/** Whether conditions hold at one moment. It changes nothing, so it needs no session or order. */
+/**
+ * Checks that conditions hold at one moment. It changes nothing, so it needs no session or write
+ * order.
+ */
 final class CheckOperation extends Operation<CommitResult> {
   private final WriteRequest conditions;
 

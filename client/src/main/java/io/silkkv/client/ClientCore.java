@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the synchronous and the asynchronous view share: admission, the I/O thread and what runs on
- * it. Thread-safe.
+ * The state that {@link KvClient} and {@link AsyncKvClient} share: admission, the I/O thread and
+ * what runs on it. Thread-safe.
  */
 final class ClientCore {
   /** How long a blocked caller trusts the I/O thread to end its call after the deadline. */
@@ -90,7 +90,7 @@ final class ClientCore {
     CompletableFuture<Void> loaded = onLoop.thenCompose(started -> dispatcher.loadMap());
     try {
       loop.execute(() -> onLoop.complete(null));
-      FirstUses.play();
+      FirstUses.run();
       loaded.get(timeoutNanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException ended) {
       throw new KvException.Closed(false);
@@ -121,17 +121,17 @@ final class ClientCore {
   }
 
   /**
-   * @param waits whether the caller is blocked, and not refused, while there is no room
+   * @param waits whether the caller is blocked, and not refused, at the {@link InFlightLimit}
    */
   <T> CompletableFuture<T> callAsync(Operation<T> operation, boolean waits) {
     operation.movable();
     boolean nested = CallFuture.inCallback();
     CallListener.Call call = started(operation);
     // A callback cannot wait for the callbacks.
-    if (nested ? callbacksLag() || callbacks.isCrowded() : !waits && callbacksLag()) {
+    if (nested ? callbacksLag() || callbacks.isSaturated() : !waits && callbacksLag()) {
       refuse(operation, "callbacks do not keep up: make them quicker, or start fewer calls");
     } else if (waits) {
-      submitWhenRoom(operation, nested);
+      submitWhenAdmitted(operation, nested);
     } else {
       var unused = submit(operation);
     }
@@ -161,12 +161,12 @@ final class ClientCore {
     return callbacks.waiting() > 2L * options.maxInFlightCalls();
   }
 
-  private void submitWhenRoom(Operation<?> operation, boolean nested) {
+  private void submitWhenAdmitted(Operation<?> operation, boolean nested) {
     try {
       if (!nested && callbacksLag()) {
         callbacks.awaitQueued(remainingNanos(operation));
       }
-      awaitRoom(operation);
+      awaitAdmission(operation);
       start(operation);
     } catch (InterruptedException interrupt) {
       Thread.currentThread().interrupt();
@@ -176,12 +176,12 @@ final class ClientCore {
     }
   }
 
-  private void awaitRoom(Operation<?> operation) throws InterruptedException {
+  private void awaitAdmission(Operation<?> operation) throws InterruptedException {
     if (!limit.acquire(operation.weight(), () -> remainingNanos(operation))) {
       throw new KvException.DeadlineExceeded(
           "the "
               + operation.what()
-              + " found no room before its deadline: "
+              + " was not admitted before its deadline: "
               + limit
               + "; start fewer calls at a time, or raise the client's limits",
           false,
@@ -234,7 +234,7 @@ final class ClientCore {
     return operation.future();
   }
 
-  /** Like {@link #submit}, for a call that needs no room. */
+  /** Like {@link #submit}, for a call that bypasses the {@link InFlightLimit}. */
   <T> CompletableFuture<T> submitOwn(Operation<T> operation) {
     operation.ofTheClient();
     start(operation);
@@ -257,7 +257,7 @@ final class ClientCore {
     return options.hooks().listener().started(operation.name());
   }
 
-  /** Starts a call when there is room and waits for its outcome. */
+  /** Starts a call once the {@link InFlightLimit} admits it, and waits for its outcome. */
   <T> T call(Operation<T> operation) {
     CallListener.Call call = started(operation);
     RuntimeException failure = null;
@@ -275,7 +275,7 @@ final class ClientCore {
 
   private <T> T startAndWait(Operation<T> operation) {
     try {
-      awaitRoom(operation);
+      awaitAdmission(operation);
       start(operation);
       return outcome(operation);
     } catch (InterruptedException interrupt) {

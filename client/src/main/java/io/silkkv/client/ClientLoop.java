@@ -7,10 +7,10 @@ import io.silkkv.router.names.ClusterPin;
 import java.util.concurrent.Executor;
 
 /**
- * One of the client's {@link IoThreads}: it reads and writes the sockets, packs calls, routes, and
- * repeats. It runs no code of the application. The state of its calls is confined to it, so there
- * are no locks, and a call crosses threads once in each direction. While the thread is busy with
- * replies, new calls queue up and then travel in one message.
+ * The event loop of one of the client's {@link IoThreads}. It reads and writes the sockets, packs
+ * calls, routes, and retries. It runs no code of the application. The state of its calls is
+ * confined to it, so there are no locks, and a call crosses threads once in each direction. While
+ * the thread is busy with replies, new calls queue up and then travel in one message.
  */
 interface ClientLoop extends Executor {
   /** Runs a task soon; also from the thread itself, then after the present task. */
@@ -30,8 +30,8 @@ interface ClientLoop extends Executor {
 
   /**
    * A channel to one node of a cluster. Its callbacks run on this loop. It connects when it is
-   * first used, and fails calls at once while the node is unreachable: repeating them elsewhere is
-   * our business.
+   * first used, and fails calls at once while the node is unreachable: the client retries them
+   * elsewhere.
    */
   ManagedChannel channel(HostPort endpoint, ChannelCredentials credentials, ClusterPin cluster);
 

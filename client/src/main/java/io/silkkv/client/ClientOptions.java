@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client was built with; see {@link KvClientBuilder} for meanings and defaults.
+ * A client's settings; see {@link KvClientBuilder} for meanings and defaults.
  *
  * @param endpoints nodes to ask for the shard map, {@code host:port}
  * @param endpointsOnly whether no other address may be called
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param waitForRoom whether asynchronous calls wait at those limits
  * @param bulk how scans and large calls travel
  * @param hedgePercent most hedges per hundred reads
- * @param background whether calls give way to those of other clients
+ * @param background whether calls yield to those of other clients
  * @param threads how many I/O threads share the calls
  * @param hooks the application's code
  * @param credentials plaintext, or TLS with any certificate and token
@@ -43,7 +43,7 @@ record ClientOptions(
     ChannelCredentials credentials) {
 
   /**
-   * What must not hold small calls up.
+   * Keeps scans and large calls from delaying small ones.
    *
    * @param windowBytes large calls that one node has to work on at a time
    * @param apart whether it has a connection of its own to each node

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * All that one client takes from its machine: time, randomness, threads and sockets. The simulation
- * replaces them, and runs the rest of the client unchanged.
+ * A client's environment: time, randomness, threads and sockets. The simulation replaces them, and
+ * runs the rest of the client unchanged.
  *
  * @param nanoTime a clock that never runs backwards, in nanoseconds
  * @param random for jitter; once the client has started, only its I/O thread uses it

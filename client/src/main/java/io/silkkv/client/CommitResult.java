@@ -15,7 +15,7 @@ import java.util.List;
 public record CommitResult(
     boolean applied, int failedCondition, long foundVersion, List<Long> counters) {
 
-  /** Keeps its own list. */
+  /** Copies the list. */
   public CommitResult {
     counters = Receipt.copyOf(counters);
   }

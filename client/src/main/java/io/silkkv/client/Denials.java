@@ -11,7 +11,7 @@ import io.silkkv.v1.Reason;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells refused credentials, or another cluster, from a node that is merely unreachable. */
+/** Tells rejected credentials, or a wrong cluster, from a node that is merely unreachable. */
 final class Denials {
   private static final String CLUSTER_FIELD = "clusterId";
 
@@ -39,7 +39,7 @@ final class Denials {
         : null;
   }
 
-  /** Like {@link #find}, for a request for the map, which may also have met another cluster. */
+  /** Like {@link #find}, for a request for the map, which may also have reached another cluster. */
   static @Nullable ErrorDetail findFinal(String address, Throwable failure) {
     return Addressee.isWrongCluster(Status.trailersFromThrowable(failure))
         ? KvErrors.badField(

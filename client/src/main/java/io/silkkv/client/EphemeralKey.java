@@ -92,7 +92,7 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
     @Override
     void begin() {
       var unused =
-          giveUp()
+          releaseInternally()
               .whenComplete(
                   (deleted, failure) -> {
                     if (failure == null) {
@@ -106,7 +106,7 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
   }
 
   /** {@link #release} for the client itself: the future completes on the I/O thread. */
-  final CompletableFuture<Boolean> giveUp() {
+  final CompletableFuture<Boolean> releaseInternally() {
     boolean held = isHeld();
     return delete(forget() && held);
   }

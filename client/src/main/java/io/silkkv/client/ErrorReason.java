@@ -51,9 +51,9 @@ public enum ErrorReason {
   CLOSED,
   /** The nodes refused the client's certificate, token or lack of TLS, or the client theirs. */
   UNAUTHENTICATED,
-  /** The user lacks a right. */
+  /** The user lacks a permission. */
   PERMISSION_DENIED,
-  /** An increment met a value that is no 64-bit decimal number. */
+  /** An increment found a value that is no 64-bit decimal number. */
   NOT_A_NUMBER,
   /** The result of an increment does not fit 64 bits. */
   COUNTER_OVERFLOW,

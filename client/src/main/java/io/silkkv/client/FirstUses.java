@@ -13,14 +13,15 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * Plays a redirect and a change of shards on a made-up map. Their first use in a JVM loads classes
- * and links method handles, for which all calls of an I/O thread would wait. Thread-safe.
+ * Warms up the code for redirects and shard changes on a synthetic map. Its first use in a JVM
+ * loads classes and links method handles, for which all calls of an I/O thread would wait.
+ * Thread-safe.
  */
 final class FirstUses {
   private FirstUses() {}
 
   /** Takes microseconds after the first time. */
-  static void play() {
+  static void run() {
     ShardMap split =
         ShardMap.initial(
             new UUID(1, 0),

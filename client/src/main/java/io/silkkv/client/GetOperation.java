@@ -10,7 +10,7 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.util.Optional;
 
-/** The newest value of one key. */
+/** A get of one key. */
 final class GetOperation extends Operation<Optional<KvEntry>> {
   private final ByteString key;
 

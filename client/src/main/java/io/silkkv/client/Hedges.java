@@ -16,7 +16,7 @@ import java.util.function.ObjLongConsumer;
  */
 final class Hedges {
   /** How long hedges avoid a node that has failed a call, or a queue that has refused one. */
-  static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long COOLDOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final boolean on;
   private final RetryBudget budget;
@@ -26,8 +26,10 @@ final class Hedges {
   private final Map<ReadMode.Kind, SlowReads> gets = new EnumMap<>(ReadMode.Kind.class);
   private final Map<ReadMode.Kind, SlowReads> batchGets = new EnumMap<>(ReadMode.Kind.class);
 
-  /** When each node's rest ends. Holds the nodes that failed within one rest of the last. */
-  private final Map<String, Long> resting = new HashMap<>();
+  /**
+   * When each node's cooldown ends. Holds the nodes that failed within one cooldown of the last.
+   */
+  private final Map<String, Long> cooldowns = new HashMap<>();
 
   /**
    * @param send repeats a slow attempt at a node
@@ -50,7 +52,7 @@ final class Hedges {
     }
   }
 
-  /** Told of each attempt that is no hedge. */
+  /** Called for each attempt that is no hedge. */
   void began(Attempt attempt) {
     Operation<?> operation = attempt.operation();
     boolean get = operation instanceof GetOperation;
@@ -64,7 +66,7 @@ final class Hedges {
     }
   }
 
-  /** Told of each failure, of hedges too. */
+  /** Called for each failure, of hedges too. */
   void failed(Attempt attempt, ErrorDetail failure) {
     boolean troubled =
         switch (RetryPolicy.advice(failure.getReason())) {
@@ -73,13 +75,13 @@ final class Hedges {
         };
     if (troubled) {
       long now = nanoTime.getAsLong();
-      resting.values().removeIf(end -> now - end >= 0);
-      resting.put(attempt.nodeId(), now + REST_NANOS);
+      cooldowns.values().removeIf(end -> now - end >= 0);
+      cooldowns.put(attempt.nodeId(), now + COOLDOWN_NANOS);
     }
   }
 
-  private boolean rests(String nodeId) {
-    Long end = resting.get(nodeId);
+  private boolean isCoolingDown(String nodeId) {
+    Long end = cooldowns.get(nodeId);
     return end != null && nanoTime.getAsLong() - end < 0;
   }
 
@@ -87,11 +89,12 @@ final class Hedges {
     if (!budget.allowsHedge()
         || slow.operation().isObsolete()
         || !slow.window().hasRoom()
-        || slow.window().refusedSince(nanoTime.getAsLong() - REST_NANOS)) {
+        || slow.window().refusedSince(nanoTime.getAsLong() - COOLDOWN_NANOS)) {
       return;
     }
     NodeInfo node =
-        nodes.chooseSecond(slow.shard(), nodeId -> !nodeId.equals(slow.nodeId()) && !rests(nodeId));
+        nodes.chooseSecond(
+            slow.shard(), nodeId -> !nodeId.equals(slow.nodeId()) && !isCoolingDown(nodeId));
     if (node != null) {
       budget.payHedge();
       send.accept(slow, node);

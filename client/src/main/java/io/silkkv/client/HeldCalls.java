@@ -8,10 +8,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Calls that wait in the client because the cluster is busy. They go on in their order, so a burst
- * that can be finished in time is. Once one has too little time left, not all can be, and the
- * newest go first: in their old order, each call would be sent only when its deadline is near.
- * Writes that may have been applied go before all others, since only a retry can end that doubt.
+ * A queue of the calls that wait in the client because the cluster is busy (adaptive LIFO). They
+ * resume in their order, so that a burst finishes in time if it can. Once one has too little time
+ * left, not all can be, and the newest go first: in their old order, each call would be sent only
+ * when its deadline is near. Writes that may have been applied go before all others, since only a
+ * retry can end that doubt.
  *
  * <p>Bounded by the client's limit of calls in flight. Confined to the I/O thread.
  */
@@ -50,17 +51,17 @@ final class HeldCalls {
   }
 
   /**
-   * Lets calls go on for as long as there is room.
+   * Resumes calls for as long as their limit admits them.
    *
    * @param latencyNanos how long a call takes now
    * @param resume sends a call, or ends it
    */
   void release(
-      BooleanSupplier hasRoom, long nowNanos, long latencyNanos, Consumer<Operation<?>> resume) {
-    while (!inDoubt.isEmpty() && hasRoom.getAsBoolean()) {
+      BooleanSupplier admits, long nowNanos, long latencyNanos, Consumer<Operation<?>> resume) {
+    while (!inDoubt.isEmpty() && admits.getAsBoolean()) {
       resume.accept(inDoubt.remove());
     }
-    while (!calls.isEmpty() && hasRoom.getAsBoolean()) {
+    while (!calls.isEmpty() && admits.getAsBoolean()) {
       newestFirst |= calls.getFirst().lacksTime(nowNanos, latencyNanos);
       resume.accept(newestFirst ? calls.removeLast() : calls.removeFirst());
     }

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds the calls in flight and their bytes. Large calls wait in the client for their turn, so a
- * burst of them could take all bytes for seconds; an eighth is left to the small ones. Thread-safe.
- * Whoever acquired must release the same number of bytes once.
+ * Bounds the calls in flight and their bytes. Large calls queue in the client, so a burst of them
+ * could take all bytes for seconds; an eighth is left to the small ones. Thread-safe. Whoever
+ * acquired must release the same number of bytes once.
  */
 final class InFlightLimit {
   private static final int PART_FOR_SMALL = 8;
@@ -44,7 +44,7 @@ final class InFlightLimit {
   }
 
   /**
-   * Waits for room; false when there was none in time.
+   * Waits until the call fits the limits; false after a timeout.
    *
    * @param remainingNanos how long it may still wait, asked before each wait
    */

@@ -2,7 +2,7 @@ package io.silkkv.client;
 
 import io.silkkv.v1.PinnedView;
 
-/** A call to the node that keeps a view, whoever leads the shards of its keys. */
+/** A call to the node that has pinned a view, whichever node leads the shards of its keys. */
 abstract class KeeperOperation<T> extends Operation<T> {
   final PinnedView view;
 

@@ -367,7 +367,7 @@ public final class KvClient implements AutoCloseable {
    * interrupt ends the wait. Close the lock when you are done.
    */
   public KvLock lock(LockOptions options) {
-    return LockCall.patient(core, options, deadlineNanos).await();
+    return LockCall.unbounded(core, options, deadlineNanos).await();
   }
 
   /** Takes the lock in a key, with a TTL of 15 s. */

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class KvClientBuilder {
   private static final int MIN_IN_FLIGHT_BYTES = 8 << 20;
   private static final int MAX_IO_THREADS = 16;
-  private static final Duration LONGEST = Duration.ofDays(1);
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
 
   private static final Duration DEADLINE = Duration.ofSeconds(5);
   static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
 
   /** The longer a node may hold background calls, the less they disturb. */
-  private static final int BACKGROUND_PATIENCE = 10;
+  private static final int BACKGROUND_TIMEOUT_FACTOR = 10;
 
   private final List<HostPort> endpoints = new ArrayList<>();
   private boolean endpointsOnly;
@@ -185,7 +185,7 @@ public final class KvClientBuilder {
   /**
    * Most bytes of keys and values in requests in flight, and of pages that scans wait for; default
    * 64 MiB, at least 8 MiB. Beyond it calls wait or fail as for {@link #maxInFlightCalls}. Pages
-   * and calls of 64 KiB or more get seven eighths of it, so that small ones always find room.
+   * and calls of 64 KiB or more get seven eighths of it, so that small ones always fit.
    */
   public KvClientBuilder maxInFlightBytes(int bytes) {
     if (bytes < MIN_IN_FLIGHT_BYTES) {
@@ -258,13 +258,13 @@ public final class KvClientBuilder {
   }
 
   /**
-   * Whether its calls give way to those of other clients; default false. They run at full speed
-   * while the nodes have nothing else to do, and slowly otherwise. The defaults of {@link
-   * #deadline} and {@link #attemptTimeout} are then ten times as long, and reads are not hedged.
-   * Locks and ephemeral keys are still taken and renewed in the foreground.
+   * Whether its calls yield to those of other clients; default false. They run at full speed while
+   * the nodes have nothing else to do, and slowly otherwise. The defaults of {@link #deadline} and
+   * {@link #attemptTimeout} are then ten times as long, and reads are not hedged. Locks and
+   * ephemeral keys are still taken and renewed in the foreground.
    */
-  public KvClientBuilder background(boolean givesWay) {
-    background = givesWay;
+  public KvClientBuilder background(boolean yields) {
+    background = yields;
     return this;
   }
 
@@ -338,7 +338,7 @@ public final class KvClientBuilder {
   private long nanos(@Nullable Duration given, Duration usual) {
     return given != null
         ? given.toNanos()
-        : usual.toNanos() * (background ? BACKGROUND_PATIENCE : 1);
+        : usual.toNanos() * (background ? BACKGROUND_TIMEOUT_FACTOR : 1);
   }
 
   private ChannelCredentials credentials() {
@@ -356,7 +356,7 @@ public final class KvClientBuilder {
   }
 
   static Duration checked(String what, Duration limit) {
-    if (limit.isZero() || limit.isNegative() || limit.compareTo(LONGEST) > 0) {
+    if (limit.isZero() || limit.isNegative() || limit.compareTo(MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
           "the " + what + " must be more than 0 and at most one day but is " + limit);
     }

@@ -19,8 +19,8 @@ public final class KvElection {
   }
 
   /**
-   * Stands for election, through any outage, until the future is cancelled. It completes once this
-   * candidate leads. Close the lock to resign; after its loss, campaign again.
+   * Campaigns, through any outage, until the future is cancelled. It completes once this candidate
+   * leads. Close the lock to resign; after its loss, campaign again.
    *
    * @param candidate what others see, such as an address; up to 1 KiB
    */

@@ -44,7 +44,7 @@ public abstract sealed class KvException extends RuntimeException {
         || this instanceof NodeFault;
   }
 
-  /** The request itself is wrong or too large: mend it, do not repeat it. */
+  /** The request itself is wrong or too large: fix it, do not repeat it. */
   public static final class InvalidRequest extends KvException {
     private static final long serialVersionUID = 1;
     private final String field;
@@ -135,8 +135,8 @@ public abstract sealed class KvException extends RuntimeException {
   }
 
   /**
-   * Authentication failed, in either direction, or the user lacks a right. Fix the credentials or
-   * the roles; a retry does not help.
+   * Authentication failed, in either direction, or the user lacks a permission. Fix the credentials
+   * or the roles; a retry does not help.
    */
   public static final class AccessDenied extends KvException {
     private static final long serialVersionUID = 1;

@@ -52,7 +52,7 @@ public final class KvLease implements AutoCloseable {
           "value",
           false);
     }
-    makeRoom(key);
+    reserveKey(key);
     try {
       long sent = renewals.core().now();
       long version =
@@ -72,7 +72,7 @@ public final class KvLease implements AutoCloseable {
     return put(key.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8));
   }
 
-  private synchronized void makeRoom(byte[] key) {
+  private synchronized void reserveKey(byte[] key) {
     checkOpen();
     renewals.keys().stream()
         .filter(old -> Arrays.equals(old.key(), key))
@@ -89,7 +89,7 @@ public final class KvLease implements AutoCloseable {
 
   private synchronized EphemeralKey keep(EphemeralKey key) {
     if (closed) {
-      var unused = key.giveUp();
+      var unused = key.releaseInternally();
     }
     checkOpen();
     renewals.add(key);
@@ -115,7 +115,7 @@ public final class KvLease implements AutoCloseable {
     try {
       CompletableFuture.allOf(
               renewals.keys().stream()
-                  .map(EphemeralKey::giveUp)
+                  .map(EphemeralKey::releaseInternally)
                   .toArray(CompletableFuture<?>[]::new))
           .get();
     } catch (InterruptedException interrupt) {

@@ -66,7 +66,8 @@ public final class KvScan implements Iterator<KvEntry>, AutoCloseable {
     ScanPageOperation.Page fetched = ahead == null ? null : await(ahead);
     page = position.pass(fetched == null ? core.call(position.nextPage()) : fetched).iterator();
     if (!position.isAtEnd()) {
-      // Only while there is room: a page that does not fit now is fetched when it is needed.
+      // Only within the limit of bytes in flight: a page that does not fit now is fetched when it
+      // is needed.
       ScanPageOperation next = position.nextPage();
       prefetched = core.callAsync(next).isCompletedExceptionally() ? null : next;
     }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class KvWatch implements AutoCloseable {
-  /** Events that a listener gets before other callbacks have a turn. */
-  private static final int EVENTS_PER_TURN = 64;
+  /** Events that a listener gets before it yields to other callbacks. */
+  private static final int EVENTS_PER_TASK = 64;
 
   private final Executor callbacks;
   private final Source source;
@@ -50,7 +50,7 @@ public final class KvWatch implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable Listener listener;
 
-  /** Whether a turn of the listener is under way, or its last one is over. */
+  /** Whether a task of the listener is under way, or its last one is over. */
   @GuardedBy("this")
   private boolean listening;
 
@@ -69,7 +69,7 @@ public final class KvWatch implements AutoCloseable {
   interface Source {
     long nanoTime();
 
-    void hasRoom();
+    void grantCredit();
 
     void cancel();
   }
@@ -214,7 +214,7 @@ public final class KvWatch implements AutoCloseable {
     takenBytes += next.bytes();
     if (takenBytes >= WatchRun.WINDOW_BYTES / 4) {
       takenBytes = 0;
-      source.hasRoom();
+      source.grantCredit();
     }
     return next.event();
   }
@@ -231,13 +231,13 @@ public final class KvWatch implements AutoCloseable {
     Listener waiting = listener;
     if (waiting != null && !listening) {
       listening = true;
-      callbacks.execute(() -> turn(waiting));
+      callbacks.execute(() -> deliver(waiting));
     }
   }
 
-  private void turn(Listener to) {
+  private void deliver(Listener to) {
     try {
-      for (int i = 0; i < EVENTS_PER_TURN; i++) {
+      for (int i = 0; i < EVENTS_PER_TASK; i++) {
         WatchEvent event = take();
         if (event == null) {
           break;

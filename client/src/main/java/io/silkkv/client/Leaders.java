@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The client's belief about which node leads each group. Confined to the I/O thread. */
+/** Caches which node leads each group. Confined to the I/O thread. */
 final class Leaders {
   /** By group number. */
   private final Map<Long, Leader> leaders = new HashMap<>();
@@ -18,7 +18,7 @@ final class Leaders {
    * Leaders by shard id, until the map or a group's leader changes. A shard that is being handed
    * over has another leader than the rest of its group.
    */
-  private final Map<Long, String> detours = new HashMap<>();
+  private final Map<Long, String> shardLeaders = new HashMap<>();
 
   /**
    * A report with a lower term is older and does not replace it.
@@ -29,7 +29,7 @@ final class Leaders {
 
   /** The node that is believed to lead; null when none is. */
   @Nullable String of(Shard shard) {
-    String detour = detours.isEmpty() ? null : detours.get(shard.shardId());
+    String detour = shardLeaders.isEmpty() ? null : shardLeaders.get(shard.shardId());
     Leader leader = leaders.get(shard.groupNumber());
     return detour != null || leader == null ? detour : leader.nodeId();
   }
@@ -43,28 +43,28 @@ final class Leaders {
         && (believed == null || believed.nodeId() == null || report.getTerm() >= believed.term())) {
       leaders.put(group, new Leader(report.getNodeId(), report.getTerm()));
       if (believed != null && report.getTerm() > believed.term()) {
-        detours.clear();
+        shardLeaders.clear();
       }
     }
   }
 
   /** An error has named the leader of the shard's whole group, without a term. */
   void groupLedBy(Shard shard, String nodeId) {
-    detours.remove(shard.shardId());
+    shardLeaders.remove(shard.shardId());
     Leader believed = leaders.get(shard.groupNumber());
     leaders.put(shard.groupNumber(), new Leader(nodeId, believed == null ? 0 : believed.term()));
   }
 
   /** A reply has named the leader of this shard alone. */
   void shardLedBy(Shard shard, String nodeId) {
-    detours.put(shard.shardId(), nodeId);
+    shardLeaders.put(shard.shardId(), nodeId);
   }
 
   void forget(String nodeId) {
     leaders.replaceAll(
         (group, leader) ->
             nodeId.equals(leader.nodeId()) ? new Leader(null, leader.term()) : leader);
-    detours.values().removeIf(nodeId::equals);
+    shardLeaders.values().removeIf(nodeId::equals);
   }
 
   /** A shard that was split off into a new group begins with its parent's leader. */
@@ -78,7 +78,7 @@ final class Leaders {
   }
 
   void mapChanged(ShardMap next) {
-    detours.clear();
+    shardLeaders.clear();
     Set<Long> groups = next.shards().stream().map(Shard::groupNumber).collect(Collectors.toSet());
     leaders.keySet().retainAll(groups);
   }

@@ -13,12 +13,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams that get no new calls. Their node may be sound, so each stays open for its calls in
+ * The streams that get no new calls. Their node may be healthy, so each stays open for its calls in
  * flight, and for the snapshot scans that it began: a node ends a view with the stream that has
  * pinned it. Confined to the I/O thread.
  */
 final class LeftStreams {
-  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ClientLoop loop;
   private final LongSupplier nanoTime;
@@ -36,7 +36,7 @@ final class LeftStreams {
 
   void add(NodeStream stream) {
     if (streams.isEmpty()) {
-      loop.schedule(this::look, LOOK_NANOS);
+      loop.schedule(this::poll, POLL_NANOS);
     }
     streams.add(stream);
   }
@@ -55,7 +55,7 @@ final class LeftStreams {
     forgetEndedViews();
   }
 
-  /** The left stream that holds a call's view. No other may lead to that node. */
+  /** The retired stream that holds a call's view. No other may lead to that node. */
   @Nullable NodeStream holderOf(StreamCall call) {
     Lease lease = streams.isEmpty() ? null : views.get(call.getScan().getView());
     return lease != null && streams.contains(lease.holder()) && lease.holder().isEstablished()
@@ -81,13 +81,13 @@ final class LeftStreams {
     }
   }
 
-  private void look() {
+  private void poll() {
     forgetEndedViews();
     List<NodeStream> unused = streams.stream().filter(this::isUnused).toList();
     unused.forEach(NodeStream::close);
     streams.removeAll(unused);
     if (!streams.isEmpty()) {
-      loop.schedule(this::look, LOOK_NANOS);
+      loop.schedule(this::poll, POLL_NANOS);
     }
   }
 

@@ -1,12 +1,13 @@
 package io.silkkv.client;
 
 /**
- * Tells a busy node from a dead one, since resets, polls and retries would only add to a backlog. A
- * node lives while anything arrives from it. How long the client waits for that, and for each
- * reply, follows from one estimate: the latency of the call's {@link CallWindow}.
+ * Decides when an unanswered attempt is retried. It must tell a busy node from a dead one, since
+ * resets, polls and retries would only add to a backlog. A node counts as alive while anything
+ * arrives from it. How long the client waits for that, and for each reply, follows from one
+ * estimate: the latency of the call's {@link CallWindow}.
  *
  * <p>A call with a short deadline reaches none of these limits. So the time for which the calls
- * before it went unanswered counts too, and a series of hasty calls acts like one patient call.
+ * before it went unanswered counts too, and a series of short calls acts like one long call.
  *
  * <p>Confined to the I/O thread.
  */
@@ -20,7 +21,7 @@ final class Liveness {
   /** What to do about an attempt that has no reply yet. */
   enum Verdict {
     WAIT,
-    /** Retry: another node has taken the lead, or the leader is within reach again. */
+    /** Retry: another node has become the leader, or the leader is within reach again. */
     DEPOSED,
     /** Retry: its node answers only other calls. */
     TIMED_OUT,
@@ -58,14 +59,14 @@ final class Liveness {
     long waited = attempt.waitedNanos(now);
     long silence = timeoutNanos(operation, latency);
     boolean expired = now - operation.deadlineNanos() >= 0;
-    // Only a call that is late or given up condemns a connection, which may just have been idle.
+    // Only a call that is late or given up resets a connection, which may just have been idle.
     boolean late = expired || waited >= usual / DOUBT_PART || operation.isObsolete();
     if ((waited >= silence || (late && attempt.stream().isSilentSince(now - silence)))
         && !streams.heardSince(attempt.stream(), now - silence)) {
       return Verdict.SILENT;
     }
-    // A call that waits here for its turn would have to wait at another node too. What came just
-    // after the call may be the last word of a dead node, which a timeout would make seem slow.
+    // A call that is queued here would have to wait at another node too. What came just after the
+    // call may be the last message of a dead node, which a timeout would make seem slow.
     if (waited >= attempt.timeoutNanos()
         && attempt.isSent()
         && streams.heardSince(attempt.stream(), now - usual + usual / DOUBT_PART)) {
@@ -98,7 +99,7 @@ final class Liveness {
 
   /** Attempts at a slow follower would keep their window full while the leader is idle. */
   private boolean canBeBypassed(Attempt attempt) {
-    String leader = attempt.isMakeshift() ? routes.reachableLeader(attempt.shard()) : null;
+    String leader = attempt.isFallback() ? routes.reachableLeader(attempt.shard()) : null;
     return leader != null && !leader.equals(attempt.nodeId());
   }
 }

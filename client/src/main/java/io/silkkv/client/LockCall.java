@@ -41,10 +41,10 @@ final class LockCall<T> extends CompoundCall<T> {
     this.waitNanos = waitNanos;
     this.beganNanos = core.now();
     this.shape = shape;
-    this.renewals = Renewals.ofLock(core, options.lifetime(), deadlineNanos);
+    this.renewals = Renewals.ofLock(core, options.ttl(), deadlineNanos);
   }
 
-  static LockCall<KvLock> patient(ClientCore core, LockOptions options, long deadlineNanos) {
+  static LockCall<KvLock> unbounded(ClientCore core, LockOptions options, long deadlineNanos) {
     return new LockCall<>(core, options, deadlineNanos, Long.MAX_VALUE, Optional::orElseThrow);
   }
 
@@ -57,7 +57,7 @@ final class LockCall<T> extends CompoundCall<T> {
   @Override
   void begin() {
     try {
-      Requests.check(key, options.lifetime());
+      Requests.check(key, options.ttl());
       core.timers().after(0, this::take);
     } catch (KvException.InvalidRequest refused) {
       outcome.completeExceptionally(refused);
@@ -68,7 +68,7 @@ final class LockCall<T> extends CompoundCall<T> {
   void unclaimed(T value) {
     KvLock lock = taken;
     if (lock != null) {
-      var unused = lock.giveUp();
+      var unused = lock.releaseInternally();
     }
   }
 
@@ -79,7 +79,7 @@ final class LockCall<T> extends CompoundCall<T> {
     // A new owner each time: the delete of an earlier try must not hit this one.
     byte[] value = options.value(core.freshId());
     long sent = core.now();
-    KvBatch batch = KvBatch.create().ifAbsent(key).put(key, value, options.lifetime());
+    KvBatch batch = KvBatch.create().ifAbsent(key).put(key, value, options.ttl());
     var unused =
         core.submit(renewals.urgent(Requests.write(batch, sent + deadlineNanos)))
             .whenComplete(
@@ -90,7 +90,7 @@ final class LockCall<T> extends CompoundCall<T> {
                     }
                     failed(failure);
                   } else if (result.applied()) {
-                    hand(new KvLock(renewals, key, value, sent, result.version()));
+                    handOut(new KvLock(renewals, key, value, sent, result.version()));
                   } else if (remainingNanos() > 0) {
                     waitOn(null);
                   } else {
@@ -122,7 +122,7 @@ final class LockCall<T> extends CompoundCall<T> {
     var unused = renewals.deleteLock(key, value, () -> !outcome.isDone());
   }
 
-  private void hand(KvLock lock) {
+  private void handOut(KvLock lock) {
     if (!lock.isHeld()) {
       deleteOrphan(lock.value());
       waitOn(
@@ -133,11 +133,11 @@ final class LockCall<T> extends CompoundCall<T> {
     taken = lock;
     renewals.add(lock);
     if (!outcome.complete(shape.apply(Optional.of(lock)))) {
-      var unused = lock.giveUp();
+      var unused = lock.releaseInternally();
     }
   }
 
-  private void look() {
+  private void poll() {
     if (outcome.isDone()) {
       return;
     }
@@ -188,7 +188,7 @@ final class LockCall<T> extends CompoundCall<T> {
       watchOnce();
       CompletableFuture<Void> current = pause;
       core.timers().backOff(retry(), left, () -> current.complete(null));
-      var unused = current.thenRun(this::look);
+      var unused = current.thenRun(this::poll);
     } else if (trouble == null) {
       outcome.complete(shape.apply(Optional.empty()));
     } else {

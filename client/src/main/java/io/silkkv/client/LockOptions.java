@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 public final class LockOptions {
   private static final int MAX_HOLDER_BYTES = 1024;
 
-  /** A lock's value is {@code 32 hex digits of chance [ " " holder ]}, in UTF-8. */
+  /** A lock's value is {@code 32 random hex digits [ " " holder ]}, in UTF-8. */
   private static final Pattern VALUE = Pattern.compile("[0-9a-f]{32}( |$)");
 
   private final ByteString key;
@@ -45,8 +45,8 @@ public final class LockOptions {
    * How long the lock outlasts a dead holder, from 100 ms to one day; default 15 s. A holder loses
    * it if the shard is unavailable for about half of that, and an election may take 3 s.
    */
-  public LockOptions ttl(Duration lifetime) {
-    return new LockOptions(key, Renewals.checked(lifetime), holder, watching);
+  public LockOptions ttl(Duration ttl) {
+    return new LockOptions(key, Renewals.checked(ttl), holder, watching);
   }
 
   /** Who holds the lock, for those who read its key. Up to 1 KiB; it need not be unique. */
@@ -71,7 +71,7 @@ public final class LockOptions {
     return key.toByteArray();
   }
 
-  Duration lifetime() {
+  Duration ttl() {
     return ttl;
   }
 

@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the shard map into the {@link RouteCache}: at first use, from time to time, and when errors
- * do not heal it or a leader went away. One refresh at a time; it asks the known nodes and the
+ * do not patch it or a leader went away. One refresh at a time; it asks the known nodes and the
  * endpoints in turn.
  *
  * <p>Confined to the I/O thread.
  */
 final class MapLoader {
-  private static final long LEAST_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** Also without calls: a client must hear of a new node before the last one it knows is gone. */
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -53,7 +53,7 @@ final class MapLoader {
   private CompletableFuture<Void> loaded = new CompletableFuture<>();
 
   /** The address that the next refresh asks last; null for none. */
-  private @Nullable String doubted;
+  private @Nullable String suspect;
 
   /** See {@link #replaced()}. */
   private @Nullable ErrorDetail replaced;
@@ -126,7 +126,7 @@ final class MapLoader {
     if (refreshing || refreshScheduled) {
       return;
     }
-    long wait = refreshedAtNanos + LEAST_INTERVAL_NANOS - nanoTime.getAsLong();
+    long wait = refreshedAtNanos + MIN_INTERVAL_NANOS - nanoTime.getAsLong();
     schedule(Math.max(0, wait));
   }
 
@@ -142,13 +142,15 @@ final class MapLoader {
     }
   }
 
-  /** The same, because of a node that may have fallen silent too lately to show it. */
+  /** Like {@link #refreshIfOlderThan}, but asks last a node that may just have fallen silent. */
   void refreshAround(String address, long nanos) {
-    doubted = address;
+    suspect = address;
     refreshIfOlderThan(nanos);
   }
 
-  /** Tells whether the node at an address serves a map in time, unless the client closes first. */
+  /**
+   * Reports whether the node at an address serves a map in time, unless the client closes first.
+   */
   void probe(String address, Consumer<Boolean> answered) {
     requestMap(
         address,
@@ -211,15 +213,15 @@ final class MapLoader {
     endpoints.forEach(endpoint -> known.add(endpoint.toString()));
     known.removeIf(address -> !streams.isAllowed(address));
     List<String> order = new ArrayList<>(known);
-    Collections.rotate(order, -routes.turn() % order.size());
-    routes.nextTurn();
+    Collections.rotate(order, -routes.rotation() % order.size());
+    routes.rotate();
     // Silent and unreachable ones last: they cost a second each when packets vanish.
-    long lately = nanoTime.getAsLong() - LEAST_INTERVAL_NANOS;
+    long lately = nanoTime.getAsLong() - MIN_INTERVAL_NANOS;
     order.sort(
         Comparator.comparing((String address) -> !streams.isUsable(address))
             .thenComparing(
-                address -> address.equals(doubted) || streams.isSilentSince(address, lately)));
-    doubted = null;
+                address -> address.equals(suspect) || streams.isSilentSince(address, lately)));
+    suspect = null;
     return new ArrayDeque<>(order);
   }
 
@@ -240,7 +242,8 @@ final class MapLoader {
           @Override
           public void onNext(GetShardMapResponse response) {
             if (routes.map() == null) {
-              survey(address, strangers(address, response), known -> take(response, known));
+              identifyEndpoints(
+                  address, unlistedEndpoints(address, response), known -> take(response, known));
             } else {
               take(response, Map.of());
             }
@@ -305,11 +308,15 @@ final class MapLoader {
   }
 
   /** The other endpoints, as far as the map of this answer does not list them. */
-  private List<String> strangers(String address, GetShardMapResponse response) {
-    List<String> strangers = new ArrayList<>(endpoints.stream().map(HostPort::toString).toList());
-    strangers.removeIf(address::equals);
-    response.getMap().getNodesList().forEach(node -> strangers.removeIf(node.getAddress()::equals));
-    return strangers;
+  private List<String> unlistedEndpoints(String address, GetShardMapResponse response) {
+    List<String> unlistedEndpoints =
+        new ArrayList<>(endpoints.stream().map(HostPort::toString).toList());
+    unlistedEndpoints.removeIf(address::equals);
+    response
+        .getMap()
+        .getNodesList()
+        .forEach(node -> unlistedEndpoints.removeIf(node.getAddress()::equals));
+    return unlistedEndpoints;
   }
 
   /**
@@ -318,12 +325,14 @@ final class MapLoader {
    *
    * @param then gets the answers; a silent endpoint is asked again at the next refresh
    */
-  private void survey(
-      String first, List<String> strangers, Consumer<Map<String, GetShardMapResponse>> then) {
+  private void identifyEndpoints(
+      String first,
+      List<String> unlistedEndpoints,
+      Consumer<Map<String, GetShardMapResponse>> then) {
     Map<String, GetShardMapResponse> answers = new LinkedHashMap<>();
     List<String> foreign = new ArrayList<>();
     List<CompletableFuture<?>> asked = new ArrayList<>();
-    for (String endpoint : strangers) {
+    for (String endpoint : unlistedEndpoints) {
       asked.add(
           identify(endpoint)
               .thenAccept(answer -> answers.put(endpoint, answer))
@@ -384,7 +393,7 @@ final class MapLoader {
     }
   }
 
-  /** Of a refresh that all nodes failed. A denial is final once half of them agree. */
+  /** The error of a refresh that failed at all nodes. A denial is final once half of them agree. */
   private static ErrorDetail verdict(List<ErrorDetail> failures) {
     List<ErrorDetail> denials = failures.stream().filter(Denials::isFinal).toList();
     if (denials.isEmpty()) {
@@ -411,7 +420,7 @@ final class MapLoader {
       if (Denials.isFinal(failure)) {
         resumeWaiting();
       } else {
-        schedule(LEAST_INTERVAL_NANOS / 2 + retryPolicy.jitterNanos(failedRefreshes));
+        schedule(MIN_INTERVAL_NANOS / 2 + retryPolicy.jitterNanos(failedRefreshes));
       }
     }
   }

@@ -25,7 +25,7 @@ final class MapRequest implements StreamObserver<GetShardMapResponse> {
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** However busy the link is. */
-  private static final long LONGEST_SECONDS = 30;
+  private static final long MAX_SECONDS = 30;
 
   private final ClientCall<GetShardMapRequest, GetShardMapResponse> call;
   private final NodeStreams streams;
@@ -47,7 +47,7 @@ final class MapRequest implements StreamObserver<GetShardMapResponse> {
         node.channel()
             .newCall(
                 AdminGrpc.getGetShardMapMethod(),
-                transfer.options().withDeadlineAfter(LONGEST_SECONDS, TimeUnit.SECONDS));
+                transfer.options().withDeadlineAfter(MAX_SECONDS, TimeUnit.SECONDS));
     this.loop = loop;
     this.answer = answer;
   }
@@ -72,11 +72,11 @@ final class MapRequest implements StreamObserver<GetShardMapResponse> {
       long step = Math.min(leftNanos, STEP_NANOS);
       loop.schedule(() -> countDown(leftNanos - step, transferBefore), step);
     } else {
-      look(transfer.totalNanos() - transferBefore);
+      poll(transfer.totalNanos() - transferBefore);
     }
   }
 
-  private void look(long transferNanos) {
+  private void poll(long transferNanos) {
     if (ended) {
       return;
     }

@@ -4,8 +4,9 @@ import io.silkkv.router.Shard;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a call needs of the node that gets it. A node may meet one need and not another: one that is
- * cut off still has a map and stale values, and one group may be down while the others serve.
+ * The kind of a call and its group: the unit in which {@link Outages} are tracked. A node may serve
+ * one and not another: one that is cut off still has a map and stale values, and one group may be
+ * down while the others serve.
  *
  * @param group its number; 0 if the call has none, or the client no map
  */
@@ -26,11 +27,11 @@ record Need(Kind kind, long group) {
   }
 
   /**
-   * How long it may go unmet before another node is worth a try. Most elections end sooner, and a
-   * call with the default deadline has time left. The map waits longer, because it is the first
+   * How long it may go unserved before another node is worth a try. Most elections end sooner, and
+   * a call with the default deadline has time left. The map waits longer, because it is the first
    * call of a connection, which a busy machine is slow to open.
    */
-  long patienceNanos() {
+  long failoverNanos() {
     return TimeUnit.SECONDS.toNanos(kind == Kind.MAP ? 8 : 2);
   }
 

@@ -145,7 +145,7 @@ final class NettyLoop implements ClientLoop {
 
   /**
    * A channel that is still connecting, or looking its node's address up, comes back to this thread
-   * from others, and would meet a thread that is gone.
+   * from others, and would find a thread that is gone.
    */
   @Override
   public void shutdown() {

@@ -25,8 +25,8 @@ final class NodeChoice {
   private final RouteCache routes;
   private final NodeStreams streams;
   private final LongSupplier nanoTime;
-  private int readTurn;
-  private int hedgeTurn;
+  private int readRotation;
+  private int hedgeRotation;
 
   NodeChoice(RouteCache routes, NodeStreams streams, LongSupplier nanoTime) {
     this.routes = routes;
@@ -49,8 +49,8 @@ final class NodeChoice {
             : chooseLeader(known, shard, operation);
     Need need = Need.of(operation, shard);
     // A client that reaches all replicas finds the leader by itself.
-    boolean shunned = (streams.isConfined() || isElsewhere(replica)) && isShunned(replica, need);
-    return isUsable(replica) && !shunned
+    boolean avoided = (streams.isConfined() || isElsewhere(replica)) && isAvoided(replica, need);
+    return isUsable(replica) && !avoided
         ? replica
         : forwarder(known, operation, need).orElse(replica);
   }
@@ -66,7 +66,7 @@ final class NodeChoice {
         .filter(node -> isUsable(node) || (isElsewhere(node) && !operation.avoids(node.nodeId())))
         .min(
             Comparator.comparing((NodeInfo node) -> !isUsable(node))
-                .thenComparing(node -> isShunned(node, need))
+                .thenComparing(node -> isAvoided(node, need))
                 .thenComparing(node -> operation.avoids(node.nodeId())));
   }
 
@@ -74,8 +74,8 @@ final class NodeChoice {
     return streams.isUsable(routes.address(node));
   }
 
-  private boolean isShunned(NodeInfo node, Need need) {
-    return streams.isShunned(routes.address(node), need);
+  private boolean isAvoided(NodeInfo node, Need need) {
+    return streams.isAvoided(routes.address(node), need);
   }
 
   /** Whether the client reaches it at another address than the map's. */
@@ -104,15 +104,15 @@ final class NodeChoice {
 
   /**
    * The node to send a read to that any replica may answer: the one with the least of this client's
-   * calls in flight; between equals they take turns. Replicas that refused the read, or just failed
-   * it, come last.
+   * calls in flight; between equals round-robin decides. Replicas that refused the read, or just
+   * failed it, come last.
    */
   private NodeInfo chooseReplica(ShardMap known, Shard shard, Operation<?> operation) {
     List<ReplicaRef> replicas = shard.replicas();
     if (operation.staleNodes().size() >= replicas.size()) {
       operation.staleNodes().clear();
     }
-    int first = readTurn++;
+    int first = readRotation++;
     Need need = Need.of(operation, shard);
     NodeInfo best = null;
     long bestCost = Long.MAX_VALUE;
@@ -129,7 +129,7 @@ final class NodeChoice {
 
   /**
    * The node to send a hedge to: of the allowed replicas that answer, the one with the least calls
-   * in flight; between equals they take turns. Null when there is none.
+   * in flight; between equals round-robin decides. Null when there is none.
    */
   @Nullable NodeInfo chooseSecond(Shard shard, Predicate<String> allowed) {
     ShardMap known = routes.map();
@@ -147,25 +147,25 @@ final class NodeChoice {
         nodes.add(node);
       }
     }
-    Collections.rotate(nodes, hedgeTurn++);
+    Collections.rotate(nodes, hedgeRotation++);
     return nodes.stream()
         .min(Comparator.comparingInt(node -> streams.outstanding(routes.address(node))))
         .orElse(null);
   }
 
-  /** What speaks against a node most is in the highest bits. */
+  /** Lower is better. The weightiest penalty is in the highest bits. */
   private long cost(NodeInfo node, Operation<?> operation, Need need) {
     String address = routes.address(node);
     long failed = operation.avoids(node.nodeId()) ? 1L << 48 : 0;
     long stale = operation.staleNodes().contains(node.nodeId()) ? 1L << 46 : 0;
     long unreachable = streams.isUsable(address) ? 0 : 1L << 47;
-    long shunned = streams.isShunned(address, need) ? 1L << 45 : 0;
-    return failed + stale + unreachable + shunned + streams.outstanding(address);
+    long avoided = streams.isAvoided(address, need) ? 1L << 45 : 0;
+    return failed + stale + unreachable + avoided + streams.outstanding(address);
   }
 
   private @Nullable String firstReplica(Shard shard, Predicate<String> wanted) {
     List<ReplicaRef> replicas = shard.replicas();
-    int first = Math.floorMod(routes.turn(), replicas.size());
+    int first = Math.floorMod(routes.rotation(), replicas.size());
     for (int i = 0; i < replicas.size(); i++) {
       String nodeId = replicas.get((first + i) % replicas.size()).nodeId();
       if (wanted.test(nodeId)) {

@@ -26,13 +26,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream of one link to one node, opened when it is needed. Calls that queue up while the
- * network is busy, or while the I/O thread has other work, travel in one message; no timer holds
- * any back. Large calls travel alone and take turns with the messages of small ones, so that a
- * small call waits for one large call at most. They wait here and not at the node while it has a
- * window full of them to work on: it works on them one after the other, and those that it had to
- * keep meanwhile would take its processors and fill its heap, which holds up everybody's calls. The
- * queues are bounded by the client's limit of calls in flight.
+ * The gRPC stream of one traffic class to one node, opened when it is needed. Calls that queue up
+ * while the network is busy, or while the I/O thread has other work, travel in one message; no
+ * timer holds any back. Large calls travel alone and alternate with the messages of small ones, so
+ * that a small call waits for one large call at most. They wait here and not at the node while it
+ * has a window full of them to work on: it works on them one after the other, and those that it had
+ * to keep meanwhile would take its processors and fill its heap, which holds up everybody's calls.
+ * The queues are bounded by the client's limit of calls in flight.
  *
  * <p>Confined to the I/O thread.
  */
@@ -76,7 +76,7 @@ final class NodeStream {
   private int failures;
   private long retryAtNanos;
 
-  /** Who is told the outcome of attempts; called on the I/O thread. */
+  /** Receives the outcome of attempts; called on the I/O thread. */
   interface Replies {
     void replied(Attempt attempt, StreamReply reply);
 
@@ -203,7 +203,9 @@ final class NodeStream {
     forget(attempt.call().getCallId());
   }
 
-  /** Takes an attempt from those under way, and makes room for the next; null when it was not. */
+  /**
+   * Takes an attempt from those under way, and frees its place in the window; null when it was not.
+   */
   private @Nullable Attempt forget(long callId) {
     Attempt attempt = inFlight.remove(callId);
     if (attempt != null && isLarge(attempt)) {

@@ -21,8 +21,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams by node address, one for each link. An address may hide several nodes, so a stream
- * with lasting {@link Outages} gets a successor on a new connection. Confined to the I/O thread.
+ * The streams by node address, one for each traffic class. An address may hide several nodes, so a
+ * stream with lasting {@link Outages} gets a successor on a new connection. Confined to the I/O
+ * thread.
  */
 final class NodeStreams {
   /** A JVM keeps a resolved name for 30 s by default, and a tunnel may lead elsewhere for good. */
@@ -39,11 +40,13 @@ final class NodeStreams {
   /** When each address last led to the wrong node. */
   private final Map<String, Long> reconnectedAt = new HashMap<>();
 
-  /** The only addresses that may be called; empty if any may. They take turns as stand-ins. */
+  /**
+   * The only addresses that may be called; empty if any may. They stand in for others round-robin.
+   */
   private final List<String> allowed;
 
   private final LongSupplier nanoTime;
-  private final LeftStreams left;
+  private final LeftStreams retired;
 
   /** Those of the map. Each has one node, so a new connection would gain nothing. */
   private Set<String> nodeAddresses = Set.of();
@@ -54,7 +57,7 @@ final class NodeStreams {
       ClientLoop loop,
       LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    this.left = new LeftStreams(loop, nanoTime);
+    this.retired = new LeftStreams(loop, nanoTime);
     this.opener = opener;
     this.allowed = new ArrayList<>(allowed.stream().map(HostPort::toString).toList());
   }
@@ -91,7 +94,7 @@ final class NodeStreams {
 
   /** The stream that takes a call which is meant for an address. */
   NodeStream forCall(StreamCall call, String address, Link link) {
-    NodeStream holder = left.holderOf(call);
+    NodeStream holder = retired.holderOf(call);
     return holder != null ? holder : at(address, link);
   }
 
@@ -116,7 +119,7 @@ final class NodeStreams {
   void served(Attempt attempt, StreamReply reply) {
     served(attempt.stream(), Need.of(attempt.operation(), attempt.shard()));
     if (reply.hasScan()) {
-      left.scanned(attempt, reply.getScan());
+      retired.scanned(attempt, reply.getScan());
     }
   }
 
@@ -129,13 +132,13 @@ final class NodeStreams {
     if (!RetryPolicy.mayBeOfTheNode(reason)) {
       return;
     }
-    left.failed(attempt);
+    retired.failed(attempt);
     Need need = Need.of(attempt.operation(), attempt.shard());
     long since = attempt.sinceNanos();
     if (reason == Reason.SHUTTING_DOWN) {
       refused(attempt.stream(), need);
     } else if (attempt.window().answeredSince(since) || attempt.window().refusedSince(since)) {
-      // Its wait tells of a busy group.
+      // Its wait indicates a busy group.
       unserved(attempt.stream(), need, 0);
     } else {
       unserved(attempt.stream(), need, attempt.waitedNanos(nanoTime.getAsLong()));
@@ -144,34 +147,34 @@ final class NodeStreams {
 
   /** The node has said that waiting for it is no use. */
   void refused(NodeStream stream, Need need) {
-    unserved(stream, need, need.patienceNanos());
+    unserved(stream, need, need.failoverNanos());
   }
 
-  /** A call has waited so long in vain. Its stream is left if that is worth a try. */
+  /** A call has waited so long in vain. Its stream is retired if that is worth a try. */
   void unserved(NodeStream stream, Need need, long waitedNanos) {
     long now = nanoTime.getAsLong();
-    if (!isLeft(stream)
+    if (!isRetired(stream)
         && stream.outages().failed(need, waitedNanos, now)
         && !nodeAddresses.contains(stream.address())) {
-      stream.outages().left(now);
+      stream.outages().retired(now);
       NodeStream successor = new NodeStream(stream);
       all.forEach(streams -> streams.replace(stream.address(), stream, successor));
-      left.add(stream);
+      retired.add(stream);
       // Calls in flight keep their connection.
       stream.channel().enterIdle();
     }
   }
 
   /** Whether new calls go over another connection. */
-  boolean isLeft(NodeStream stream) {
+  boolean isRetired(NodeStream stream) {
     return small.get(stream.address()) != stream && bulk.get(stream.address()) != stream;
   }
 
-  /** See {@link Outages#shuns}. */
-  boolean isShunned(String address, Need need) {
+  /** See {@link Outages#avoids}. */
+  boolean isAvoided(String address, Need need) {
     for (Map<String, NodeStream> streams : all) {
       NodeStream stream = streams.get(address);
-      if (stream != null && stream.outages().shuns(need, nanoTime.getAsLong())) {
+      if (stream != null && stream.outages().avoids(need, nanoTime.getAsLong())) {
         return true;
       }
     }
@@ -256,7 +259,7 @@ final class NodeStreams {
   }
 
   void shutdown() {
-    left.close();
+    retired.close();
     for (Map<String, NodeStream> streams : all) {
       streams.values().forEach(NodeStream::shutdown);
       streams.clear();

@@ -159,12 +159,12 @@ abstract class Operation<T> {
     return movable;
   }
 
-  /** Whether it has room in the {@link InFlightLimit}. */
+  /** Whether it holds a place in the {@link InFlightLimit}. */
   final boolean hasRoom() {
     return !own && parent() == null;
   }
 
-  /** Before the start: the client makes it for its own ends, also when the application is full. */
+  /** Before the start: marks it as the client's own, which bypasses the {@link InFlightLimit}. */
   final void ofTheClient() {
     own = true;
   }
@@ -277,7 +277,9 @@ abstract class Operation<T> {
     attempt = null;
   }
 
-  /** The same read at a second replica, while it is under way. It outlasts a failed attempt. */
+  /**
+   * This read's attempt at a second replica, while it is under way. It outlasts a failed attempt.
+   */
   final @Nullable Attempt hedge() {
     return hedge;
   }
@@ -337,7 +339,7 @@ abstract class Operation<T> {
     return deniers.size();
   }
 
-  /** Repetitions so far that did not wait. */
+  /** Retries so far that did not wait. */
   final int atOnce() {
     return atOnce;
   }
@@ -346,7 +348,7 @@ abstract class Operation<T> {
     atOnce++;
   }
 
-  /** Repetitions so far that waited. */
+  /** Retries so far that waited. */
   final int delayed() {
     return delayed;
   }

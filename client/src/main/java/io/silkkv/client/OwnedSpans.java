@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Spans that may overlap, and who has them. Not thread-safe. */
+/** An index of key spans, which may overlap, by their owners. Not thread-safe. */
 final class OwnedSpans<V> {
   private final Map<V, List<RangeTree.Item<ByteString, V>>> byOwner = new HashMap<>();
   private RangeTree<ByteString, V> tree = new RangeTree<>(KeyOrder::compare);
@@ -34,23 +34,23 @@ final class OwnedSpans<V> {
     byOwner.remove(owner);
   }
 
-  /** Tells of an owner once for each of its spans that has the key. */
+  /** Reports an owner once for each of its spans that contains the key. */
   void ownersOf(ByteString key, Consumer<V> found) {
     boolean unused =
         tree.anyMeeting(
-            key, start -> KeyOrder.compare(start, key) <= 0, owner -> tell(found, owner));
+            key, start -> KeyOrder.compare(start, key) <= 0, owner -> report(found, owner));
   }
 
-  /** The same for those that have any key of a span. */
+  /** Reports an owner once for each of its spans that overlaps a span. */
   void ownersOf(KeySpan span, Consumer<V> found) {
     boolean unused =
         tree.anyMeeting(
             span.start(),
             start -> KeyOrder.compare(start, span.end()) < 0,
-            owner -> tell(found, owner));
+            owner -> report(found, owner));
   }
 
-  private boolean tell(Consumer<V> found, V owner) {
+  private boolean report(Consumer<V> found, V owner) {
     found.accept(owner);
     return false;
   }

@@ -3,15 +3,15 @@ package io.silkkv.client;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts the probes of one node. One answer is enough at first. A path that fails in fits would
- * then cost a timeout in each fit, so every relapse asks for more answers in a row. Confined to the
- * I/O thread.
+ * Decides when a node that was unreachable gets calls again. One answered probe is enough at first.
+ * A flapping link would then cost a timeout each time, so every relapse asks for more answers in a
+ * row. Confined to the I/O thread.
  */
 final class Probation {
   static final long RELAPSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final int ANSWERS_AFTER_RELAPSE = 8;
-  private static final int MOST_ANSWERS = 64;
+  private static final int MAX_ANSWERS = 64;
 
   /** 0 until a probe has failed. */
   private int required;
@@ -29,7 +29,7 @@ final class Probation {
     lastProbeNanos = nowNanos;
     if (!answered && missing == 0) {
       required =
-          required == 0 ? 1 : Math.min(MOST_ANSWERS, Math.max(ANSWERS_AFTER_RELAPSE, 2 * required));
+          required == 0 ? 1 : Math.min(MAX_ANSWERS, Math.max(ANSWERS_AFTER_RELAPSE, 2 * required));
     }
     failures = answered ? 0 : failures + 1;
     missing = answered ? Math.max(0, missing - 1) : required;

@@ -17,7 +17,7 @@ final class Probes {
   /** Between probes. It doubles with each failure in a row, up to two seconds. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private static final int MOST_DOUBLINGS = 3;
+  private static final int MAX_DOUBLINGS = 3;
 
   private final NodeStreams streams;
   private final RouteCache routes;
@@ -69,7 +69,7 @@ final class Probes {
     } else {
       loop.schedule(
           () -> probing.remove(address),
-          PAUSE_NANOS << Math.min(probation.failures(), MOST_DOUBLINGS));
+          PAUSE_NANOS << Math.min(probation.failures(), MAX_DOUBLINGS));
     }
   }
 }

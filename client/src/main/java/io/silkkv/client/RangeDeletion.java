@@ -8,9 +8,9 @@ import io.silkkv.v1.WriteRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a range deletion that lies in one shard, as the map of each attempt has it. What an
- * attempt may have deleted never grows in a later one: the cluster may remember the first as done.
- * Used by one write.
+ * Walks a range deletion shard by shard, by the map of each attempt. What an attempt may have
+ * deleted never grows in a later one: the cluster may remember the first as done. Used by one
+ * write.
  */
 final class RangeDeletion {
   private final long nanosPerShard;

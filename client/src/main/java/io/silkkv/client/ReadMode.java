@@ -49,7 +49,7 @@ public final class ReadMode {
     return kind;
   }
 
-  /** The same consistency from a replica that need not lead. */
+  /** This consistency, from a replica that need not lead. */
   ReadMode atAnyReplica() {
     return spreads() ? this : ANY_REPLICA;
   }

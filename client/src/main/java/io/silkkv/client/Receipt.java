@@ -13,9 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an applied batch gave to its keys: as a list the counters, and beside them the versions. The
- * results are records that programs may compare and take apart, so they carry it as their list of
- * counters and not as a further component. Immutable.
+ * The counters and versions of an applied batch. It is the list of counters in a {@link
+ * WriteResult}: programs compare and deconstruct those records, so the versions cannot be a further
+ * component. Immutable.
  */
 final class Receipt extends AbstractList<Long> {
   private final List<Long> counters;

@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the keys of one lock or lease alive, in one batch per shard. It works on the I/O thread and
- * passes the limit of calls and the order of writes, so that the application's own backlog cannot
+ * bypasses the limit of calls and the order of writes, so that the application's own backlog cannot
  * cost it a key. Thread-safe.
  */
 final class Renewals {
-  private static final Duration SHORTEST = Duration.ofMillis(100);
-  private static final Duration LONGEST = Duration.ofDays(1);
-  private static final long MAX_LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final int LOOKS_PER_LIFETIME = 12;
+  private static final Duration MIN_TTL = Duration.ofMillis(100);
+  private static final Duration MAX_TTL = Duration.ofDays(1);
+  private static final long MAX_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int POLLS_PER_TTL = 12;
 
   /** A renewal has a little over half of the TTL, and so four attempts. */
-  private static final int ATTEMPTS_PER_LIFETIME = 8;
+  private static final int ATTEMPTS_PER_TTL = 8;
 
   /** So many of a lease's largest keys fit into a write, with two conditions each. */
   private static final int BATCH_KEYS = 500;
@@ -38,7 +38,7 @@ final class Renewals {
   private final Duration ttl;
   private final long deadlineNanos;
 
-  /** A tenth of the lifetime is left for clocks that run at different rates. */
+  /** A tenth of the TTL is left for clocks that run at different rates. */
   private final long trustedNanos;
 
   /** One, or those of a lease. */
@@ -46,7 +46,7 @@ final class Renewals {
   private final Set<EphemeralKey> keys = new LinkedHashSet<>();
 
   @GuardedBy("this")
-  private boolean looking;
+  private boolean polling;
 
   /**
    * Whether a key must also have the version of its last write from here. A lease needs that, since
@@ -78,7 +78,7 @@ final class Renewals {
   }
 
   static Duration checked(Duration ttl) {
-    if (ttl.compareTo(SHORTEST) < 0 || ttl.compareTo(LONGEST) > 0) {
+    if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
       throw new IllegalArgumentException(
           "the TTL of a lock or lease must be 100 ms to one day but is " + ttl);
     }
@@ -89,7 +89,7 @@ final class Renewals {
     return core;
   }
 
-  /** How long a key is sure to live whose lifetime was set by a write sent at that moment. */
+  /** How long a key is sure to live whose TTL was set by a write sent at that moment. */
   long nanosLeft(long sentNanos) {
     return trustedNanos - (core.now() - sentNanos);
   }
@@ -100,19 +100,19 @@ final class Renewals {
    */
   <T> Operation<T> urgent(WriteOperation<T> write) {
     long byTtl =
-        Math.max(ttl.toNanos() / ATTEMPTS_PER_LIFETIME, KvClientBuilder.ATTEMPT_TIMEOUT.toNanos());
+        Math.max(ttl.toNanos() / ATTEMPTS_PER_TTL, KvClientBuilder.ATTEMPT_TIMEOUT.toNanos());
     return write.urgent(Math.min(byTtl, core.options().attemptNanos()));
   }
 
   void add(EphemeralKey key) {
     synchronized (this) {
       keys.add(key);
-      if (looking) {
+      if (polling) {
         return;
       }
-      looking = true;
+      polling = true;
     }
-    core.timers().after(0, this::look);
+    core.timers().after(0, this::poll);
   }
 
   synchronized void remove(EphemeralKey key) {
@@ -193,22 +193,22 @@ final class Renewals {
               if (failure instanceof KvException known
                   && known.isTransient()
                   && useful.getAsBoolean()) {
-                core.timers().backOff(earlier, MAX_LOOK_NANOS, again);
+                core.timers().backOff(earlier, MAX_POLL_NANOS, again);
               }
             });
     return deleted;
   }
 
-  private void look() {
+  private void poll() {
     List<EphemeralKey> held;
     synchronized (this) {
       held = keys();
-      looking = !held.isEmpty();
+      polling = !held.isEmpty();
     }
     if (held.isEmpty()) {
       return;
     }
-    long pause = Math.min(ttl.toNanos() / LOOKS_PER_LIFETIME, MAX_LOOK_NANOS);
+    long pause = Math.min(ttl.toNanos() / POLLS_PER_TTL, MAX_POLL_NANOS);
     List<EphemeralKey> idle = new ArrayList<>();
     for (EphemeralKey key : held) {
       if (core.isClosed()) {
@@ -226,7 +226,7 @@ final class Renewals {
     if (idle.stream().anyMatch(key -> core.now() - key.renewedNanos() >= ttl.toNanos() / 3)) {
       byShard(idle).forEach(this::renew);
     }
-    core.timers().after(pause, this::look);
+    core.timers().after(pause, this::poll);
   }
 
   private Collection<List<EphemeralKey>> byShard(List<EphemeralKey> due) {
@@ -272,7 +272,7 @@ final class Renewals {
                 });
   }
 
-  /** What is neither renewed nor repeated here is due again at the next look. */
+  /** What is neither renewed nor repeated here is due again at the next poll. */
   private void ended(
       List<EphemeralKey> members, long sent, WriteResponse result, @Nullable Throwable failure) {
     if (failure != null) {

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From the application's arguments to checked calls: what is wrong or too large fails here, before
- * anything is sent. Arrays are copied, so the application may reuse them.
+ * Validates the application's arguments, and builds calls of them. What is wrong or too large fails
+ * here, before anything is sent. Arrays are copied, so the application may reuse them.
  */
 final class Requests {
   private static final Limits LIMITS = Limits.DEFAULT;

@@ -24,7 +24,7 @@ final class RetryBudget {
   static final long NANOS_PER_TOKEN = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** The fewest tokens that a client starts with and can save up. */
-  static final int LEAST_BURST = 100;
+  static final int MIN_BURST = 100;
 
   /** The most hedges that reads can save up. */
   static final int HEDGE_BURST = 20;
@@ -47,7 +47,7 @@ final class RetryBudget {
    * @param hedgePercent hedges per hundred reads
    */
   RetryBudget(int burst, int hedgePercent, LongSupplier nanoTime) {
-    this.fullBalance = Math.max(LEAST_BURST, burst) * NANOS_PER_TOKEN;
+    this.fullBalance = Math.max(MIN_BURST, burst) * NANOS_PER_TOKEN;
     this.hedgePercent = hedgePercent;
     this.nanoTime = nanoTime;
     this.balance = fullBalance;

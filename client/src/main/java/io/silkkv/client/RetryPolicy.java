@@ -6,14 +6,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * What to do about a failed attempt, by its reason alone, and how long to wait. Waiting times are
- * drawn evenly from zero to a limit that doubles each time, so that clients that failed together do
- * not come back together; what a node asks for is added.
+ * Decides by its reason what to do about a failed attempt, and how long to wait. The backoff is
+ * exponential with full jitter, so that clients that failed together do not come back together;
+ * what a node asks for is added.
  */
 final class RetryPolicy {
   private static final long FIRST_LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final int MAX_DOUBLINGS = 6;
-  private static final int MOST_AT_ONCE = 2;
+  private static final int MAX_IMMEDIATE_RETRIES = 2;
 
   /** Waits for a leader that do not grow: an ordered change of leaders ends within them. */
   private static final int LEADER_POLLS = 5;
@@ -28,7 +28,7 @@ final class RetryPolicy {
 
   /** What a reason asks for. */
   enum Advice {
-    /** The same call would fail again. */
+    /** A retry would fail again. */
     FAIL,
     /** Follow the routing in the error, or fetch the map. */
     NEW_ROUTE,
@@ -98,7 +98,7 @@ final class RetryPolicy {
     boolean mayBeAtOnce =
         advice != Advice.LATER
             && failure.getRetryAfterMillis() == 0
-            && operation.atOnce() < MOST_AT_ONCE;
+            && operation.atOnce() < MAX_IMMEDIATE_RETRIES;
     if (mayBeAtOnce) {
       operation.countAtOnce();
       return 0;

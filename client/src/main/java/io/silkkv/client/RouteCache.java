@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client's copy of the shard map and of its {@link Leaders}. The {@link MapLoader} fills it,
- * and the routing in errors heals it. Confined to the I/O thread.
+ * and the routing in errors patches it. Confined to the I/O thread.
  */
 final class RouteCache {
   private final NodeAddresses addresses;
@@ -22,13 +22,13 @@ final class RouteCache {
   private final Leaders leaders = new Leaders();
   private @Nullable ShardMap map;
 
-  /** The map as a node gave it, before errors healed it: changes apply to this one. */
+  /** The map as a node gave it, before errors patched it: changes apply to this one. */
   private @Nullable ShardMap fetched;
 
-  private int turn;
+  private int rotation;
 
   /**
-   * @param changed told of each new map
+   * @param changed called with each new map
    */
   RouteCache(List<HostPort> endpoints, NodeStreams streams, Consumer<ShardMap> changed) {
     this.addresses = new NodeAddresses(endpoints);
@@ -102,7 +102,7 @@ final class RouteCache {
     return leaders.of(shard);
   }
 
-  /** The same, if a call has a chance there now. */
+  /** Like {@link #leaderOf}, but null if a call has no chance there now. */
   @Nullable String reachableLeader(Shard shard) {
     String leader = leaderOf(shard);
     NodeInfo node = map == null || leader == null ? null : map.findNode(leader);
@@ -115,12 +115,12 @@ final class RouteCache {
   }
 
   /** Grows with each refresh, so that calls without a known leader try the replicas in turn. */
-  int turn() {
-    return turn;
+  int rotation() {
+    return rotation;
   }
 
-  void nextTurn() {
-    turn = (turn + 1) & Integer.MAX_VALUE;
+  void rotate() {
+    rotation = (rotation + 1) & Integer.MAX_VALUE;
   }
 
   /** The map whose changes to ask for; null if a whole map is needed. */

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a transaction's run has fetched from the cluster, and which of that it has read. The first
- * answer about a key counts. Only what was read becomes a condition: a page may reach beyond the
- * limit of its scan, and have keys that the run has overwritten. Not thread-safe.
+ * The read set of a transaction's run, and the cache of what it has fetched. The first answer about
+ * a key counts. Only what was read becomes a condition: a page may reach beyond the limit of its
+ * scan, and have keys that the run has overwritten. Not thread-safe.
  */
 final class RunReads {
   /** Of the keys and values that the scans of one run keep in memory. */
@@ -28,9 +28,9 @@ final class RunReads {
   private final NavigableMap<ByteString, Stored> stored = new TreeMap<>(KeyOrder::compare);
 
   /** No two overlap. They stay apart, because sequences of different pages do not compare. */
-  private final List<Stretch> stretches = new ArrayList<>();
+  private final List<Stretch> pageSpans = new ArrayList<>();
 
-  /** All stretches: a key in them is absent unless it is {@link #stored}. */
+  /** All pages' spans: a key in them is absent unless it is {@link #stored}. */
   private final KeySpans fetched = new KeySpans();
 
   private final KeySpans fetchedWithValues = new KeySpans();
@@ -65,7 +65,7 @@ final class RunReads {
         scannedBytes += entry.key().length + entry.value().length;
       }
     }
-    fetched.gapsIn(span).forEach(gap -> stretches.add(new Stretch(gap, sequence)));
+    fetched.gapsIn(span).forEach(gap -> pageSpans.add(new Stretch(gap, sequence)));
     fetched.add(span);
     if (withValues) {
       fetchedWithValues.add(span);
@@ -113,7 +113,7 @@ final class RunReads {
   }
 
   /** Refuses to go on with a scan that has taken the run beyond its limits. */
-  void checkRoom() {
+  void checkLimits() {
     boolean tooMany = keysRead.size() > Limits.TRANSACTION_KEYS;
     if (tooMany || scannedBytes > MAX_SCANNED_BYTES) {
       throw new KvException.InvalidRequest(
@@ -141,7 +141,7 @@ final class RunReads {
   }
 
   boolean hasScanned() {
-    return !stretches.isEmpty();
+    return !pageSpans.isEmpty();
   }
 
   /** Whether all that was read is known to have been true together. */
@@ -156,7 +156,7 @@ final class RunReads {
             found.ifPresentOrElse(
                 entry -> batch.ifVersion(key.toByteArray(), entry.version()),
                 () -> batch.ifAbsent(key.toByteArray())));
-    for (Stretch stretch : stretches) {
+    for (Stretch stretch : pageSpans) {
       spansRead.within(stretch.span()).forEach(span -> batch.ifNoneNewer(span, stretch.sequence()));
     }
   }

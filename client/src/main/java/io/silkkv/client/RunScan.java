@@ -78,7 +78,7 @@ final class RunScan {
   }
 
   private ScanOptions lacking() {
-    reads.checkRoom();
+    reads.checkLimits();
     // A page with a limit must allow for stored keys that the run has deleted one by one.
     long left = options.limit() - entries.size();
     ScanOptions page =
@@ -126,7 +126,7 @@ final class RunScan {
       stored = key.equals(stored) ? next(storedKeys) : stored;
       own = key.equals(own) ? next(ownKeys) : own;
       entry(key).map(entry -> withValues ? entry : withoutValue(entry)).ifPresent(entries::add);
-      reads.checkRoom();
+      reads.checkLimits();
       if (isFull()) {
         return span.through(key, reverse);
       }

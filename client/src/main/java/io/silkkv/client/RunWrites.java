@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the writes of a transaction's run will make of the stored keys. Not thread-safe. */
+/** The write set of a transaction's run, which overlays the stored keys. Not thread-safe. */
 final class RunWrites {
   private static final Change NONE = new Change(false, null, null);
   private static final Change IN_DELETED_RANGE = new Change(true, null, null);

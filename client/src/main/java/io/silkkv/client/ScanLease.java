@@ -20,7 +20,7 @@ final class ScanLease {
   private static final int RENEWALS_PER_LEASE = 10;
 
   /** The longest wait that {@link Timers} take. */
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private record Held(PinnedView view, ByteString key, long leaseNanos) {}
 
@@ -94,7 +94,7 @@ final class ScanLease {
   private void schedule() {
     Held kept = heldOrStop();
     if (kept != null) {
-      long pause = Math.min(kept.leaseNanos / RENEWALS_PER_LEASE, LONGEST_PAUSE_NANOS);
+      long pause = Math.min(kept.leaseNanos / RENEWALS_PER_LEASE, MAX_PAUSE_NANOS);
       core.timers().after(pause, options.isKeptUntilClosed() ? this::renew : () -> due = true);
     }
   }

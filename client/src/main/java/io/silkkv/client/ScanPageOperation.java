@@ -39,8 +39,8 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
    * @param view what the next page reads; null when it reads the state of its own moment
    * @param keys how many it covers, as entries or counted
    * @param leaseMillis how long the node keeps the view without a call
-   * @param sequence whatever is written later in its stretch gets a higher version; empty from a
-   *     node that cannot check that
+   * @param sequence whatever is written later in its range gets a higher version; empty from a node
+   *     that cannot check that
    */
   record Page(
       List<KvEntry> entries,

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Where a scan stands between two pages, and what a node keeps for it. Not thread-safe. */
+/**
+ * The position of a scan between two pages, with the view that a node keeps for it. Not
+ * thread-safe.
+ */
 final class ScanPosition {
   private final ClientCore core;
   private final ScanOptions options;

@@ -16,7 +16,7 @@ final class ScanSubscription implements Flow.Subscription {
   private final ScanPosition position;
   private final AtomicLong demand = new AtomicLong();
 
-  /** Reasons to look again. Whoever raises it from 0 starts the one task that signals. */
+  /** Pending wakeups. Whoever raises it from 0 starts the one task that signals. */
   private final AtomicInteger wakeups = new AtomicInteger(1);
 
   private volatile boolean cancelled;

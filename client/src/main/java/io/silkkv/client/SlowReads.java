@@ -18,12 +18,12 @@ import java.util.function.ObjLongConsumer;
  */
 final class SlowReads {
   /** Below it, a busy processor is the likelier cause, and a second call would add to that. */
-  static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Further reads are not watched. */
-  private static final int MOST_WATCHED = 8192;
+  private static final int MAX_WATCHED = 8192;
 
   private static final int STEPS_IN_ESTIMATE = 2048;
   private static final int STEPS_UP = 19;
@@ -32,12 +32,12 @@ final class SlowReads {
   private final ObjLongConsumer<Runnable> timer;
   private final Consumer<Attempt> slow;
   private final ArrayDeque<Attempt> watched = new ArrayDeque<>();
-  private long estimateNanos = LEAST_NANOS;
+  private long estimateNanos = MIN_NANOS;
   private boolean timerSet;
 
   /**
    * @param timer runs a task on the I/O thread after so many nanoseconds
-   * @param slow told of each slow read, once
+   * @param slow called once for each slow read
    */
   SlowReads(LongSupplier nanoTime, ObjLongConsumer<Runnable> timer, Consumer<Attempt> slow) {
     this.nanoTime = nanoTime;
@@ -48,22 +48,22 @@ final class SlowReads {
   /** Takes an attempt that has just begun. */
   void watch(Attempt attempt) {
     dropEnded();
-    if (watched.size() < MOST_WATCHED) {
+    if (watched.size() < MAX_WATCHED) {
       watched.add(attempt);
     }
     if (!timerSet) {
       timerSet = true;
-      timer.accept(this::look, estimateNanos);
+      timer.accept(this::poll, estimateNanos);
     }
   }
 
-  private void look() {
+  private void poll() {
     long now = nanoTime.getAsLong();
-    long patience = estimateNanos;
+    long threshold = estimateNanos;
     for (dropEnded(); !watched.isEmpty(); dropEnded()) {
-      long left = watched.element().sinceNanos() + patience - now;
+      long left = watched.element().sinceNanos() + threshold - now;
       if (left > 0) {
-        timer.accept(this::look, left);
+        timer.accept(this::poll, left);
         return;
       }
       step(STEPS_UP);
@@ -81,6 +81,6 @@ final class SlowReads {
 
   private void step(int steps) {
     long next = estimateNanos + steps * (estimateNanos / STEPS_IN_ESTIMATE);
-    estimateNanos = Math.max(LEAST_NANOS, Math.min(MOST_NANOS, next));
+    estimateNanos = Math.max(MIN_NANOS, Math.min(MAX_NANOS, next));
   }
 }

@@ -10,9 +10,7 @@ import io.silkkv.v1.StreamReply;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The values of several keys as of one moment. The leader of the first key's shard gathers them.
- */
+/** Reads several keys as of one moment. The leader of the first key's shard gathers them. */
 final class SnapshotGetOperation extends Operation<List<Optional<KvEntry>>> {
   private final BatchGetRequest request;
 

@@ -55,9 +55,9 @@ final class Timers {
   }
 
   /** Waits for a random time that grows with the number of earlier waits, up to a limit. */
-  void backOff(int earlier, long mostNanos, Runnable task) {
+  void backOff(int earlier, long maxNanos, Runnable task) {
     // The random numbers belong to the I/O thread.
-    after(0, () -> after(Math.min(jitter.jitterNanos(earlier), mostNanos), task));
+    after(0, () -> after(Math.min(jitter.jitterNanos(earlier), maxNanos), task));
   }
 
   void close() {

@@ -60,7 +60,7 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
     long left = deadlineNanos - core.now();
     if (left <= 0) {
       throw new KvException.DeadlineExceeded(
-          "the transaction met a conflict in each of its "
+          "the transaction had a conflict in each of its "
               + (earlier + 1)
               + " runs until its deadline, and changed nothing: read fewer keys that others"
               + " change, or give it more time",
@@ -83,14 +83,14 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
 
     @Override
     void begin() {
-      Ending<T> ending = play(new KvTransaction(newest, Map.of()));
+      Ending<T> ending = runOnce(new KvTransaction(newest, Map.of()));
       while (!holds(ending)) {
         // An interrupt ends the next call of the run.
         pause().join();
         ending =
             ending.wantsView()
-                ? new ViewCall.Blocking<>(core, callNanos, view -> play(runOn(view))).await()
-                : play(ending.run().again(newest));
+                ? new ViewCall.Blocking<>(core, callNanos, view -> runOnce(runOn(view))).await()
+                : runOnce(ending.run().again(newest));
       }
       if (ending.thrown() instanceof RuntimeException thrown) {
         throw thrown;
@@ -98,7 +98,7 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
       outcome.complete(ending.result());
     }
 
-    private Ending<T> play(KvTransaction run) {
+    private Ending<T> runOnce(KvTransaction run) {
       T result;
       try {
         result = function.apply(run);
@@ -108,7 +108,7 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
       return new Ending<>(run, run.end(), result, null);
     }
 
-    /** Commits or confirms a run; false if it met a conflict. */
+    /** Commits or confirms a run; false if it had a conflict. */
     private boolean holds(Ending<T> ending) {
       KvTransaction run = ending.run();
       if (ending.thrown() instanceof KvException) {
@@ -136,10 +136,10 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
 
     @Override
     void begin() {
-      settle(play(new KvTransaction(newest, Map.of())));
+      settle(runOnce(new KvTransaction(newest, Map.of())));
     }
 
-    private CompletableFuture<Ending<T>> play(KvTransaction run) {
+    private CompletableFuture<Ending<T>> runOnce(KvTransaction run) {
       if (outcome.isDone()) {
         return CompletableFuture.failedFuture(new CancellationException());
       }
@@ -151,9 +151,9 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
     }
 
     /** Completes the outcome, or has the function run again. */
-    private void settle(CompletableFuture<Ending<T>> played) {
+    private void settle(CompletableFuture<Ending<T>> finished) {
       var unused =
-          played
+          finished
               .thenCompose(ending -> holds(ending).thenAccept(held -> goOn(ending, held)))
               .whenComplete(
                   (done, failure) -> {
@@ -163,7 +163,7 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
                   });
     }
 
-    /** Commits or confirms a run; false if it met a conflict. */
+    /** Commits or confirms a run; false if it had a conflict. */
     private CompletableFuture<Boolean> holds(Ending<T> ending) {
       KvTransaction run = ending.run();
       Throwable thrown = ending.thrown();
@@ -190,8 +190,8 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
 
     private CompletableFuture<Ending<T>> again(Ending<T> last) {
       return last.wantsView()
-          ? new ViewCall.Async<>(core, callNanos, view -> play(runOn(view))).start()
-          : play(last.run().again(newest));
+          ? new ViewCall.Async<>(core, callNanos, view -> runOnce(runOn(view))).start()
+          : runOnce(last.run().again(newest));
     }
 
     private static Throwable cause(Throwable failure) {

@@ -6,9 +6,9 @@ import io.grpc.Metadata;
 import java.util.function.LongSupplier;
 
 /**
- * How long a connection has been in the middle of messages, in either direction. That time is the
- * link's, so it does not count against the node. It is counted only once the next bytes have come:
- * a node that falls silent within a message gains none. Confined to the I/O thread.
+ * Measures how long a connection spends transferring messages, in either direction. That time is
+ * the link's, so it does not count against the node. It is counted only once the next bytes have
+ * come: a node that falls silent within a message gains none. Confined to the I/O thread.
  */
 final class TransferTime extends ClientStreamTracer.Factory {
   private final LongSupplier nanoTime;

@@ -19,7 +19,7 @@ public final class TypedClient<K, V> {
     this.codecs = new Codecs<>(keys, values);
   }
 
-  /** The same view without blocking. */
+  /** The asynchronous form of this client. */
   public AsyncTypedClient<K, V> async() {
     return new AsyncTypedClient<>(client.async(), codecs);
   }

@@ -12,7 +12,8 @@ public final class TypedTransaction<K, V> extends TypedReads<K, V> {
   }
 
   /**
-   * The same run, for locks, counters and {@linkplain TypedClient#in(KvTransaction) other types}.
+   * The underlying transaction, for locks, counters and {@linkplain TypedClient#in(KvTransaction)
+   * other types}.
    */
   public KvTransaction untyped() {
     return run;

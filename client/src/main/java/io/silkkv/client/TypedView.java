@@ -13,7 +13,7 @@ public final class TypedView<K, V> extends TypedReads<K, V> {
     this.view = view;
   }
 
-  /** The same view, for {@linkplain TypedClient#in(KvView) other types}. */
+  /** The underlying view, for {@linkplain TypedClient#in(KvView) other types}. */
   public KvView untyped() {
     return view;
   }

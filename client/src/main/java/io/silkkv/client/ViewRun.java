@@ -18,7 +18,7 @@ final class ViewRun {
   private static final int RENEWALS_PER_LEASE = 10;
 
   /** The longest wait that {@link Timers} take. */
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ClientCore core;
   private final long callNanos;
@@ -69,7 +69,7 @@ final class ViewRun {
     }
   }
 
-  /** The same without blocking. */
+  /** Like {@link #call}, without blocking. */
   <T> CompletableFuture<T> callAsync(ByteString key, Function<PinnedView, Operation<T>> read) {
     boolean waits = core.options().waitForRoom();
     return open(key, waits)
@@ -112,8 +112,7 @@ final class ViewRun {
 
   private void renewLater(OpenViewResponse opened) {
     long lease = TimeUnit.MILLISECONDS.toNanos(opened.getLeaseMillis());
-    core.timers()
-        .after(Math.min(lease / RENEWALS_PER_LEASE, LONGEST_PAUSE_NANOS), () -> renew(opened));
+    core.timers().after(Math.min(lease / RENEWALS_PER_LEASE, MAX_PAUSE_NANOS), () -> renew(opened));
   }
 
   /** A failure is left to the next read to report. */

@@ -83,7 +83,7 @@ public final class WatchOptions {
     return new WatchOptions(keys, after, scan, KvClientBuilder.checked("patience", limit));
   }
 
-  long patienceNanos() {
+  long failoverTimeoutNanos() {
     return patience.toNanos();
   }
 

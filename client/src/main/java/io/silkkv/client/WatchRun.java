@@ -27,7 +27,7 @@ final class WatchRun implements KvWatch.Source {
 
   private final ClientCore core;
   private final WatchStreams streams;
-  private final long patienceNanos;
+  private final long failoverTimeoutNanos;
   private final long deadlineNanos;
   private final CompletableFuture<KvWatch> opened = new CompletableFuture<>();
 
@@ -66,7 +66,7 @@ final class WatchRun implements KvWatch.Source {
     WatchCursor start = options.start();
     this.core = core;
     this.streams = streams;
-    this.patienceNanos = options.patienceNanos();
+    this.failoverTimeoutNanos = options.failoverTimeoutNanos();
     this.deadlineNanos = deadlineNanos;
     this.token = new WatchToken(start);
     this.owesCaughtUp = start.hasScanFrom() || start.getPositionsCount() > 0;
@@ -107,7 +107,7 @@ final class WatchRun implements KvWatch.Source {
     askedNanos = nanoTime();
     stream = chosen;
     id = chosen.add(this);
-    credit = isBeforeScan() ? 0 : Math.max(0, room());
+    credit = isBeforeScan() ? 0 : Math.max(0, freeBytes());
     chosen.send(
         request().setOpen(token.cursor()).setCreditBytes((int) credit).setAddsCredit(true).build());
   }
@@ -121,7 +121,7 @@ final class WatchRun implements KvWatch.Source {
     return token.isBeforeScan();
   }
 
-  private long room() {
+  private long freeBytes() {
     return WINDOW_BYTES - (watch == null ? 0 : watch.queuedBytes());
   }
 
@@ -162,9 +162,9 @@ final class WatchRun implements KvWatch.Source {
     if (ended || watch == null) {
       return;
     }
-    long more = room() - credit;
+    long more = freeBytes() - credit;
     if (isBeforeScan()) {
-      if (!scanning && room() >= WINDOW_BYTES / 2) {
+      if (!scanning && freeBytes() >= WINDOW_BYTES / 2) {
         scan(watch);
       }
     } else if (stream != null && more >= WINDOW_BYTES / 2) {
@@ -259,7 +259,7 @@ final class WatchRun implements KvWatch.Source {
     ErrorDetail replaced = streams.replaced();
     if (replaced != null) {
       fail(KvException.of(replaced, false));
-    } else if (watch != null && now - troubleNanos >= patienceNanos) {
+    } else if (watch != null && now - troubleNanos >= failoverTimeoutNanos) {
       fail(
           new KvException.Unavailable(
               ErrorReason.UNAVAILABLE,
@@ -313,7 +313,7 @@ final class WatchRun implements KvWatch.Source {
   }
 
   @Override
-  public void hasRoom() {
+  public void grantCredit() {
     streams.execute(this::fill);
   }
 

@@ -15,7 +15,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The watches of a client at one node. It ends with its last watch. Confined to the I/O thread. */
+/**
+ * The gRPC stream that carries a client's watches at one node. It ends with its last watch.
+ * Confined to the I/O thread.
+ */
 final class WatchStream extends ClientCall.Listener<WatchResponse> {
   private final String address;
   private final NodeStream node;
@@ -27,7 +30,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   private long lastId;
   private boolean ended;
 
-  /** Since the node was heard, in looks of {@link WatchStreams}. */
+  /** Since the node was heard, in polls of {@link WatchStreams}. */
   private long silentNanos;
 
   /** The transfer time of the connection when the node was heard. */
@@ -83,7 +86,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   }
 
   /** Another period has passed. Gives the node up after too long without a message or bytes. */
-  void look(long periodNanos, long limitNanos) {
+  void poll(long periodNanos, long limitNanos) {
     silentNanos += periodNanos;
     if (silentNanos - (transfer.totalNanos() - transferNanos) > limitNanos) {
       streams.avoid(address);

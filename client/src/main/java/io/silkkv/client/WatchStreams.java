@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * needs no other. Confined to the I/O thread, but for {@link #start} and {@link #execute}.
  */
 final class WatchStreams {
-  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A node sends a message every second. */
-  private static final int SILENT_LOOKS = 5;
+  private static final int SILENT_POLLS = 5;
 
   private final ClientLoop loop;
   private final RouteCache routes;
@@ -44,14 +44,14 @@ final class WatchStreams {
   private final Set<WatchRun> runs = new LinkedHashSet<>();
   private final Map<String, WatchStream> streams = new HashMap<>();
 
-  /** By address, a stream on a connection that was left. It keeps the watches that it serves. */
-  private final Map<String, WatchStream> left = new HashMap<>();
+  /** By address, a stream on a retired connection. It keeps the watches that it serves. */
+  private final Map<String, WatchStream> retired = new HashMap<>();
 
   /** Addresses that have failed, and when, counted in failures. Bounded by the known addresses. */
   private final Map<String, Long> failedAt = new HashMap<>();
 
   private long failures;
-  private boolean looking;
+  private boolean polling;
   private boolean closed;
 
   WatchStreams(
@@ -124,33 +124,33 @@ final class WatchStreams {
             candidates,
             Comparator.comparing((String each) -> failedAt.getOrDefault(each, 0L))
                 .thenComparing(each -> !nodes.isUsable(each)));
-    if (!looking) {
-      looking = true;
-      loop.schedule(this::look, LOOK_NANOS);
+    if (!polling) {
+      polling = true;
+      loop.schedule(this::poll, POLL_NANOS);
     }
-    retireIfLeft(address);
+    retireWithConnection(address);
     return streams.computeIfAbsent(
         address, at -> WatchStream.open(at, nodes.at(at, Link.BULK), this));
   }
 
-  private void retireIfLeft(String address) {
+  private void retireWithConnection(String address) {
     WatchStream stream = streams.get(address);
-    if (stream != null && nodes.isLeft(stream.node())) {
+    if (stream != null && nodes.isRetired(stream.node())) {
       streams.remove(address);
-      if (left.putIfAbsent(address, stream) != null) {
+      if (retired.putIfAbsent(address, stream) != null) {
         // Or a long outage of one group would pile up connections.
         stream.end(KvErrors.refused(Reason.UNAVAILABLE, "the node at " + address + " was left"));
       }
     }
   }
 
-  private void look() {
-    Stream.concat(streams.values().stream(), left.values().stream())
+  private void poll() {
+    Stream.concat(streams.values().stream(), retired.values().stream())
         .toList()
-        .forEach(stream -> stream.look(LOOK_NANOS, SILENT_LOOKS * LOOK_NANOS));
-    looking = !streams.isEmpty() || !left.isEmpty();
-    if (looking) {
-      loop.schedule(this::look, LOOK_NANOS);
+        .forEach(stream -> stream.poll(POLL_NANOS, SILENT_POLLS * POLL_NANOS));
+    polling = !streams.isEmpty() || !retired.isEmpty();
+    if (polling) {
+      loop.schedule(this::poll, POLL_NANOS);
     }
   }
 
@@ -183,7 +183,7 @@ final class WatchStreams {
   }
 
   void ended(WatchStream stream) {
-    left.remove(stream.address(), stream);
+    retired.remove(stream.address(), stream);
     streams.remove(stream.address(), stream);
   }
 

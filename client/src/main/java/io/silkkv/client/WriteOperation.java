@@ -27,10 +27,10 @@ final class WriteOperation<T> extends Operation<T> {
   private static final Set<Reason> CONTENTION =
       Set.of(Reason.CONFLICT, Reason.DEADLINE_EXCEEDED, Reason.OVERLOADED);
 
-  /** The margin of a write is this part of its time, up to {@link #LONGEST_MARGIN_NANOS}. */
+  /** The margin of a write is this part of its time, up to {@link #MAX_MARGIN_NANOS}. */
   private static final int MARGIN_PART = 5;
 
-  private static final long LONGEST_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MAX_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final @Nullable RangeDeletion range;
   private final Function<WriteResponse, T> outcome;
@@ -145,7 +145,7 @@ final class WriteOperation<T> extends Operation<T> {
 
   /** The client has taken the call over. */
   void started(long nowNanos) {
-    marginNanos = Math.min((deadlineNanos() - nowNanos) / MARGIN_PART, LONGEST_MARGIN_NANOS);
+    marginNanos = Math.min((deadlineNanos() - nowNanos) / MARGIN_PART, MAX_MARGIN_NANOS);
   }
 
   /**
@@ -157,7 +157,7 @@ final class WriteOperation<T> extends Operation<T> {
     return isTooLate(nowNanos, 0);
   }
 
-  /** The same, where writes now take this long. */
+  /** Like {@link #isTooLate(long)}, where writes now take this long. */
   boolean isTooLate(long nowNanos, long latencyNanos) {
     return !isUrgent()
         && !maybeApplied()

@@ -18,7 +18,7 @@ import java.util.List;
  */
 public record WriteResult(
     boolean applied, long version, int failedCondition, long foundVersion, List<Long> counters) {
-  /** Keeps its own list. */
+  /** Copies the list. */
   public WriteResult {
     counters = Receipt.copyOf(counters);
   }

@@ -35,7 +35,7 @@ final class WriteSessions {
   private final Map<Long, Numbering> current = new HashMap<>();
 
   /**
-   * @param ended told once of each session that ends, with the shard as it was at its beginning
+   * @param ended notified once of each session that ends, with the shard as it was at its beginning
    */
   WriteSessions(Supplier<ByteString> ids, BiConsumer<CloseSession, Shard> ended) {
     this.ids = ids;

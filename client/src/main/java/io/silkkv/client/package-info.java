@@ -1,6 +1,6 @@
 /**
- * Where a request starts: the library that applications use to reach a cluster. It routes by the
- * shard map of {@code router} and talks to nodes; the server side is invisible to it.
+ * The Java client; begin with {@link io.silkkv.client.KvClient}. It routes calls by the shard map,
+ * retries them, and knows nothing of the server's code.
  */
 @NullMarked
 package io.silkkv.client;

@@ -19,9 +19,10 @@ class HeldCallsTest {
   }
 
   /** Returns the deadlines of the calls that go on. */
-  private List<Long> release(int room, long answerNanos) {
+  private List<Long> release(int places, long answerNanos) {
     List<Long> sent = new ArrayList<>();
-    held.release(() -> sent.size() < room, 0, answerNanos, call -> sent.add(call.deadlineNanos()));
+    held.release(
+        () -> sent.size() < places, 0, answerNanos, call -> sent.add(call.deadlineNanos()));
     return sent;
   }
 

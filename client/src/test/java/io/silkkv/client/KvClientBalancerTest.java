@@ -241,13 +241,13 @@ class KvClientBalancerTest {
   void aRefusedWatchMovesAndASoundOneStays() {
     KvClient patient = client.withDeadline(FakeCluster.PATIENT);
     try (KvWatch refused = patient.watch(WatchOptions.key("a"));
-        KvWatch sound = patient.watch(WatchOptions.key("z"))) {
+        KvWatch healthy = patient.watch(WatchOptions.key("z"))) {
       first.watches().refuse("a");
 
       await(() -> second.watches().keys().contains("a"));
 
       assertThat(second.watches().keys()).containsExactly("a");
-      assertThat(List.of(refused, sound)).allMatch(watch -> watch.poll(Duration.ZERO).isEmpty());
+      assertThat(List.of(refused, healthy)).allMatch(watch -> watch.poll(Duration.ZERO).isEmpty());
     }
   }
 

@@ -54,7 +54,7 @@ class KvClientBuilderTest {
   }
 
   @Test
-  void aBackgroundClientIsPatientUnlessToldOtherwise() {
+  void aBackgroundClientHasLongerTimeoutsUnlessToldOtherwise() {
     KvClientBuilder builder = KvClient.builder().endpoint("localhost:7400").background(true);
     assertThat(builder.options().deadlineNanos()).isEqualTo(Duration.ofSeconds(50).toNanos());
     assertThat(builder.options().attemptNanos()).isEqualTo(Duration.ofSeconds(20).toNanos());

@@ -110,7 +110,7 @@ class KvClientHedgeTest {
     start(100, 1);
     swallow(leader);
     for (int i = 0; i < 2; i++) {
-      // With room for one call: a hedge needs none, and its call gives back one.
+      // With a limit of one call in flight: a hedge needs no permit, and its call releases one.
       assertThat(slowGet().join().orElseThrow().valueText()).isEqualTo("1");
     }
     assertThat(asked)
@@ -227,7 +227,7 @@ class KvClientHedgeTest {
     var marker = client.withDeadline(SLOW).async().get("a");
     after(2, SLOW);
     assertThatThrownBy(marker::join).hasCauseInstanceOf(KvException.DeadlineExceeded.class);
-    after(2, Duration.ofNanos(Hedges.REST_NANOS));
+    after(2, Duration.ofNanos(Hedges.COOLDOWN_NANOS));
     assertThatThrownBy(get::join).hasCauseInstanceOf(KvException.DeadlineExceeded.class);
     assertThat(hedgedAt()).isEmpty();
 

@@ -248,20 +248,20 @@ class KvClientLoadTest {
   }
 
   @Test
-  void aSynchronousCallWaitsForRoomOnlyUntilItsDeadline() {
+  void aSynchronousCallWaitsForAdmissionOnlyUntilItsDeadline() {
     cluster.script((node, call) -> FakeCluster.NO_REPLY);
     try (KvClient client = cluster.client().maxInFlightCalls(1).build()) {
       var held = client.async().get("held");
       assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(100)).put("a", "1"))
           .isInstanceOfSatisfying(
               KvException.DeadlineExceeded.class, e -> assertThat(e.maybeApplied()).isFalse())
-          .hasMessageContaining("found no room");
+          .hasMessageContaining("was not admitted");
       assertThat(held).isNotDone();
     }
   }
 
   @Test
-  void largeCallsLeaveRoomForSmallOnes() {
+  void largeCallsLeaveCapacityForSmallOnes() {
     cluster.script((node, call) -> FakeCluster.NO_REPLY);
     try (KvClient client = cluster.client().maxInFlightBytes(8 << 20).build()) {
       CompletableFuture<Long> large;
@@ -290,7 +290,7 @@ class KvClientLoadTest {
   }
 
   @Test
-  void everyEndGivesItsRoomBack() {
+  void everyEndReleasesItsPermits() {
     AtomicLong now = new AtomicLong();
     try (KvClient client = cluster.client(now::get)) {
       client.put("a", "1");

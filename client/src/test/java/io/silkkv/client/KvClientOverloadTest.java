@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** The client's clock moves only when a test moves it. */
 class KvClientOverloadTest {
-  private static final int CALLS = RetryBudget.LEAST_BURST;
+  private static final int CALLS = RetryBudget.MIN_BURST;
   private static final StreamReply.Builder SHED =
       FakeCluster.error(KvErrors.refused(Reason.OVERLOADED, "busy"));
 

@@ -174,7 +174,7 @@ class KvClientSlowNodeTest {
   }
 
   @Test
-  void aCallInFlightFollowsTheLeadBeforeItsTimeoutAndIsAppliedOnce() {
+  void aCallInFlightFollowsTheLeadershipBeforeItsTimeoutAndIsAppliedOnce() {
     cluster.script(
         (node, call) -> {
           var reply = cluster.execute(node, call);

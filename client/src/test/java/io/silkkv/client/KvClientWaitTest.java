@@ -40,7 +40,7 @@ class KvClientWaitTest {
   }
 
   @Test
-  void aCallThatFindsNoRoomFailsItsFutureAndIsNotApplied() {
+  void aCallThatIsNotAdmittedFailsItsFutureAndIsNotApplied() {
     cluster.script((node, call) -> FakeCluster.NO_REPLY);
     try (KvClient client =
         cluster.client(
@@ -51,7 +51,7 @@ class KvClientWaitTest {
 
       assertThatThrownBy(put::join)
           .cause()
-          .hasMessageContaining("found no room")
+          .hasMessageContaining("was not admitted")
           .isInstanceOfSatisfying(
               KvException.DeadlineExceeded.class, e -> assertThat(e.maybeApplied()).isFalse());
       assertThat(held).isNotDone();
@@ -125,7 +125,7 @@ class KvClientWaitTest {
     }
 
     @Override
-    public void hasRoom() {}
+    public void grantCredit() {}
 
     @Override
     public void cancel() {}

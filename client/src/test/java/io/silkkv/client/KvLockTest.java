@@ -64,7 +64,7 @@ class KvLockTest {
   }
 
   @Test
-  void aRenewedLockOutlastsItsLifetimeAndStillGuardsWrites() {
+  void aRenewedLockOutlastsItsTtlAndStillGuardsWrites() {
     KvLock lock = client.lock(LOCK);
     for (int i = 0; i < 5; i++) {
       passAThird(List.of(lock));
@@ -403,7 +403,7 @@ class KvLockTest {
     cluster.script(
         (node, call) -> {
           if (isUrgentRenewal(call)) {
-            released.complete(key.giveUp());
+            released.complete(key.releaseInternally());
           }
           return null;
         });

@@ -19,7 +19,7 @@ class OutagesTest {
     for (long millis = fromSecond * 1000; millis < toSecond * 1000; millis += 100) {
       for (Need need : needs) {
         if (outages.failed(need, 0, MILLISECONDS.toNanos(millis))) {
-          outages.left(MILLISECONDS.toNanos(millis));
+          outages.retired(MILLISECONDS.toNanos(millis));
           left.add(millis / 1000);
         }
       }
@@ -49,11 +49,11 @@ class OutagesTest {
   }
 
   @Test
-  void aShunnedAddressGetsAnotherChance() {
+  void anAvoidedAddressGetsAnotherChance() {
     fail(0, 3, DOWN);
 
-    assertThat(outages.shuns(DOWN, MILLISECONDS.toNanos(3_000))).isTrue();
-    assertThat(outages.shuns(OTHER, MILLISECONDS.toNanos(3_000))).isFalse();
-    assertThat(outages.shuns(DOWN, MILLISECONDS.toNanos(8_000))).isFalse();
+    assertThat(outages.avoids(DOWN, MILLISECONDS.toNanos(3_000))).isTrue();
+    assertThat(outages.avoids(OTHER, MILLISECONDS.toNanos(3_000))).isFalse();
+    assertThat(outages.avoids(DOWN, MILLISECONDS.toNanos(8_000))).isFalse();
   }
 }

@@ -19,7 +19,7 @@ class ProbationTest {
   }
 
   @Test
-  void eachRelapseAsksForMoreAnswersUntilThePathHasBeenSoundForAMinute() {
+  void eachRelapseAsksForMoreAnswersUntilThePathHasBeenHealthyForAMinute() {
     assertThat(probation.passes(true, 0)).isTrue();
     assertThat(IntStream.range(0, 6).map(i -> answersAfterAFault(0)))
         .containsExactly(1, 8, 16, 32, 64, 64);

@@ -34,7 +34,7 @@ class RetryBudgetTest {
     RetryBudget budget = new RetryBudget(3, 100, () -> now);
 
     assertThat(IntStream.range(0, 1_000).map(i -> hedgesAfter(1, budget)).sum())
-        .isEqualTo(RetryBudget.LEAST_BURST);
+        .isEqualTo(RetryBudget.MIN_BURST);
     now += RetryBudget.NANOS_PER_TOKEN;
     assertThat(hedgesAfter(0, budget)).isOne();
   }

@@ -58,7 +58,7 @@ class SlowReadsTest {
     pass(MILLI);
     Attempt later = begin();
     quick.operation().endAttempt();
-    pass(SlowReads.LEAST_NANOS - MILLI - 1);
+    pass(SlowReads.MIN_NANOS - MILLI - 1);
     assertThat(slow).isEmpty();
     pass(1);
     assertThat(slow).containsExactly(first);
@@ -71,7 +71,7 @@ class SlowReadsTest {
     for (int i = 0; i < 10_000; i++) {
       read(MILLI / 100);
     }
-    pass(SlowReads.LEAST_NANOS);
+    pass(SlowReads.MIN_NANOS);
     assertThat(slow).isEmpty();
     assertThat(timers).isLessThan(25);
     assertThat(timer).isNull();
@@ -94,7 +94,7 @@ class SlowReadsTest {
   @Test
   void theEstimateHasALimit() {
     for (int i = 0; i < 2000; i++) {
-      read(SlowReads.MOST_NANOS + 1);
+      read(SlowReads.MAX_NANOS + 1);
     }
     assertThat(slow).hasSize(2000);
   }

@@ -67,7 +67,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 
-/** The command line: {@code bin/silkkv} ends here. */
+/** The main class of the command line, which {@code bin/silkkv} starts. */
 @Command(
     name = "silkkv",
     description = "A sharded, Raft-replicated key-value store.",
@@ -81,14 +81,16 @@ public final class OpsMain {
   /** Held, because the JDK forgets the level of a logger that nobody holds. */
   private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
 
-  /** The same. Its warning is the only sign that a client's event loop has ended. */
+  /**
+   * Held like {@link #GRPC_LOG}. Its warning is the only sign that a client's event loop has ended.
+   */
   private static final Logger LOOP_LOG =
       Logger.getLogger("io.grpc.netty.shaded.io.netty.util.concurrent.SingleThreadEventExecutor");
 
   private OpsMain() {}
 
   public static void main(String[] args) {
-    WaitingLauncher.shareItsFate();
+    WaitingLauncher.exitWithLauncher();
     // It logs a stack trace for each attempt to connect; commands repeat those and report the end.
     GRPC_LOG.setLevel(Level.SEVERE);
     if (args.length > 0 && args[0].equals("resp")) {
@@ -278,7 +280,7 @@ public final class OpsMain {
     return Clock.system(ZoneId.systemDefault());
   }
 
-  /** The real world; the only place that reads the process's clock. */
+  /** This process's console; the only place that reads its clock. */
   @SuppressForbidden(reason = "clocks of a process come from here")
   private static Console console() {
     return new Console(

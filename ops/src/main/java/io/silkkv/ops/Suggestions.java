@@ -6,9 +6,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** Commands that have what a user asked of another one. picocli suggests by spelling alone. */
+/**
+ * Suggests the commands that have a subcommand or option which a user gave to another one. picocli
+ * suggests by spelling alone.
+ */
 final class Suggestions {
-  private static final int MOST = 6;
+  private static final int MAX_SUGGESTIONS = 6;
 
   /** Our words for those of other stores and of the shell. */
   private static final Map<String, String> SYNONYMS =
@@ -53,7 +56,7 @@ final class Suggestions {
   private static String list(String title, Stream<CommandLine> commands) {
     String lines =
         commands
-            .limit(MOST)
+            .limit(MAX_SUGGESTIONS)
             .map(CommandLine::getCommandSpec)
             .map(
                 spec ->

@@ -26,7 +26,7 @@ final class WaitingLauncher {
   }
 
   /** Ends this process once the launcher is gone, which cannot pass on a SIGKILL. */
-  static void shareItsFate() {
+  static void exitWithLauncher() {
     if (PID == 0) {
       return;
     }

@@ -90,7 +90,7 @@ class AccessCommandsTest {
   }
 
   @Test
-  void aTokenHasTheRightsOfItsUserUntilItIsRevoked() throws Exception {
+  void aTokenHasThePermissionsOfItsUserUntilItIsRevoked() throws Exception {
     TestAuthority nodes = TestAuthority.create(dir, "nodes");
     TestAuthority.Issued own = nodes.issue("n1");
     String ca = "--cacert=" + nodes.file();

@@ -466,7 +466,7 @@ class DataCommandsTest {
   }
 
   @Test
-  void aMendedFileGoesOnWhereItStopped() throws IOException {
+  void aFixedFileGoesOnWhereItStopped() throws IOException {
     Path file = Files.writeString(dir.resolve("a.csv"), "key,value\na,1\nb\nc,3\n");
     assertThat(run("load", file).exitCode()).isEqualTo(ExitCode.BAD_INPUT);
     run("kv put", "a", "newer");

@@ -17,7 +17,7 @@ class WaitingLauncherTest {
 
     @SuppressForbidden(reason = "the test reads it")
     public static void main(String[] args) throws InterruptedException {
-      WaitingLauncher.shareItsFate();
+      WaitingLauncher.exitWithLauncher();
       System.out.println(WaitingLauncher.encode(1));
       new CountDownLatch(1).await();
     }

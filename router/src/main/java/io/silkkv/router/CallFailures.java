@@ -9,7 +9,7 @@ import java.nio.channels.ClosedChannelException;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
-/** Why a call to a node failed, in words for people. gRPC's own texts are those of Netty. */
+/** Describes a failed gRPC call for people. gRPC's own messages are those of Netty. */
 public final class CallFailures {
   /** Nothing listens on the port. */
   public static final String REFUSED = "connection refused";

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Empties the nodes that are being drained, one replica of a whole group at a time. A group that is
- * stuck holds up no other. A replica beyond the replication factor goes without a successor.
+ * stuck holds up no other. A replica beyond the replication factor is removed without a
+ * replacement.
  */
 public final class Draining {
   private Draining() {}

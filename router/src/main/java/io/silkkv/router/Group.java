@@ -15,7 +15,7 @@ import java.util.List;
 public record Group(long number, List<ReplicaRef> replicas, long termBase, long releasedIndex)
     implements Replicated {
 
-  /** Keeps its own list. */
+  /** Copies the list. */
   public Group {
     replicas = List.copyOf(replicas);
     if (replicas.isEmpty()) {

@@ -13,8 +13,8 @@ public final class GroupCount {
   /** About what the leader of one group can keep busy. */
   private static final int PROCESSORS_PER_LEADER = 4;
 
-  /** The automatic number leaves room for the groups that moves need. */
-  private static final int MOST = ShardMap.MAX_GROUPS / 2;
+  /** The automatic number leaves a margin for the groups that moves need. */
+  private static final int MAX = ShardMap.MAX_GROUPS / 2;
 
   private GroupCount() {}
 
@@ -37,7 +37,7 @@ public final class GroupCount {
           processors.applyAsInt(node) / sharing.getOrDefault(host(node), 1) / PROCESSORS_PER_LEADER;
     }
     int toUseAllNodes = (nodes.size() - 1) / ShardMap.REPLICAS + 1;
-    return Math.min(MOST, Math.max(leaders, toUseAllNodes));
+    return Math.min(MAX, Math.max(leaders, toUseAllNodes));
   }
 
   private static String host(NodeInfo node) {

@@ -38,7 +38,7 @@ record Grouping(
     pinned = Set.copyOf(pinned);
   }
 
-  /** With the groups and ids that only the shards tell of. */
+  /** Adds the groups and ids that only the shards name. */
   Grouping covering(Collection<Shard> shards) {
     Map<Long, Group> all = new TreeMap<>();
     groups.forEach(group -> all.put(group.number(), group));

@@ -1,7 +1,7 @@
 package io.silkkv.router;
 
 /**
- * A shard on its way between two groups on the same nodes.
+ * The pending transfer of a shard to another group on the same nodes.
  *
  * @param shardId the shard; the map shows it in its source until the handover is done
  * @param from number of the source group

@@ -26,7 +26,7 @@ public final class Handovers {
   public static ShardMap plan(ShardMap map, long shardId, long to) {
     Shard shard = Require.dataShardAtRest(map, shardId, "handed over");
     Handover running = map.handover(shardId);
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.pinned.add(shardId);
     if (running != null) {
       if (to == NEW_GROUP ? !map.shardsOf(running.to()).isEmpty() : to != running.to()) {
@@ -39,7 +39,7 @@ public final class Handovers {
       return map.pinned(shardId) ? map : next.finish();
     }
     if (to == NEW_GROUP) {
-      Require.roomForGroup(map);
+      Require.groupBelowLimit(map);
       next.handOver(shardId, next.addGroupBeside(map.groupOf(shard)));
     } else {
       checkTarget(map, shard, to);
@@ -74,7 +74,7 @@ public final class Handovers {
       return map;
     }
     Group source = Require.group(map, handover.from());
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.handovers.remove(handover.shardId());
     next.put(source.releasedUpTo(sourceIndex));
     next.put(Require.group(map, handover.to()).withTermsAbove(source.termBase() + sourceTerm));

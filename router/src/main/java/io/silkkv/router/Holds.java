@@ -5,21 +5,25 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a person has placed by hand, which automatic placement leaves as it is until it is released.
+ * The replicas and shard boundaries that an operator has chosen. Automatic placement leaves them
+ * alone until they are released.
  *
- * @param replicas shards whose replicas a person has changed
- * @param cuts shards that start where a person has split
+ * @param replicas shards whose replicas an operator has changed
+ * @param cuts shards that start where an operator has split
  */
 public record Holds(Set<Long> replicas, Set<Long> cuts) {
   static final Holds NONE = new Holds(Set.of(), Set.of());
 
-  /** Keeps its own sets. */
+  /** Copies the sets. */
   public Holds {
     replicas = Set.copyOf(replicas);
     cuts = Set.copyOf(cuts);
   }
 
-  /** Of a map that no planner has touched: its cuts and extra replicas are a person's. */
+  /**
+   * The placements of a map that no planner has touched: its boundaries and extra replicas count as
+   * manual.
+   */
   static Holds inherited(ShardIndex shards) {
     Set<Long> replicas = new HashSet<>();
     Set<Long> cuts = new HashSet<>();
@@ -34,28 +38,28 @@ public record Holds(Set<Long> replicas, Set<Long> cuts) {
     return new Holds(replicas, cuts);
   }
 
-  /** Holds the replicas of a shard, as they are or are about to be. */
+  /** Marks a shard's replicas as manual, as they are or are about to be. */
   static ShardMap keepReplicas(ShardMap map, long shardId) {
     if (map.held(shardId)) {
       return map;
     }
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.held.add(shardId);
     return next.finish();
   }
 
-  /** Holds the cut at the start of a shard, which a pending split may yet have to make. */
+  /** Marks the boundary at a shard's start as manual. Its split may still be pending. */
   static ShardMap keepCut(ShardMap map, long shardId) {
     if (map.keepsCut(shardId)) {
       return map;
     }
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.keptCuts.add(shardId);
     return next.finish();
   }
 
   /**
-   * Leaves a shard's replicas, its group and the cut at its start to automatic placement.
+   * Leaves a shard's replicas, its group and its start key to automatic placement.
    *
    * @return the same map when none of them is held
    * @throws IllegalArgumentException when there is no such shard
@@ -65,7 +69,7 @@ public record Holds(Set<Long> replicas, Set<Long> cuts) {
     if (!map.held(shardId) && !map.keepsCut(shardId) && !map.pinned(shardId)) {
       return map;
     }
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.release(shardId);
     return next.finish();
   }
@@ -75,7 +79,7 @@ public record Holds(Set<Long> replicas, Set<Long> cuts) {
     if (map.grouping().holds().equals(NONE) && map.grouping().pinned().isEmpty()) {
       return map;
     }
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.held.clear();
     next.keptCuts.clear();
     next.pinned.clear();

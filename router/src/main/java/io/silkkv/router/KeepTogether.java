@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which keys automatic splits avoid to separate, so that a batch of them stays cheap. Such keys
- * share a prefix and are called a family. Immutable.
+ * The rule {@code cluster.keep-together}: which keys automatic splits try to keep in one shard, so
+ * that a batch of them stays cheap. Such keys share a prefix and are called a family. Immutable.
  *
  * <pre>
  * rule = "" | "none"           there are no families
@@ -69,7 +69,7 @@ public final class KeepTogether {
             + " prefix:8 (keys with the same first 8 bytes) or none");
   }
 
-  /** The nearest cut at or before a key that leaves its family whole. */
+  /** The nearest split key, at or before a key, that does not divide its family. */
   public ByteString cutBefore(ByteString key) {
     int length = familyLength(key);
     return length < 0 ? key : key.substring(0, length);

@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one shape of an error on the wire: a gRPC status whose {@code grpc-status-details-bin} holds
- * an {@link ErrorDetail}. Both directions live here, so that nobody reads a message text.
+ * Builds and reads errors. On the wire, each is a gRPC status whose {@code grpc-status-details-bin}
+ * holds an {@link ErrorDetail}. Both directions live here, so that nobody reads a message text.
  */
 public final class KvErrors {
   private static final Metadata.Key<com.google.rpc.Status> DETAILS =
@@ -31,7 +31,7 @@ public final class KvErrors {
 
   private KvErrors() {}
 
-  /** A detail of a reason, an outcome and a message for people. */
+  /** Builds an error detail. */
   public static ErrorDetail detail(Reason reason, Applied applied, String message) {
     return ErrorDetail.newBuilder()
         .setReason(reason)
@@ -50,7 +50,7 @@ public final class KvErrors {
     return refused(reason, message).toBuilder().setField(field).build();
   }
 
-  /** A refusal that asks to come again. */
+  /** A refusal that asks the caller to retry after a delay. */
   public static ErrorDetail retryLater(Reason reason, int retryAfterMillis, String message) {
     return refused(reason, message).toBuilder().setRetryAfterMillis(retryAfterMillis).build();
   }
@@ -70,7 +70,7 @@ public final class KvErrors {
             + " later, delete single keys, or give the node more memory");
   }
 
-  /** For a batch that is committed, while some shard has yet to tell its versions. */
+  /** For a batch that is committed, while some shard has yet to report its versions. */
   public static ErrorDetail versionsPending() {
     return detail(
             Reason.NO_LEADER,

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where leaderships should move so that all nodes lead about equally many groups. One move at a
+ * Chooses leadership transfers, so that all nodes lead about equally many groups. One move at a
  * time, and only when it makes the difference between two nodes smaller: a cluster whose groups do
  * not divide evenly is left alone, so nothing moves back and forth.
  */
@@ -48,7 +48,8 @@ public final class LeaderBalance {
       if (weight(shard) == 0 && !mustLeave) {
         continue;
       }
-      // Raft refuses a transfer while a learner catches up; one that is down must not pin the lead.
+      // Raft refuses a transfer while a learner catches up; one that is down must not pin the
+      // leadership.
       boolean catchesUp = group.learners().stream().anyMatch(r -> able.contains(r.nodeId()));
       if (group.changing() && (catchesUp || !mustLeave)) {
         continue;

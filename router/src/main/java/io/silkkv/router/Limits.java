@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     from 1 byte to 2 MiB + 64 KiB. Below 2 MiB it takes the place of {@link #TRANSACTION_BYTES}
  */
 public record Limits(int keyBytes, int valueBytes, int batchBytes) {
-  /** The most that the limit of a key may be. */
+  /** The highest limit that a key may have. */
   public static final int MAX_KEY_BYTES = 16 << 10;
 
   /** Behind every key that a limit allows, for ranges that must end somewhere. */
@@ -44,7 +44,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
    */
   public static final int ITEM_BYTES = 16;
 
-  /** The longest lifetime of a key: 100 years. */
+  /** The longest TTL of a key: 100 years. */
   public static final long MAX_TTL_MILLIS = 36_525L * 24 * 60 * 60 * 1000;
 
   /** Increments of one write: the shard remembers the result of each for a retry. */
@@ -69,7 +69,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   public static final Limits DEFAULT = new Limits(MAX_KEY_BYTES, MAX_VALUE_BYTES, MAX_BATCH_BYTES);
 
   /**
-   * Largest gRPC message that clients and nodes must accept: the largest call or reply, and room
+   * Largest gRPC message that clients and nodes must accept: the largest call or reply, and space
    * for those packed with it.
    */
   public static final int MESSAGE_BYTES = 8 << 20;
@@ -78,7 +78,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   public static final int PACKED_BYTES = 1 << 20;
 
   /**
-   * A call or reply from this size on travels in a stream message of its own, and takes turns with
+   * A call or reply from this size on travels in a stream message of its own, and alternates with
    * the messages of the smaller ones: none of these waits for more than one large message.
    */
   public static final int ALONE_BYTES = 64 << 10;
@@ -129,7 +129,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
     return null;
   }
 
-  /** Checks one lifetime; {@code field} names it in the error. */
+  /** Checks one TTL; {@code field} names it in the error. */
   public static @Nullable ErrorDetail checkTtl(String field, long millis) {
     if (millis >= 1 && millis <= MAX_TTL_MILLIS) {
       return null;

@@ -4,9 +4,8 @@ import io.grpc.Metadata;
 import io.silkkv.v1.StreamCall;
 
 /**
- * Which of two connections to a node a call takes. What was written to a connection leaves in that
- * order, so a small answer would wait behind all bytes of pages and values that are on their way,
- * some megabytes.
+ * Selects one of a client's two connections to a node. They avoid head-of-line blocking: on one
+ * connection, a small reply would wait behind megabytes of pages and values.
  */
 public enum Link {
   /** Calls that are short, and mostly have short answers. */
@@ -18,7 +17,7 @@ public enum Link {
   public static final Metadata.Key<String> TELL_RECEIVING =
       Metadata.Key.of("silkkv-tell-receiving", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** What a call belongs to. */
+  /** The traffic class of a call. */
   public static Link of(StreamCall call) {
     return call.hasScan() || call.getSerializedSize() >= Limits.ALONE_BYTES ? BULK : SHORT;
   }

@@ -11,16 +11,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys as logs and bundles show them. A key may be a secret, as a session's is. So only the words
+ * Redacts keys for logs and bundles. A key may be a secret, as a session's is. So only the words
  * that it begins with stay, each with its delimiter, and a hash stands for the rest: {@code
  * redis/sess:#1f0c83ab}. The hash is the same on all nodes, so lines about one key can be found.
  */
 public final class LoggedKeys {
-  private static final int MOST_WORDS = 8;
+  private static final int MAX_WORDS = 8;
 
   /** A part that is long or mixes letters and digits may be an id, also before a delimiter. */
   private static final Pattern WORDS =
-      Pattern.compile("(?:(?:[A-Za-z][a-z_-]{0,15})?\\d{0,2}[/:]){0," + MOST_WORDS + "}");
+      Pattern.compile("(?:(?:[A-Za-z][a-z_-]{0,15})?\\d{0,2}[/:]){0," + MAX_WORDS + "}");
 
   private static final Pattern NO_SECRET = Pattern.compile("(#[0-9a-f]{8})?");
 
@@ -34,14 +34,14 @@ public final class LoggedKeys {
     return concealIn(KeyText.show(key));
   }
 
-  /** Conceals all that a text has in double quotes, where {@link KeyText#show} puts keys. */
+  /** Redacts all that a text has in double quotes, where {@link KeyText#show} puts keys. */
   public static String concealIn(String text) {
     return QUOTED
         .matcher(text)
         .replaceAll(key -> Matcher.quoteReplacement('"' + conceal(key.group(1)) + key.group(2)));
   }
 
-  /** Conceals a key in the notation of {@link KeyText}. One that is concealed stays as it is. */
+  /** Redacts a key in the notation of {@link KeyText}. One that is redacted stays as it is. */
   public static String conceal(String key) {
     Matcher words = WORDS.matcher(key);
     int shown = words.lookingAt() ? words.end() : 0;

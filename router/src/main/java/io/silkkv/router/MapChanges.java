@@ -31,7 +31,7 @@ public final class MapChanges {
   }
 
   /**
-   * The map that an answer tells of; null when it has no news.
+   * The map in a response; null if the caller's is current.
    *
    * @param known what the request was made for
    * @throws IllegalArgumentException when that is no valid map

@@ -20,9 +20,9 @@ public final class MapHistory {
   public static final MapHistory NONE = new MapHistory(null, List.of());
 
   /** Callers that are further behind get the whole map. */
-  static final int MOST_VERSIONS = 512;
+  static final int MAX_VERSIONS = 512;
 
-  private static final int MOST_IDS = 32_768;
+  private static final int MAX_IDS = 32_768;
 
   private final @Nullable ShardMap latest;
 
@@ -56,7 +56,7 @@ public final class MapHistory {
     int ids = 0;
     for (Change change : all) {
       ids += change.shards().size() + change.groups().size();
-      if (kept == MOST_VERSIONS || ids > MOST_IDS) {
+      if (kept == MAX_VERSIONS || ids > MAX_IDS) {
         break;
       }
       kept++;

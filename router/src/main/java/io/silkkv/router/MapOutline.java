@@ -5,8 +5,9 @@ import io.silkkv.v1.GetShardMapResponse;
 import java.util.Locale;
 
 /**
- * The shard map for a user who may touch no key, and so needs no boundaries: {@code (hidden 0001)}
- * and so on stand in their place. Programs of any release take it for a map.
+ * The shard map without its boundaries, for a user who may access no key: {@code (hidden 0001)} and
+ * so on stand in their place. The protocol calls it an outline. Programs of any release take it for
+ * a map.
  */
 public final class MapOutline {
   /** The lowest, so that a client replaces its outline once its user has been granted keys. */
@@ -23,9 +24,9 @@ public final class MapOutline {
       for (var shard : outline.getMapBuilder().setVersion(VERSION).getShardsBuilderList()) {
         shard.setStart(start);
         if (shard.hasSplit()) {
-          shard.getSplitBuilder().setAt(standIn(++cuts));
+          shard.getSplitBuilder().setAt(placeholder(++cuts));
         }
-        start = shard.getEnd().isEmpty() ? ByteString.EMPTY : standIn(++cuts);
+        start = shard.getEnd().isEmpty() ? ByteString.EMPTY : placeholder(++cuts);
         shard.setEnd(start);
       }
       outline.setOutlinedVersion(answer.getMap().getVersion());
@@ -34,7 +35,7 @@ public final class MapOutline {
   }
 
   /** Four digits keep twice {@link ShardMap#MAX_SHARDS} in order. */
-  private static ByteString standIn(int cut) {
+  private static ByteString placeholder(int cut) {
     return ByteString.copyFromUtf8(String.format(Locale.ROOT, "(hidden %04d)", cut));
   }
 

@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a shard map that is about nodes: who they are, and what they agree on. */
+/** The part of a shard map that lists the nodes, and the cluster-wide state that they share. */
 record Members(
     List<NodeInfo> nodes,
     int featureLevel,
@@ -23,8 +23,8 @@ record Members(
     forgottenPeers = List.copyOf(forgottenPeers);
   }
 
-  /** Of a new cluster. */
-  static Members founding(List<NodeInfo> nodes) {
+  /** The members of a new cluster. */
+  static Members initial(List<NodeInfo> nodes) {
     return new Members(nodes, FeatureLevel.CURRENT, List.of(), 0, 0, Policy.DEFAULT, null);
   }
 

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes of the nodes and replicas of a cluster, as functions from a shard map to the next. The
- * map says what is wanted; the leader of a Raft group makes it follow, and {@link #settled} takes
- * note that it did:
+ * map says what is wanted; the leader of a Raft group makes it follow, and {@link #settled} records
+ * that it did:
  *
  * <pre>
  * add       VOTER VOTER VOTER         + LEARNER  ──Raft──> VOTER VOTER VOTER VOTER
@@ -65,12 +65,12 @@ public final class Membership {
               + " data directory and cluster.join=true");
     }
     checkAddresses(map, joined);
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.nodes.removeIf(other -> other.nodeId().equals(node.nodeId()));
     next.nodes.add(joined);
     next.nodes.sort(Comparator.comparing(NodeInfo::nodeId));
     if (known != null && !known.peerId().equals(node.peerId())) {
-      map.groups().forEach(group -> next.put(reborn(map, group, known, joined)));
+      map.groups().forEach(group -> next.put(replaceLostDisk(map, group, known, joined)));
     }
     return next.finish();
   }
@@ -96,7 +96,7 @@ public final class Membership {
   }
 
   /** The old replica is gone with its disk: it must not even be asked. */
-  private static Group reborn(ShardMap map, Group group, NodeInfo before, NodeInfo now) {
+  private static Group replaceLostDisk(ShardMap map, Group group, NodeInfo before, NodeInfo now) {
     ReplicaRef lost = group.replicaOf(before.peerId());
     if (lost == null) {
       return group;
@@ -219,9 +219,9 @@ public final class Membership {
 
   private static ShardMap begin(ShardMap map, ReplicaChange change) {
     if (map.shardsOf(Require.shard(map, change.shardId()).groupNumber()).size() > 1) {
-      Require.roomForGroup(map);
+      Require.groupBelowLimit(map);
     }
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.replicaChanges.put(change.shardId(), change);
     next.pinned.remove(change.shardId());
     next.held.add(change.shardId());
@@ -249,7 +249,7 @@ public final class Membership {
               + (map.atRest(shardId) ? "" : "; a " + pending + " cannot be cancelled"));
     }
     if (waiting(map, shardId) != null) {
-      Draft next = new Draft(map);
+      MapEditor next = new MapEditor(map);
       next.replicaChanges.remove(shardId);
       return next.finish();
     }
@@ -274,7 +274,7 @@ public final class Membership {
     if (node.draining() == draining) {
       return map;
     }
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.nodes.set(
         next.nodes.indexOf(node),
         new NodeInfo(
@@ -307,8 +307,8 @@ public final class Membership {
   }
 
   /**
-   * Takes note of what a shard's Raft group has done: learners that vote are voters, and the change
-   * is over when the voters are those that the map wants.
+   * Records what a shard's Raft group has done: learners that vote are voters, and the change is
+   * over when the voters are those that the map wants.
    *
    * @param voters peer ids of the committed configuration
    * @return the same map when there is no news
@@ -331,11 +331,6 @@ public final class Membership {
    * @param voters peer ids of the committed configuration, from a leader that has seen the
    *     withdrawal and has no change in flight
    */
-  public static ShardMap halted(ShardMap map, long shardId, Set<String> voters) {
-    return halted(map, map.groupOf(Require.shard(map, shardId)), voters);
-  }
-
-  /** As {@link #halted(ShardMap, long, Set)}, for a group of the map. */
   public static ShardMap halted(ShardMap map, Group group, Set<String> voters) {
     return decide(map, group, voters, ReplicaRef::withdrawn);
   }
@@ -354,7 +349,7 @@ public final class Membership {
     if (replicas.equals(group.replicas())) {
       return map;
     }
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.put(group.withReplicas(replicas));
     map.shardsOf(group.number()).forEach(shard -> next.put(shard.withNextMembership()));
     return next.finish();
@@ -399,7 +394,7 @@ public final class Membership {
     if (map.isTied(group.number())) {
       throw Require.waitFor(true, "group " + group.number() + " has a handover or merge under way");
     }
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.put(group.withReplicas(replicas));
     return next.finish();
   }

@@ -38,7 +38,7 @@ public final class Merging {
               + " are not adjacent; name a shard and the one that starts at its end (silkkv shard list)");
     }
     Require.sameNodes(left, "shard " + rightId, right);
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.merges.add(new Merge(leftId, rightId, next.newId()));
     return next.finish();
   }
@@ -58,7 +58,7 @@ public final class Merging {
         new ShardEpoch(
             Math.max(left.epoch().rangeVersion(), right.epoch().rangeVersion()) + 1,
             Math.max(left.epoch().membershipVersion(), right.epoch().membershipVersion()));
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.merges.remove(merge);
     next.remove(merge.left());
     next.remove(merge.right());

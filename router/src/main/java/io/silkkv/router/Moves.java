@@ -6,16 +6,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * New addresses that the shard map does not have yet. Changing the map needs a quorum, and the
- * quorum may need these addresses. A move holds only while the map has its node at the old ones, so
- * it undoes no later move. Immutable.
+ * New addresses of nodes that the shard map does not have yet. Changing the map needs a quorum, and
+ * the quorum may need these addresses. An entry applies only while the map has its node at the old
+ * addresses, so it undoes no later change. Immutable.
  *
  * @param all at most one for each node
  */
 public record Moves(List<Move> all) {
   public static final Moves NONE = new Moves(List.of());
 
-  /** One node, with the same disk, at two places. */
+  /** A node's old and new addresses. Its disk is the same. */
   public record Move(NodeInfo from, NodeInfo to) {
     /** False when it only confirms where the node is. */
     public boolean changesAddress() {
@@ -27,7 +27,7 @@ public record Moves(List<Move> all) {
     }
   }
 
-  /** Keeps its own list. */
+  /** Copies the list. */
   public Moves {
     all = List.copyOf(all);
   }
@@ -45,7 +45,7 @@ public record Moves(List<Move> all) {
             .toList());
   }
 
-  /** Those that would change a map. */
+  /** The entries that would change a map. */
   public Moves pendingIn(ShardMap map) {
     return new Moves(
         all.stream()
@@ -53,7 +53,7 @@ public record Moves(List<Move> all) {
             .toList());
   }
 
-  /** The same version of a map with the new addresses, for routing. */
+  /** A copy of a map with the new addresses and its old version, for routing. */
   public ShardMap shownIn(ShardMap map) {
     List<NodeInfo> nodes = map.nodes().stream().map(this::moved).toList();
     return nodes.equals(map.nodes()) ? map : map.readdressed(nodes);
@@ -62,7 +62,7 @@ public record Moves(List<Move> all) {
   /** The next version of a map. All move at once, because nodes may have swapped addresses. */
   public ShardMap recordedIn(ShardMap map) {
     ShardMap shown = shownIn(map);
-    return shown.equals(map) ? map : new Draft(shown).finish();
+    return shown.equals(map) ? map : new MapEditor(shown).finish();
   }
 
   private NodeInfo moved(NodeInfo node) {
@@ -81,7 +81,7 @@ public record Moves(List<Move> all) {
         node.zone());
   }
 
-  /** The message form. */
+  /** Converts it to protobuf. */
   public NodeMoves toProto() {
     NodeMoves.Builder message = NodeMoves.newBuilder();
     for (Move move : all) {
@@ -91,7 +91,7 @@ public record Moves(List<Move> all) {
     return message.build();
   }
 
-  /** Reads the message form. */
+  /** Converts it from protobuf. */
   public static Moves fromProto(NodeMoves message) {
     return new Moves(
         message.getMovesList().stream()

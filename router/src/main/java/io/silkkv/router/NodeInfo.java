@@ -32,7 +32,7 @@ public record NodeInfo(
     this(nodeId, address, raftAddress, httpAddress, peerId, draining, "");
   }
 
-  /** A founding node, whose peer id is its node id. */
+  /** A founder, whose peer id is its node id. */
   public NodeInfo(String nodeId, String address, String raftAddress, String httpAddress) {
     this(nodeId, address, raftAddress, httpAddress, nodeId, false);
   }
@@ -61,7 +61,7 @@ public record NodeInfo(
     return new NodeInfo(nodeId, address, raftAddress, httpAddress, peerId, draining, other);
   }
 
-  /** The message form. */
+  /** Converts it to protobuf. */
   public Node toProto() {
     return Node.newBuilder()
         .setNodeId(nodeId)
@@ -74,7 +74,7 @@ public record NodeInfo(
         .build();
   }
 
-  /** Reads the message form. */
+  /** Converts it from protobuf. */
   public static NodeInfo fromProto(Node node) {
     return new NodeInfo(
         node.getNodeId(),

@@ -17,14 +17,14 @@ public final class PlannedChanges {
 
   /** Splits a shard that is at rest; see {@link #fill} for the limit. */
   public static ShardMap split(ShardMap map, long shardId, ByteString at) {
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.split(shardId, at);
     return next.finish();
   }
 
   /** Moves one replica of a shard that is at rest. */
   public static ShardMap moveShard(ShardMap map, long shardId, String from, String to) {
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.replicaChanges.put(shardId, new ReplicaChange(shardId, to, from));
     return next.finish();
   }
@@ -43,7 +43,7 @@ public final class PlannedChanges {
   public static ShardMap zone(ShardMap map, String nodeId, String zone) {
 
     NodeInfo node = map.node(nodeId);
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     next.nodes.set(next.nodes.indexOf(node), node.withZone(zone));
     return next.finish();
   }
@@ -69,17 +69,17 @@ public final class PlannedChanges {
         .toList();
   }
 
-  /** Whether there is room for the groups that further moves of single shards need. */
-  public static boolean hasRoomForGroups(ShardMap map) {
-    return map.groups().size() + Draft.CHANGES_AT_ONCE <= map.groupLimit();
+  /** Whether the limit on groups allows those that further moves of single shards need. */
+  public static boolean canAddGroups(ShardMap map) {
+    return map.groups().size() + MapEditor.MAX_CONCURRENT_CHANGES <= map.groupLimit();
   }
 
   /**
    * How full the map is once its splits are done, by shards or by bytes; at 1 it takes no more.
    *
-   * @param mostShards {@link ShardMap#MAX_SHARDS} for a map that is stored
+   * @param maxShards {@link ShardMap#MAX_SHARDS} for a map that is stored
    */
-  public static double fill(ShardMap map, int mostShards) {
+  public static double fill(ShardMap map, int maxShards) {
     long bytes = 0;
     for (Shard shard : map.shards()) {
       bytes += SHARD_BYTES + 2L * shard.start().size();
@@ -89,6 +89,6 @@ public final class PlannedChanges {
     }
     double shards = map.shards().size() + map.splitting().size();
     double bytesPerShard = (double) ShardMap.MAX_BYTES / ShardMap.MAX_SHARDS;
-    return Math.max(shards, bytes / bytesPerShard) / mostShards;
+    return Math.max(shards, bytes / bytesPerShard) / maxShards;
   }
 }

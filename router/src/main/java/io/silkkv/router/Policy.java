@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What automatic placement needs to be the same on all nodes. The map stores it.
+ * The inputs of automatic placement that must be the same on all nodes. The map stores them.
  *
  * @param replicas copies of each shard, from 1 to {@link #MAX_REPLICAS}
- * @param keepTogether which keys automatic splits avoid to separate
+ * @param keepTogether which keys automatic splits try to keep in one shard
  * @param paused whether an operator has stopped automatic placement
  * @param settings the cluster's settings by key, for nodes that were not given them
  */
@@ -17,11 +17,11 @@ public record Policy(
   /** The highest replication factor. */
   public static final int MAX_REPLICAS = 7;
 
-  /** Of a cluster that was told nothing. */
+  /** The policy of a cluster without settings. */
   public static final Policy DEFAULT =
       new Policy(ShardMap.REPLICAS, KeepTogether.UNSET, false, Map.of());
 
-  /** Checks the replication factor, and keeps its own sorted settings. */
+  /** Checks the replication factor, and copies and sorts the settings. */
   public Policy {
     if (replicas < 1 || replicas > MAX_REPLICAS) {
       throw new IllegalArgumentException(
@@ -50,7 +50,7 @@ public record Policy(
     return new Policy(replicas, keepTogether, paused, others);
   }
 
-  /** The message form. */
+  /** Converts it to protobuf. */
   public io.silkkv.v1.PlacementPolicy toProto() {
     return io.silkkv.v1.PlacementPolicy.newBuilder()
         .setReplicas(replicas)

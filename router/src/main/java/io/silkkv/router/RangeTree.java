@@ -5,9 +5,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranges that may overlap, each with a value. A change or a search takes logarithmic time, plus one
- * step for each range that it finds. Immutable, so readers need no lock: a change makes a new tree,
- * which shares most nodes with the old one.
+ * An interval tree: ranges that may overlap, each with a value. A change or a search takes
+ * logarithmic time, plus one step for each range that it finds. Immutable, so readers need no lock:
+ * a change makes a new tree, which shares most nodes with the old one.
  *
  * <p>It is a treap in the order of the starts. Each node knows the furthest end below it.
  *
@@ -96,11 +96,11 @@ public final class RangeTree<K, V> {
   }
 
   /**
-   * Whether a range that has one of some adjacent keys passes a test. Tests in the order of the
+   * Whether a range that overlaps an interval of keys passes a test. Tests in the order of the
    * starts.
    *
-   * @param first of the keys
-   * @param reaches whether they include a key, or a later one
+   * @param first the interval's first key
+   * @param reaches whether the interval includes a key, or a later one
    */
   public boolean anyMeeting(K first, Predicate<K> reaches, Predicate<V> test) {
     return anyMeeting(root, first, reaches, test);

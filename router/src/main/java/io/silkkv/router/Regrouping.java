@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Regrouping {
   /** Pending handovers at most: each flushes a shard and pauses its calls. */
-  static final int AT_ONCE = 8;
+  static final int MAX_PENDING_HANDOVERS = 8;
 
   /** Of equals the newest counts as smaller, so that every round picks the same one. */
   private static final Comparator<Load> BY_SIZE =
@@ -87,16 +87,17 @@ public final class Regrouping {
     gather(surplus);
     // While replicas change, it is open how many groups there will be, and where.
     if (map.shards().stream().noneMatch(Shard::changing)) {
-      Load crowded = surplus < 0 && map.groups().size() <= ShardMap.MAX_GROUPS ? crowded() : null;
-      if (crowded != null) {
-        return addGroup(crowded, -surplus);
+      Load largestDonor =
+          surplus < 0 && map.groups().size() <= ShardMap.MAX_GROUPS ? largestDonor() : null;
+      if (largestDonor != null) {
+        return addGroup(largestDonor, -surplus);
       }
       placements.forEach(this::even);
     }
     if (planned.isEmpty()) {
       return map;
     }
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     planned.forEach(next::handOver);
     return next.finish();
   }
@@ -139,18 +140,18 @@ public final class Regrouping {
   }
 
   /** The largest group that can give shards to a new one now; null when there is none. */
-  private @Nullable Load crowded() {
+  private @Nullable Load largestDonor() {
     return placements.stream()
         .flatMap(List::stream)
-        .filter(load -> room() > 0 && isAvailable(load) && movable(load).size() > 1)
+        .filter(load -> freeSlots() > 0 && isAvailable(load) && movable(load).size() > 1)
         .max(BY_SIZE)
         .orElse(null);
   }
 
   private ShardMap addGroup(Load from, int missing) {
     List<Long> movable = movable(from);
-    int share = Math.min(room(), Math.max(1, movable.size() / (missing + 1)));
-    Draft next = new Draft(map);
+    int share = Math.min(freeSlots(), Math.max(1, movable.size() / (missing + 1)));
+    MapEditor next = new MapEditor(map);
     long added = next.addGroupBeside(from.group);
     movable.subList(movable.size() - share, movable.size()).forEach(id -> next.handOver(id, added));
     return next.finish();
@@ -172,7 +173,7 @@ public final class Regrouping {
 
   private boolean moveOne(Load from, Load to) {
     List<Long> movable =
-        room() > 0 && isAvailable(from) && isAvailable(to) ? movable(from) : List.of();
+        freeSlots() > 0 && isAvailable(from) && isAvailable(to) ? movable(from) : List.of();
     if (movable.isEmpty()) {
       return false;
     }
@@ -195,7 +196,7 @@ public final class Regrouping {
         && load.group.replicas().stream().noneMatch(r -> map.node(r.nodeId()).draining());
   }
 
-  private int room() {
-    return AT_ONCE - map.handovers().size() - planned.size();
+  private int freeSlots() {
+    return MAX_PENDING_HANDOVERS - map.handovers().size() - planned.size();
   }
 }

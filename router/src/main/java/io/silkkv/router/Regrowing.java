@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Gives the groups of a recovered cluster their replicas back, as nodes become available. */
+/** Restores the replication factor of a recovered cluster, as nodes become available. */
 public final class Regrowing {
   private Regrowing() {}
 

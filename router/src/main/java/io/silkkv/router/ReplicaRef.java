@@ -46,7 +46,7 @@ public record ReplicaRef(String nodeId, String peerId, Role role, boolean withdr
         : nodeId + " (" + role.name().toLowerCase(Locale.ROOT) + (withdrawn ? ", cancelled)" : ")");
   }
 
-  /** The message form. */
+  /** Converts it to protobuf. */
   public Replica toProto() {
     Replica.Role wire =
         switch (role) {
@@ -62,7 +62,7 @@ public record ReplicaRef(String nodeId, String peerId, Role role, boolean withdr
         .build();
   }
 
-  /** Reads the message form. */
+  /** Converts it from protobuf. */
   public static ReplicaRef fromProto(Replica replica) {
     Role role =
         switch (replica.getRole()) {

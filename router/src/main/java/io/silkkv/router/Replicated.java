@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What has replicas on nodes: a group, or a shard in it. */
+/** A group or a shard, seen as its list of replicas. */
 public sealed interface Replicated permits Group, Shard {
   /** At least one. */
   List<ReplicaRef> replicas();

@@ -76,7 +76,7 @@ final class Require {
     }
   }
 
-  static void roomForGroup(ShardMap map) {
+  static void groupBelowLimit(ShardMap map) {
     if (map.groups().size() > map.groupLimit()) {
       throw new IllegalArgumentException(
           "that needs a new group, but the limit is "
@@ -111,7 +111,7 @@ final class Require {
   }
 
   /**
-   * @param automatic whether the cluster began by itself what is in the way
+   * @param automatic whether the conflicting operation is automatic
    */
   static IllegalArgumentException waitFor(boolean automatic, String what) {
     return refusal(automatic, what + "; wait until that is done (silkkv shard list)");

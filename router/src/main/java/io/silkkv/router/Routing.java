@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From a request to the shards it concerns: pure functions over a {@link ShardMap}, the same in
- * clients and nodes.
+ * Maps a request to the shards that it concerns. These are pure functions over a {@link ShardMap},
+ * which clients and nodes share.
  */
 public final class Routing {
   /** More shards than this in an error are no cheaper than the whole map. */
-  private static final int MOST_ATTACHED = 16;
+  private static final int MAX_ATTACHED = 16;
 
   private Routing() {}
 
@@ -31,7 +31,7 @@ public final class Routing {
    * @param positions where they stand in the request, increasing
    */
   public record KeyGroup(Shard shard, List<Integer> positions) {
-    /** Keeps its own list. */
+    /** Copies the list. */
     public KeyGroup {
       positions = List.copyOf(positions);
     }
@@ -191,6 +191,6 @@ public final class Routing {
     }
     ByteString from = KeyOrder.compare(named.start(), start) < 0 ? named.start() : start;
     List<Shard> span = map.overlapping(from, KeyOrder.largerEnd(named.end(), end));
-    return span.size() <= MOST_ATTACHED ? span : asked;
+    return span.size() <= MAX_ATTACHED ? span : asked;
   }
 }

@@ -124,7 +124,7 @@ public record Shard(
     return new Shard(shardId, start, end, epoch, replicas, groupId, wanted);
   }
 
-  /** The message form. */
+  /** Converts it to protobuf. */
   public io.silkkv.v1.Shard toProto() {
     io.silkkv.v1.Shard.Builder message =
         io.silkkv.v1.Shard.newBuilder()
@@ -146,7 +146,7 @@ public record Shard(
   }
 
   /**
-   * Reads the message form.
+   * Converts it from protobuf.
    *
    * @throws IllegalArgumentException when it is not a valid shard
    */

@@ -25,7 +25,7 @@ public record ShardEpoch(long rangeVersion, long membershipVersion) {
     return rangeVersion >= other.rangeVersion && membershipVersion >= other.membershipVersion;
   }
 
-  /** The message form. */
+  /** Converts it to protobuf. */
   public Epoch toProto() {
     return Epoch.newBuilder()
         .setRangeVersion(rangeVersion)
@@ -33,7 +33,7 @@ public record ShardEpoch(long rangeVersion, long membershipVersion) {
         .build();
   }
 
-  /** Reads the message form. */
+  /** Converts it from protobuf. */
   public static ShardEpoch fromProto(Epoch epoch) {
     return new ShardEpoch(epoch.getRangeVersion(), epoch.getMembershipVersion());
   }

@@ -54,7 +54,7 @@ public final class ShardMap {
    */
   public ShardMap(
       long version, UUID clusterId, Shard meta, List<Shard> shards, List<NodeInfo> nodes) {
-    this(version, clusterId, ShardIndex.of(meta, shards), Members.founding(nodes));
+    this(version, clusterId, ShardIndex.of(meta, shards), Members.initial(nodes));
   }
 
   /** Whoever has listed these shards has placed them by hand. */
@@ -113,7 +113,7 @@ public final class ShardMap {
    */
   public static ShardMap initial(
       UUID clusterId, List<NodeInfo> nodes, List<ByteString> splitPoints) {
-    return FirstMap.of(clusterId, nodes, splitPoints, splitPoints.size() + 1);
+    return InitialMap.of(clusterId, nodes, splitPoints, splitPoints.size() + 1);
   }
 
   /**
@@ -129,7 +129,7 @@ public final class ShardMap {
           "a cluster can start with 1 to " + MAX_GROUPS + " groups, not with " + groups);
     }
     return Require.withinLimits(
-        FirstMap.of(clusterId, nodes, splitPoints, Math.min(groups, splitPoints.size() + 1)));
+        InitialMap.of(clusterId, nodes, splitPoints, Math.min(groups, splitPoints.size() + 1)));
   }
 
   /** The id of a Raft group: the high half names the cluster, the low half is its number. */
@@ -148,14 +148,14 @@ public final class ShardMap {
   }
 
   /**
-   * Tells this cluster from one that was founded from the same settings. It is the {@link
-   * #clusterId} if the founder's release chose no other.
+   * The incarnation id, which tells this cluster from another that was created from the same
+   * settings. It is the {@link #clusterId} if the founder's release chose no other.
    */
   public UUID foundingId() {
     return Objects.requireNonNullElse(members.foundingId(), clusterId);
   }
 
-  /** The same version with a {@link #foundingId}, for the first map of a cluster. */
+  /** A copy of this version with a {@link #foundingId}, for the first map of a cluster. */
   public ShardMap foundedAs(UUID foundingId) {
     return with(version, members.foundedAs(foundingId));
   }
@@ -433,7 +433,7 @@ public final class ShardMap {
     return grouping;
   }
 
-  /** Another version of this map, with some shards changed or removed; see {@link Draft}. */
+  /** Another version of this map, with some shards changed or removed; see {@link MapEditor}. */
   ShardMap edited(
       long newVersion,
       Members newMembers,
@@ -468,7 +468,7 @@ public final class ShardMap {
     return with(version + 1, members.regrown());
   }
 
-  /** The same version with the nodes at other addresses. */
+  /** A copy of this version with the nodes at other addresses. */
   ShardMap readdressed(List<NodeInfo> moved) {
     return with(version, members.withNodes(moved));
   }
@@ -478,7 +478,7 @@ public final class ShardMap {
     return with(version + 1, members.without(node));
   }
 
-  /** The message form. */
+  /** Converts it to protobuf. */
   public io.silkkv.v1.ShardMap toProto() {
     io.silkkv.v1.ShardMap.Builder message =
         members
@@ -491,7 +491,7 @@ public final class ShardMap {
   }
 
   /**
-   * Reads the message form.
+   * Converts it from protobuf.
    *
    * @throws IllegalArgumentException naming the first fault when it is not a valid map
    */

@@ -22,10 +22,10 @@ public final class Splitting {
   private Splitting() {}
 
   /**
-   * An operator wants a shard split. The cut is kept; see {@link Holds}.
+   * An operator wants a shard split. The boundary counts as manual; see {@link Holds}.
    *
    * @param at first key of the new shard
-   * @return the same map when an operator has that cut made already, or under way
+   * @return the same map when an operator has made that split already, or under way
    * @throws IllegalArgumentException with what is wrong and what would be right
    */
   public static ShardMap plan(ShardMap map, long shardId, ByteString at) {
@@ -33,10 +33,10 @@ public final class Splitting {
   }
 
   /**
-   * The same, with further splits in one version of the map.
+   * Plans that split and further ones in one version of the map.
    *
    * @param alsoAt left out unless their shards are at rest, and not split by an earlier key
-   * @param kept whether the cuts are kept
+   * @param kept whether the boundaries count as manual
    */
   public static ShardMap plan(
       ShardMap map, long shardId, ByteString at, List<ByteString> alsoAt, boolean kept) {
@@ -59,7 +59,7 @@ public final class Splitting {
               + ", and before its end, "
               + KeyText.show(shard.end()));
     }
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
     Map<Long, ByteString> cuts = new LinkedHashMap<>(Map.of(shardId, at));
     for (ByteString key : alsoAt) {
       Shard other = map.find(key);
@@ -93,7 +93,7 @@ public final class Splitting {
     Shard child =
         new Shard(
             split.newShardId(), split.at(), shard.end(), epoch, shard.replicas(), shard.groupId());
-    Draft next = new Draft(map);
+    MapEditor next = new MapEditor(map);
 
     next.put(
         new Shard(shardId, shard.start(), split.at(), epoch, shard.replicas(), shard.groupId()));

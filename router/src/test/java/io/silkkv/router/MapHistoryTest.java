@@ -78,7 +78,7 @@ class MapHistoryTest {
     assertThat(answer(MapChanges.request(recovered)).hasMap()).isTrue();
     assertThat(answer(MapChanges.request(unseen)).hasMap()).isTrue();
 
-    for (int i = 0; i < MapHistory.MOST_VERSIONS; i++) {
+    for (int i = 0; i < MapHistory.MAX_VERSIONS; i++) {
       change(now -> Membership.drain(now, "n1", !now.node("n1").draining()));
     }
     assertThat(answer(MapChanges.request(first)).hasMap()).isTrue();

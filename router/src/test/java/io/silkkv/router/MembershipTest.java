@@ -53,7 +53,7 @@ class MembershipTest {
     ShardMap adding = Membership.add(map(), DATA, "n4");
     assertThat(replicas(adding, DATA))
         .containsExactly("n1 n1 VOTER", "n2 n2 VOTER", "n3 n3 VOTER", "n4 n4-a LEARNER");
-    assertThat(Membership.wanted(adding.byId(DATA))).containsOnly("n1", "n2", "n3", "n4-a");
+    assertThat(adding.byId(DATA).wanted()).containsOnly("n1", "n2", "n3", "n4-a");
     assertThat(ShardMap.fromProto(adding.toProto())).isEqualTo(adding);
 
     assertThat(Membership.settled(adding, DATA, Set.of("n1", "n2", "n3"))).isSameAs(adding);
@@ -222,9 +222,10 @@ class MembershipTest {
             Set.of("n1", "n2", "n3"),
             Set.of("n1", "n2", "n3", "n4-a"),
             Set.of("n1", "n3", "n4-a"))) {
-      Shard ended = Membership.halted(withdrawn, DATA, voters).byId(DATA);
+      Shard ended =
+          Membership.halted(withdrawn, withdrawn.groupOf(withdrawn.byId(DATA)), voters).byId(DATA);
       assertThat(ended.changing()).isFalse();
-      assertThat(Membership.wanted(ended)).isEqualTo(voters);
+      assertThat(ended.wanted()).isEqualTo(voters);
     }
     assertThatThrownBy(() -> Membership.withdraw(map(), DATA)).hasMessageContaining("not changing");
   }

@@ -16,7 +16,7 @@ class RegroupingTest {
   private ShardMap rest(ShardMap start, int wanted) {
     ShardMap map = Regrouping.next(start, wanted, group -> true);
     while (!map.handovers().isEmpty()) {
-      assertThat(map.handovers()).hasSizeLessThanOrEqualTo(Regrouping.AT_ONCE);
+      assertThat(map.handovers()).hasSizeLessThanOrEqualTo(Regrouping.MAX_PENDING_HANDOVERS);
       assertThat(++handovers).isLessThan(1_000);
       map =
           Regrouping.next(Handovers.done(map, map.handovers().get(0), 1, 1), wanted, group -> true);

@@ -94,7 +94,7 @@ class SharedGroupsTest {
     for (Shard shard : next.shards()) {
       next = handedOver(Membership.add(next, shard.shardId(), "n4"));
     }
-    assertThat(next.groups()).hasSize(2 + Draft.CHANGES_AT_ONCE);
+    assertThat(next.groups()).hasSize(2 + MapEditor.MAX_CONCURRENT_CHANGES);
   }
 
   @Test

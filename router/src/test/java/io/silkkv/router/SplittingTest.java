@@ -66,7 +66,7 @@ class SplittingTest {
     Shard child = Splitting.done(reborn, 2).byId(3);
     assertThat(child.replicaOf("n3-b").role()).isEqualTo(Role.LEARNER);
 
-    assertThat(Membership.wanted(child)).containsOnly("n1", "n2", "n3-b");
+    assertThat(child.wanted()).containsOnly("n1", "n2", "n3-b");
   }
 
   @Test

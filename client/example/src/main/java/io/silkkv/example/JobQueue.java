@@ -17,8 +17,8 @@ import java.util.Random;
 import java.util.function.BiConsumer;
 
 /**
- * Jobs that wait in lanes. A worker locks a lane and does its first jobs, so workers meet at no
- * head. Jobs of different lanes are in no order. Thread-safe.
+ * Jobs that wait in lanes. A worker locks a lane and does its first jobs, so workers do not contend
+ * for one head. Jobs of different lanes are in no order. Thread-safe.
  *
  * <pre>
  * queue, NAME, LANE, job, NUMBER    a job
@@ -34,7 +34,7 @@ final class JobQueue {
   /** The most jobs for one taking of a lock. */
   private static final int TURN = 128;
 
-  /** A worker looks at so many lanes first: in a busy queue, one of them has work for it. */
+  /** A worker first samples so many lanes: in a busy queue, one of them has work for it. */
   private static final int GLANCE = 4;
 
   private final KvClient client;
@@ -117,7 +117,7 @@ final class JobQueue {
 
   private int turn(Waiting waiting, KvLock lock, BiConsumer<KvTransaction, String> handler) {
     Key lane = waiting.lane();
-    // From the head on, the scan meets no tombstones but those of a turn whose worker died.
+    // From the head on, the scan passes no tombstones but those of a turn whose worker died.
     ScanOptions rest = ScanOptions.prefix(lane.and("job")).from(lane.and("job", waiting.head()));
     List<KvEntry> jobs = client.page(rest, TURN).entries();
     int done = 0;

@@ -28,7 +28,7 @@ final class PrefixCache implements AutoCloseable {
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
-  /** Written by that thread only, and replaced when a new copy is whole. */
+  /** Written by that thread only, and replaced when a new copy is complete. */
   private volatile Map<String, String> entries = Map.of();
 
   private PrefixCache(KvClient client, String prefix) {
@@ -36,7 +36,7 @@ final class PrefixCache implements AutoCloseable {
     this.prefix = prefix;
   }
 
-  /** Returns when the copy is whole. */
+  /** Returns when the copy is complete. */
   static PrefixCache load(KvClient client, String prefix) {
     PrefixCache cache = new PrefixCache(client, prefix);
     var unused = cache.thread.scheduleWithFixedDelay(cache::follow, 0, 1, TimeUnit.SECONDS);
@@ -50,7 +50,7 @@ final class PrefixCache implements AutoCloseable {
 
   /**
    * The entries first, then their changes. The watch outlasts failovers by itself. It fails after a
-   * long outage or when its history is gone, and then the next turn makes a new copy.
+   * long outage or when its history is gone, and then the next iteration makes a new copy.
    */
   private void follow() {
     try (KvWatch watch = client.watch(WatchOptions.prefix(prefix).withScan())) {

@@ -10,7 +10,7 @@ import java.util.UUID;
  *
  * <pre>
  * user/NAME/logins           a counter
- * user/NAME/session/TOKEN    has a lifetime
+ * user/NAME/session/TOKEN    has a TTL
  * </pre>
  */
 final class Sessions {

@@ -15,7 +15,7 @@ record Args(List<String> words) implements Request {
 
   static final String NO_INTEGER = "ERR value is not an integer or out of range";
 
-  private static final int LONGEST_NUMBER = Long.toString(Long.MIN_VALUE).length();
+  private static final int MAX_NUMBER_LENGTH = Long.toString(Long.MIN_VALUE).length();
 
   /** Of a word, errors repeat so much. No name or option is as long. */
   static final int SHOWN = 128;
@@ -55,7 +55,7 @@ record Args(List<String> words) implements Request {
 
   /** Only the one way in which a number is written: no plus sign, no leading zeros. */
   static OptionalLong parse(CharSequence chars) {
-    if (chars.length() > LONGEST_NUMBER) {
+    if (chars.length() > MAX_NUMBER_LENGTH) {
       return OptionalLong.empty();
     }
     String text = chars.toString();

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One client's socket. It starts commands as far ahead as its limits allow, and writes their
  * replies in order: each command has a slot that is filled exactly once. While it can start
- * nothing, it does not read. After a short turn it lets the other connections have theirs. If the
+ * nothing, it does not read. After a short time slice it yields to the other connections. If the
  * client goes away, the commands that have arrived still run. Confined to the gateway's event loop.
  * The socket may belong to one of the {@link SocketLoops}, so its events go through {@link
  * #onLoop}.
@@ -46,7 +46,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private static final int WRITE_BYTES = 256 << 10;
 
   /** How long a connection may parse, start and write before the others get the event loop. */
-  static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /** A socket's own thread stops reading when it is this far ahead of the event loop. */
   private static final int MAX_HANDED_BYTES = 16 << 10;
@@ -77,10 +77,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Of the first slot's reply, while it is written in pieces. */
   private @Nullable ReplyWriter pieces;
 
-  private long turnEndNanos;
+  private long sliceEndNanos;
 
-  /** Its turn is over, and the next has not begun. */
-  private boolean resting;
+  /** Its time slice is over, and the next has not begun. */
+  private boolean yielded;
 
   private int running;
   private long slotBytes;
@@ -183,7 +183,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     } else if (event instanceof IdleStateEvent idle
         && !idle.isFirst()
         && unsentBytes > 0
-        && (isClogged() || session.over)) {
+        && (isBackedUp() || session.over)) {
       evict(RespMetrics.Eviction.NOT_READING);
     }
   }
@@ -248,7 +248,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private void advance() {
-    boolean starved = !resting && takeTurn();
+    boolean starved = !yielded && runSlice();
     if (unflushed) {
       unflushed = false;
       channel.flush();
@@ -270,8 +270,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   /** Returns whether it has ended for want of input. */
-  private boolean takeTurn() {
-    turnEndNanos = around.nanos() + TURN_NANOS;
+  private boolean runSlice() {
+    sliceEndNanos = around.nanos() + SLICE_NANOS;
     boolean starved = false;
     write();
     while (!starved && mayStart()) {
@@ -281,9 +281,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
       if (request != null) {
         long now = around.nanos();
         start(request, now);
-        // While commands run, the slots end the turn. A pause would only split their fold.
+        // While commands run, the slots end the time slice. A pause would only split their job
+        // batch.
         if (running == 0) {
-          restIfDue(now);
+          yieldIfDue(now);
         }
       }
       if (!mayStart()) {
@@ -294,15 +295,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return starved;
   }
 
-  private void restIfDue(long now) {
-    if (!resting && now - turnEndNanos >= 0) {
-      resting = true;
+  private void yieldIfDue(long now) {
+    if (!yielded && now - sliceEndNanos >= 0) {
+      yielded = true;
       var unused =
           around
               .after(Duration.ZERO)
               .thenRun(
                   () -> {
-                    resting = false;
+                    yielded = false;
                     wake();
                   });
     }
@@ -310,17 +311,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private boolean mayStart() {
     return !session.over
-        && !resting
-        && !isClogged()
+        && !yielded
+        && !isBackedUp()
         && (slots.isEmpty()
             || (!alone
                 && waiting == null
                 && slots.size() < MAX_SLOTS
                 && slotBytes + running * expectedReplyBytes < MAX_SLOT_BYTES
-                && !all.isTight()));
+                && !all.isUnderPressure()));
   }
 
-  private boolean isClogged() {
+  private boolean isBackedUp() {
     return unsentBytes >= Math.min(MAX_UNSENT_BYTES, around.settings().bufferBytes() / 4);
   }
 
@@ -331,7 +332,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       answer(Reply.error(malformed.error()));
       endForProtocol();
     } else if (request instanceof Args args) {
-      Command command = Commands.find(args);
+      RedisCommand command = CommandTable.find(args);
       alone = session.runsAlone(command);
       if (command == null && (args.name().equals("post") || args.name().equals("host:"))) {
         // A web page can make a browser send this, with commands as its body.
@@ -351,7 +352,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     session.over = true;
   }
 
-  private void run(@Nullable Command command, Args args, long start) {
+  private void run(@Nullable RedisCommand command, Args args, long start) {
     Slot slot = reserve(args.bytes());
     var unused =
         session
@@ -397,8 +398,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     for (boolean first = true; mayWrite(); first = false) {
       if (!first) {
-        restIfDue(around.nanos());
-        if (resting) {
+        yieldIfDue(around.nanos());
+        if (yielded) {
           return;
         }
       }
@@ -416,7 +417,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return !outputEnded
         && !slots.isEmpty()
         && slots.element().reply != null
-        && (pieces != null || !isClogged());
+        && (pieces != null || !isBackedUp());
   }
 
   private ByteBuf replies() {

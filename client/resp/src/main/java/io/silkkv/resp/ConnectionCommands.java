@@ -1,8 +1,8 @@
 package io.silkkv.resp;
 
-import static io.silkkv.resp.Command.alone;
-import static io.silkkv.resp.Command.control;
-import static io.silkkv.resp.Command.local;
+import static io.silkkv.resp.RedisCommand.alone;
+import static io.silkkv.resp.RedisCommand.control;
+import static io.silkkv.resp.RedisCommand.local;
 
 import java.util.List;
 import java.util.Set;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands that concern the connection and its transaction. */
 final class ConnectionCommands {
-  static final List<Command> ALL =
+  static final List<RedisCommand> ALL =
       List.of(
           alone("hello", -1, ConnectionCommands::hello),
           alone("auth", -2, ConnectionCommands::auth),

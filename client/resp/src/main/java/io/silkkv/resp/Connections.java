@@ -28,12 +28,12 @@ final class Connections {
 
   /** False when there are too many. */
   boolean add(Connection connection) {
-    boolean room = !draining && open.size() < around.settings().maxConnections();
-    if (room) {
+    boolean admitted = !draining && open.size() < around.settings().maxConnections();
+    if (admitted) {
       open.add(connection);
       report();
     }
-    return room;
+    return admitted;
   }
 
   /** What it still holds is abandoned. */
@@ -57,7 +57,7 @@ final class Connections {
     report();
   }
 
-  boolean isTight() {
+  boolean isUnderPressure() {
     return openBytes + abandonedBytes > around.settings().bufferBytes() / 2;
   }
 

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Where scans go on. Clients take a cursor for a number, so the key stays here. The oldest are
- * forgotten. Confined to the event loop.
+ * The positions of open scans, by cursor. Clients take a cursor for a number, so the key stays
+ * here. The oldest are forgotten. Confined to the event loop.
  */
 final class Cursors {
   static final int MAX_BYTES = 8 << 20;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Database 0 can have any key under the prefix, so all else needs a <em>second prefix</em>.
  * Prefixes are UTF-8, which never contains 0xFF. So any other prefix that covers the second one
- * covers the first too, and gateways with disjoint prefixes share no key. The empty prefix leaves
- * no room for a second one, and has only database 0.
+ * covers the first too, and gateways with disjoint prefixes share no key. The empty prefix allows
+ * no second one, and has only database 0.
  *
  * <p>All strings are {@link Bytes}. Immutable.
  */
@@ -66,10 +66,10 @@ final class Databases {
   }
 
   /** The stored keys of all databases but 0; empty if there are no others. */
-  List<KeyRange> otherRanges() {
+  List<StoredRange> otherRanges() {
     return all.size() == 1
         ? List.of()
-        : List.of(new KeyRange(all.get(1).start, all.get(COUNT - 1).range("").end()));
+        : List.of(new StoredRange(all.get(1).start, all.get(COUNT - 1).range("").end()));
   }
 
   /** Translates between a client's keys and stored keys. */
@@ -103,8 +103,8 @@ final class Databases {
     }
 
     /** Where the keys that begin with {@code common} are stored. */
-    KeyRange range(String common) {
-      return KeyRange.ofPrefix(stored(common));
+    StoredRange range(String common) {
+      return StoredRange.ofPrefix(stored(common));
     }
   }
 }

@@ -15,16 +15,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some keys as commands see and change them, at one moment. It notes what they have learnt of each
- * key, and so yields the weakest conditions under which their replies are true. A command checks
- * all before it changes anything.
+ * A working copy of some keys at one moment, which commands read and change. It notes what they
+ * have learnt of each key, and so yields the weakest conditions under which their replies are true.
+ * A command checks all before it changes anything.
  *
  * <p>Commands name keys as their client does, within the database of the last {@link #in}. All
  * other keys here are stored keys. Not thread-safe.
  */
 final class Draft {
-  /** As a time left: the key has no lifetime. */
-  static final long FOR_EVER = 0;
+  /** As a time left: the key has no TTL. */
+  static final long NO_TTL = 0;
 
   /** As a version. */
   static final long ABSENT = -2;
@@ -32,7 +32,9 @@ final class Draft {
   /** The version of every present key in a cluster that keeps no versions. */
   static final long UNVERSIONED = 0;
 
-  /** Short commands can build large values, so a play must stop once its changes exceed this. */
+  /**
+   * Short commands can build large values, so an execution must stop once its changes exceed this.
+   */
   static final long MAX_CHANGED_BYTES = 2L * Limits.TRANSACTION_BYTES;
 
   private static final long CHANGED = -1;
@@ -44,7 +46,7 @@ final class Draft {
   }
 
   private static final class Slot {
-    final @Nullable Found found;
+    final @Nullable FoundKey found;
     boolean present;
 
     /** Null while absent, and until somebody needs what was found. */
@@ -53,9 +55,9 @@ final class Draft {
     long changedBytes;
     long millisLeft;
     boolean newValue;
-    boolean newLifetime;
+    boolean newTtl;
 
-    /** Whether the new lifetime ends at a given time, however late it is written. */
+    /** Whether the new TTL ends at a given time, however late it is written. */
     boolean fixedEnd;
 
     Seen seen = Seen.NOTHING;
@@ -69,22 +71,22 @@ final class Draft {
     /** What was added to a {@link #counter}. */
     long sum;
 
-    Slot(@Nullable Found found) {
+    Slot(@Nullable FoundKey found) {
       this.found = found;
       this.present = found != null;
-      this.millisLeft = found == null ? FOR_EVER : found.millisLeft();
+      this.millisLeft = found == null ? NO_TTL : found.millisLeft();
     }
 
-    Duration lifetime(long ageMillis) {
+    Duration ttl(long ageMillis) {
       return Duration.ofMillis(fixedEnd ? Math.max(1, millisLeft - ageMillis) : millisLeft);
     }
 
     boolean isChanged() {
-      return newValue || newLifetime;
+      return newValue || newTtl;
     }
   }
 
-  private final Map<String, Optional<Found>> read;
+  private final Map<String, Optional<FoundKey>> read;
   private final long now;
   private final Effort effort;
   private final Map<String, Slot> slots = new LinkedHashMap<>();
@@ -98,7 +100,7 @@ final class Draft {
    * @param read the keys that were read; all others seem absent
    * @param now of the wall clock, in milliseconds
    */
-  Draft(Map<String, Optional<Found>> read, long now, Database database, Effort effort) {
+  Draft(Map<String, Optional<FoundKey>> read, long now, Database database, Effort effort) {
     this.effort = effort;
     this.read = read;
     this.now = now;
@@ -131,16 +133,16 @@ final class Draft {
 
   /** Whether the round has got the key's value without fetching it. */
   boolean isCached(String key) {
-    Found found = slot(database.stored(key)).found;
+    FoundKey found = slot(database.stored(key)).found;
     return found != null && found.cached();
   }
 
   boolean exists(String key) {
-    return look(key, Seen.PRESENCE).present;
+    return observe(key, Seen.PRESENCE).present;
   }
 
   @Nullable Value get(String key) {
-    Slot slot = look(key, Seen.VERSION);
+    Slot slot = observe(key, Seen.VERSION);
     if (slot.present && slot.value == null) {
       slot.value = Objects.requireNonNull(slot.found).value().decode(effort);
     }
@@ -149,75 +151,75 @@ final class Draft {
 
   /** Valid until the key changes. */
   @Nullable CharSequence string(String key) {
-    Text text = text(key);
+    StringValue text = text(key);
     return text == null ? null : text.chars();
   }
 
   /** Whoever changes it must {@link #update} the key. */
-  @Nullable Text text(String key) {
+  @Nullable StringValue text(String key) {
     Value value = get(key);
-    if (value instanceof Hash) {
+    if (value instanceof HashValue) {
       throw Refusal.wrongType();
     }
-    return (Text) value;
+    return (StringValue) value;
   }
 
   /** Empty when the key is absent. Whoever changes it must {@link #update} the key. */
-  Hash hash(String key) {
+  HashValue hash(String key) {
     Value value = get(key);
-    if (value instanceof Text) {
+    if (value instanceof StringValue) {
       throw Refusal.wrongType();
     }
-    return value instanceof Hash hash ? hash : new Hash(Fields.NONE, effort);
+    return value instanceof HashValue hash ? hash : new HashValue(Fields.NONE, effort);
   }
 
   long millisLeft(String key) {
-    return look(key, Seen.VERSION).millisLeft;
+    return observe(key, Seen.VERSION).millisLeft;
   }
 
   /** Once the key has changed here, none that the cluster gives. */
   long version(String storedKey) {
     watched = true;
-    Slot slot = look(slot(storedKey), Seen.VERSION);
+    Slot slot = observe(slot(storedKey), Seen.VERSION);
     return slot.isChanged() ? CHANGED : slot.found == null ? ABSENT : slot.found.version();
   }
 
-  /** Replaces value and lifetime. */
+  /** Replaces value and TTL. */
   void put(String key, Value value, long millisLeft) {
     replace(key, value).millisLeft = millisLeft;
   }
 
   void delete(String key) {
-    replace(key, null).millisLeft = FOR_EVER;
+    replace(key, null).millisLeft = NO_TTL;
   }
 
-  /** Replaces the value and keeps the lifetime. */
+  /** Replaces the value and keeps the TTL. */
   void update(String key, Value value) {
-    setValue(look(key, Seen.VERSION), value);
+    setValue(observe(key, Seen.VERSION), value);
   }
 
   /**
-   * Ends the life of a present key at a time of the wall clock, which may have passed.
+   * Makes a present key expire at a time of the wall clock, which may have passed.
    *
    * @param form in which the client gave the time
    */
-  void expireAt(String key, long time, Expiry form) {
+  void expireAt(String key, long time, ExpiryOption form) {
     if (time <= now) {
       delete(key);
     } else {
-      Slot slot = look(key, Seen.PRESENCE);
+      Slot slot = observe(key, Seen.PRESENCE);
       slot.millisLeft = time - now;
-      slot.newLifetime = true;
+      slot.newTtl = true;
       slot.fixedEnd = !form.isRelative();
       changed = true;
     }
   }
 
-  /** Returns whether the key had a lifetime. */
+  /** Returns whether the key had a TTL. */
   boolean persist(String key) {
-    boolean mortal = millisLeft(key) != FOR_EVER;
+    boolean mortal = millisLeft(key) != NO_TTL;
     if (mortal) {
-      put(key, Objects.requireNonNull(get(key)), FOR_EVER);
+      put(key, Objects.requireNonNull(get(key)), NO_TTL);
     }
     return mortal;
   }
@@ -231,7 +233,7 @@ final class Draft {
     CharSequence text = string(key);
     long before = text == null ? 0 : Args.integer(text, Args.NO_INTEGER);
     slot.sum = sum(before, delta);
-    update(key, new Text(Long.toString(slot.sum)));
+    update(key, new StringValue(Long.toString(slot.sum)));
     // With mixed signs, one addition could overflow although their sum does not.
     slot.counter = counter && Long.signum(before) * Long.signum(delta) >= 0;
     return slot.sum;
@@ -268,7 +270,7 @@ final class Draft {
 
   /** The keys on which a reply or a change depends, although they were not read. */
   List<String> keysToRead() {
-    // Counters need a second play after the write, and by then a watch may have broken.
+    // Counters need a second execution after the write, and by then a watch may have broken.
     boolean clusterAdds = !watched && keys(slot -> slot.counter).size() <= Limits.MAX_INCREMENTS;
     List<String> keys = keys(slot -> slot.seen != Seen.NOTHING && !(slot.counter && clusterAdds));
     keys.removeIf(read::containsKey);
@@ -307,8 +309,8 @@ final class Draft {
           byte[] stored = Bytes.of(key);
           if (slot.counter) {
             batch.increment(stored, slot.sum);
-            if (slot.newLifetime) {
-              batch.touch(stored, slot.lifetime(ageMillis));
+            if (slot.newTtl) {
+              batch.touch(stored, slot.ttl(ageMillis));
             }
           } else {
             condition(batch, stored, slot);
@@ -326,13 +328,14 @@ final class Draft {
    * @param counters the results of the batch's increments
    */
   Draft rewound(List<Long> counters, Effort fresh) {
-    Map<String, Optional<Found>> before = new HashMap<>(read);
+    Map<String, Optional<FoundKey>> before = new HashMap<>(read);
     fresh.spend(Effort.ITEM * slots.size());
     List<String> keys = keys(slot -> slot.counter);
     for (int i = 0; i < keys.size(); i++) {
       String key = keys.get(i);
       byte[] value = Bytes.of(Long.toString(counters.get(i) - slot(key).sum));
-      before.put(key, Optional.of(new Found(new Stored(value), UNVERSIONED, FOR_EVER, false)));
+      before.put(
+          key, Optional.of(new FoundKey(new StoredValue(value), UNVERSIONED, NO_TTL, false)));
     }
     return new Draft(before, now, database, fresh);
   }
@@ -353,13 +356,13 @@ final class Draft {
 
   private static void change(KvBatch batch, byte[] key, Slot slot, long ageMillis) {
     if (!slot.newValue) {
-      batch.touch(key, slot.lifetime(ageMillis));
+      batch.touch(key, slot.ttl(ageMillis));
     } else if (slot.value == null) {
       batch.delete(key);
-    } else if (slot.millisLeft == FOR_EVER) {
+    } else if (slot.millisLeft == NO_TTL) {
       batch.put(key, slot.value.encode());
-    } else if (slot.newLifetime) {
-      batch.put(key, slot.value.encode(), slot.lifetime(ageMillis));
+    } else if (slot.newTtl) {
+      batch.put(key, slot.value.encode(), slot.ttl(ageMillis));
     } else {
       batch.putKeepingTtl(key, slot.value.encode());
     }
@@ -370,7 +373,7 @@ final class Draft {
     slot.counter = false;
     slot.fixedEnd = false;
     setValue(slot, value);
-    slot.newLifetime = true;
+    slot.newTtl = true;
     return slot;
   }
 
@@ -384,14 +387,14 @@ final class Draft {
     changedBytes += slot.changedBytes;
   }
 
-  private Slot look(String key, Seen depth) {
-    return look(slot(database.stored(key)), depth);
+  private Slot observe(String key, Seen depth) {
+    return observe(slot(database.stored(key)), depth);
   }
 
-  private static Slot look(Slot slot, Seen depth) {
+  private static Slot observe(Slot slot, Seen depth) {
     // A counter is present after an addition, whatever it was before.
     slot.counter &= depth == Seen.PRESENCE;
-    if (!(slot.newValue && slot.newLifetime) && slot.seen != Seen.VERSION) {
+    if (!(slot.newValue && slot.newTtl) && slot.seen != Seen.VERSION) {
       slot.seen = depth;
     }
     return slot;

@@ -1,9 +1,9 @@
 package io.silkkv.resp;
 
 /**
- * The work that one play of a round may do, in <em>steps</em> of roughly a nanosecond. Whoever is
- * about to do work that grows with a value or an argument spends its steps first. So a play is
- * stopped before it gets long, and no clock decides that. Not thread-safe.
+ * The work that one execution of a round may do, in <em>steps</em> of roughly a nanosecond. Whoever
+ * is about to do work that grows with a value or an argument spends its steps first. So an
+ * execution is stopped before it gets long, and no clock decides that. Not thread-safe.
  */
 final class Effort {
   /** The steps to create or look up a word, a field or an element of a reply. */
@@ -11,7 +11,7 @@ final class Effort {
 
   private static final int COPIED_BYTES_PER_STEP = 4;
 
-  /** Ends a play that needs more steps than it has. Its draft is of no use. */
+  /** Ends an execution that needs more steps than it has. Its draft is of no use. */
   static final class Spent extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -61,7 +61,7 @@ final class Fields {
   /** Another client of the cluster may have stored a field twice. Then its last value counts. */
   private byte[] withoutRepeats(Effort effort) {
     effort.spend(4 * Effort.ITEM * size + bytes.length);
-    var hash = new Hash(NONE, effort);
+    var hash = new HashValue(NONE, effort);
     for (int at = Value.START; at < bytes.length; at = next(at)) {
       hash.put(field(at).toString(), value(at).toString());
     }
@@ -72,9 +72,9 @@ final class Fields {
   static int count(byte[] stored) {
     int items = 0;
     for (int at = Value.START; at < stored.length; items++) {
-      int room = stored.length - at - Integer.BYTES;
-      int length = room < 0 ? -1 : length(stored, at);
-      if (length < 0 || length > room) {
+      int remaining = stored.length - at - Integer.BYTES;
+      int length = remaining < 0 ? -1 : length(stored, at);
+      if (length < 0 || length > remaining) {
         return -1;
       }
       at += Integer.BYTES + length;

@@ -1,7 +1,7 @@
 package io.silkkv.resp;
 
-import static io.silkkv.resp.Command.reads;
-import static io.silkkv.resp.Command.writes;
+import static io.silkkv.resp.RedisCommand.reads;
+import static io.silkkv.resp.RedisCommand.writes;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands on hashes. Each checks in Redis' order, so that the same error wins. */
 final class HashCommands {
-  static final List<Command> ALL =
+  static final List<RedisCommand> ALL =
       List.of(
           writes("hset", -4, (keys, args) -> Reply.of(set(keys, args))),
           writes(
@@ -63,14 +63,14 @@ final class HashCommands {
   }
 
   private static int put(Draft keys, String key, Map<String, String> changes) {
-    Hash hash = keys.hash(key);
+    HashValue hash = keys.hash(key);
     int added = hash.putAll(changes);
     keys.update(key, hash);
     return added;
   }
 
   private static Reply delete(Draft keys, Args args) {
-    Hash hash = keys.hash(args.get(1));
+    HashValue hash = keys.hash(args.get(1));
     int removed = 0;
     for (String field : args.from(2)) {
       removed += hash.remove(field) ? 1 : 0;
@@ -104,7 +104,7 @@ final class HashCommands {
   }
 
   private static Reply getAll(Draft keys, Args args) {
-    Hash hash = keys.hash(args.get(1));
+    HashValue hash = keys.hash(args.get(1));
     return Reply.array(args.from(2), field -> keys.bulk(hash.get(field)));
   }
 
@@ -125,7 +125,7 @@ final class HashCommands {
 
   private static Reply scan(Draft keys, Args args) {
     long cursor = Scans.cursor(args.get(2));
-    Hash hash = keys.hash(args.get(1));
+    HashValue hash = keys.hash(args.get(1));
     List<Reply> found = new ArrayList<>();
     long next = 0;
     if (hash.size() > 0) {

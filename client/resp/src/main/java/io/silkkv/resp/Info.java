@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The figures of {@code INFO} at one moment. One that the gateway does not know is left out. */
+/** The statistics of {@code INFO} at one moment. One that the gateway does not know is left out. */
 final class Info {
   /** Each begins with its title. */
   private final List<List<String>> sections;
@@ -20,14 +20,15 @@ final class Info {
     this.sections = sections;
   }
 
-  /** Whether the reply has figures of the {@link Census}. */
+  /** Whether the reply has statistics of the {@link DatabaseCounts}. */
   static boolean countsKeys(Args args) {
     return includes(ServerCommands.asked(args, 1), "keyspace");
   }
 
   static Info of(Session session) {
     Surroundings around = session.around();
-    Census.Result census = session.isAdmitted() ? session.keyspace().census().result() : null;
+    DatabaseCounts.Result census =
+        session.isAdmitted() ? session.keyspace().census().result() : null;
     Duration uptime = Duration.ofNanos(around.nanos() - around.startNanos());
     long heap = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     return new Info(
@@ -73,7 +74,7 @@ final class Info {
         || ((asked.isEmpty() || asked.contains("default")) && !section.equals("commandstats"));
   }
 
-  private static List<String> stats(Surroundings around, Census.@Nullable Result census) {
+  private static List<String> stats(Surroundings around, DatabaseCounts.@Nullable Result census) {
     RespMetrics.Totals totals = around.metrics().totals;
     Collection<RespMetrics.Calls> calls = around.metrics().calls().values();
     List<String> lines =
@@ -111,7 +112,7 @@ final class Info {
     return lines;
   }
 
-  private static List<String> keyspace(Census.@Nullable Result census) {
+  private static List<String> keyspace(DatabaseCounts.@Nullable Result census) {
     List<String> lines = new ArrayList<>(List.of("Keyspace"));
     if (census != null) {
       census

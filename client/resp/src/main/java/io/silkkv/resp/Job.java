@@ -16,7 +16,7 @@ final class Job {
     /** Need not wait for other connections. */
     READ,
     WRITE,
-    /** A write that runs a script, and so is played off the event loop. */
+    /** A write that runs a script, and so is executed off the event loop. */
     SCRIPT,
     /** Deletes its keys, and may do so in pieces. */
     DELETE,

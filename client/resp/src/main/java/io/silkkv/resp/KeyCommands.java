@@ -1,57 +1,57 @@
 package io.silkkv.resp;
 
-import static io.silkkv.resp.Command.onKeys;
-import static io.silkkv.resp.Command.reads;
-import static io.silkkv.resp.Command.writes;
+import static io.silkkv.resp.RedisCommand.onKeys;
+import static io.silkkv.resp.RedisCommand.reads;
+import static io.silkkv.resp.RedisCommand.writes;
 
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Commands on keys of any type, and on their lifetimes. */
+/** Commands on keys of any type, and on their TTLs. */
 final class KeyCommands {
-  static final List<Command> ALL =
+  static final List<RedisCommand> ALL =
       List.of(
           onKeys(
               "del",
               -2,
               Job.Kind.DELETE,
-              Command.Keys.ALL,
+              RedisCommand.Keys.ALL,
               (keys, args) -> delete(keys, args.from(1))),
           onKeys(
               "unlink",
               -2,
               Job.Kind.DELETE,
-              Command.Keys.ALL,
+              RedisCommand.Keys.ALL,
               (keys, args) -> delete(keys, args.from(1))),
           onKeys(
               "exists",
               -2,
               Job.Kind.READ,
-              Command.Keys.ALL,
+              RedisCommand.Keys.ALL,
               (keys, args) -> Reply.of(args.from(1).stream().filter(keys::exists).count())),
           reads("type", 2, KeyCommands::type),
           onKeys(
               "rename",
               3,
               Job.Kind.WRITE,
-              Command.Keys.TWO,
+              RedisCommand.Keys.TWO,
               (keys, args) -> rename(keys, args, true)),
           onKeys(
               "renamenx",
               3,
               Job.Kind.WRITE,
-              Command.Keys.TWO,
+              RedisCommand.Keys.TWO,
               (keys, args) -> rename(keys, args, false)),
           writes("persist", 2, (keys, args) -> Reply.of(keys.persist(args.get(1)))),
-          writes("expire", -3, (keys, args) -> expire(keys, args, Expiry.EX)),
-          writes("pexpire", -3, (keys, args) -> expire(keys, args, Expiry.PX)),
-          writes("expireat", -3, (keys, args) -> expire(keys, args, Expiry.EXAT)),
-          writes("pexpireat", -3, (keys, args) -> expire(keys, args, Expiry.PXAT)),
-          reads("ttl", 2, (keys, args) -> lifetime(keys, args, Expiry.EX)),
-          reads("pttl", 2, (keys, args) -> lifetime(keys, args, Expiry.PX)),
-          reads("expiretime", 2, (keys, args) -> lifetime(keys, args, Expiry.EXAT)),
-          reads("pexpiretime", 2, (keys, args) -> lifetime(keys, args, Expiry.PXAT)));
+          writes("expire", -3, (keys, args) -> expire(keys, args, ExpiryOption.EX)),
+          writes("pexpire", -3, (keys, args) -> expire(keys, args, ExpiryOption.PX)),
+          writes("expireat", -3, (keys, args) -> expire(keys, args, ExpiryOption.EXAT)),
+          writes("pexpireat", -3, (keys, args) -> expire(keys, args, ExpiryOption.PXAT)),
+          reads("ttl", 2, (keys, args) -> timeLeft(keys, args, ExpiryOption.EX)),
+          reads("pttl", 2, (keys, args) -> timeLeft(keys, args, ExpiryOption.PX)),
+          reads("expiretime", 2, (keys, args) -> timeLeft(keys, args, ExpiryOption.EXAT)),
+          reads("pexpiretime", 2, (keys, args) -> timeLeft(keys, args, ExpiryOption.PXAT)));
 
   private static final Set<String> CONDITIONS = Set.of("nx", "xx", "gt", "lt");
 
@@ -70,7 +70,7 @@ final class KeyCommands {
 
   private static Reply type(Draft keys, Args args) {
     Value value = keys.get(args.get(1));
-    return Reply.status(value == null ? "none" : value instanceof Hash ? "hash" : "string");
+    return Reply.status(value == null ? "none" : value instanceof HashValue ? "hash" : "string");
   }
 
   private static Reply rename(Draft keys, Args args, boolean replaces) {
@@ -83,16 +83,16 @@ final class KeyCommands {
     boolean moves = !from.equals(to) && (replaces || !keys.exists(to));
     if (moves) {
       long left = keys.millisLeft(from);
-      keys.put(to, value, Draft.FOR_EVER);
-      if (left != Draft.FOR_EVER) {
-        keys.expireAt(to, keys.now() + left, Expiry.PXAT);
+      keys.put(to, value, Draft.NO_TTL);
+      if (left != Draft.NO_TTL) {
+        keys.expireAt(to, keys.now() + left, ExpiryOption.PXAT);
       }
       keys.delete(from);
     }
     return replaces ? Reply.OK : Reply.of(moves);
   }
 
-  private static Reply expire(Draft keys, Args args, Expiry form) {
+  private static Reply expire(Draft keys, Args args, ExpiryOption form) {
     String key = args.get(1);
     Set<String> conditions = conditions(args);
     long time = form.time(args, 2, keys.now());
@@ -123,7 +123,7 @@ final class KeyCommands {
   }
 
   private static boolean holds(String condition, long millisLeft, long time, long now) {
-    boolean mortal = millisLeft != Draft.FOR_EVER;
+    boolean mortal = millisLeft != Draft.NO_TTL;
     return switch (condition) {
       case "nx" -> !mortal;
       case "xx" -> mortal;
@@ -132,11 +132,11 @@ final class KeyCommands {
     };
   }
 
-  private static Reply lifetime(Draft keys, Args args, Expiry form) {
+  private static Reply timeLeft(Draft keys, Args args, ExpiryOption form) {
     if (!keys.exists(args.get(1))) {
       return Reply.of(-2);
     }
     long left = keys.millisLeft(args.get(1));
-    return Reply.of(left == Draft.FOR_EVER ? -1 : form.show(left, keys.now()));
+    return Reply.of(left == Draft.NO_TTL ? -1 : form.show(left, keys.now()));
   }
 }

@@ -55,7 +55,7 @@ final class KeyQueues {
     Batch(List<Job> jobs, Runnable ended) {
       this.jobs = jobs;
       this.ended = ended;
-      this.queues = jobs.get(0).kind == Job.Kind.READ ? List.of() : Fold.keysOf(jobs);
+      this.queues = jobs.get(0).kind == Job.Kind.READ ? List.of() : JobBatch.keysOf(jobs);
     }
 
     boolean isReady() {
@@ -82,7 +82,7 @@ final class KeyQueues {
   }
 
   /**
-   * @param jobs a {@link Fold} of reads, or one that begins with another kind of job
+   * @param jobs a {@link JobBatch} of reads, or one that begins with another kind of job
    * @param ended runs when they all have their replies, and never within this call
    */
   void submit(List<Job> jobs, Runnable ended) {
@@ -143,12 +143,12 @@ final class KeyQueues {
    * A batch joins the round once all batches ahead of it have. Those that are ready join for it.
    */
   private static List<Batch> gather(Batch first) {
-    var fold = new Fold();
+    var coalesced = new JobBatch();
     List<Batch> round = new ArrayList<>();
     Consumer<Batch> join =
         batch -> {
           if (batch.ahead.stream().allMatch(other -> other.leader == first)
-              && fold.add(batch.jobs)) {
+              && coalesced.add(batch.jobs)) {
             batch.leader = first;
             round.add(batch);
           }
@@ -170,7 +170,7 @@ final class KeyQueues {
     List<Job> jobs = new ArrayList<>(round.size());
     for (Batch batch : round) {
       for (Job job : batch.jobs) {
-        if (now - job.waitingSinceNanos > Rounds.PATIENCE_NANOS) {
+        if (now - job.waitingSinceNanos > Rounds.MAX_WAIT_NANOS) {
           job.reply.complete(Rounds.WAITED_TOO_LONG);
         } else {
           jobs.add(job);
@@ -181,7 +181,7 @@ final class KeyQueues {
       round.forEach(this::leave);
       return;
     }
-    int weight = Math.min(Fold.keysOf(jobs).size(), Fold.MAX_KEYS);
+    int weight = Math.min(JobBatch.keysOf(jobs).size(), JobBatch.MAX_KEYS);
     gate.calls += weight;
     var unused =
         rounds

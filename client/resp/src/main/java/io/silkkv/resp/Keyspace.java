@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Keyspace implements AutoCloseable {
   private final KvClient client;
-  private final Watches watches = new Watches();
+  private final WatchRegistry watches = new WatchRegistry();
   private final Surroundings around;
-  private final Census census;
+  private final DatabaseCounts census;
   private final KeyQueues queues;
   private final Scans scans;
 
@@ -28,10 +28,10 @@ final class Keyspace implements AutoCloseable {
     this.around = around;
     var random = new SplittableRandom();
     var rounds =
-        new Rounds(client.async(), watches, new Turns(client.async(), around, random), around);
+        new Rounds(client.async(), watches, new KeyTurns(client.async(), around, random), around);
     queues = new KeyQueues(rounds::run, around.loop(), around::nanos);
     scans = new Scans(client.async(), new Cursors(random), around);
-    census = new Census(client.async(), around);
+    census = new DatabaseCounts(client.async(), around);
   }
 
   AsyncKvClient client() {
@@ -42,11 +42,11 @@ final class Keyspace implements AutoCloseable {
     return new Pipeline(queues, around.loop(), around::nanos);
   }
 
-  Census census() {
+  DatabaseCounts census() {
     return census;
   }
 
-  Watches.Watch newWatch() {
+  WatchRegistry.Watch newWatch() {
     return watches.new Watch();
   }
 
@@ -58,7 +58,7 @@ final class Keyspace implements AutoCloseable {
     return queues.isIdle();
   }
 
-  /** Fails unless the cluster knows the client's credentials. They need no right. */
+  /** Fails unless the cluster knows the client's credentials. They need no permission. */
   CompletableFuture<Boolean> greet() {
     return Refusal.ifPermitted(client.async().get("?"));
   }

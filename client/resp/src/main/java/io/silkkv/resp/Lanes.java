@@ -9,12 +9,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps short work from waiting for long work. A play begins on the event loop. Whenever its {@link
- * Effort} is spent, it begins again in the next lane, which allows 64 times as much. So it waits
- * only for plays of about its own size, and its false starts cost little.
+ * A multilevel feedback queue, which keeps short work from waiting for long work. An execution
+ * begins on the event loop. Whenever its {@link Effort} is spent, it begins again in the next tier,
+ * which allows 64 times as much. So it waits only for executions of about its own size, and its
+ * false starts cost little.
  *
- * <p>A lane serves in order, and a connection has one round at a time, so connections take turns.
- * No thread starts before it is needed. Confined to the event loop, where all results arrive.
+ * <p>A tier serves in order, and a connection has one round at a time, so connections share it
+ * fairly. No thread starts before it is needed. Confined to the event loop, where all results
+ * arrive.
  */
 final class Lanes implements AutoCloseable {
   /** About a millisecond. */
@@ -26,12 +28,12 @@ final class Lanes implements AutoCloseable {
   /** Some seconds. */
   static final long MAX_STEPS = 1L << 32;
 
-  /** A lane takes no more plays while those in it hold more values than this. */
+  /** A tier takes no more executions while those in it hold more values than this. */
   static final long MAX_HELD_BYTES = 32 << 20;
 
   private final EventLoop loop;
 
-  // Few threads, because each play may build a reply of the largest size.
+  // Few threads, because each execution may build a reply of the largest size.
   private final Lane last = new Lane("silkkv-resp-long", 1, MAX_STEPS, null);
   private final Lane middle = new Lane("silkkv-resp-middle", 2, MIDDLE_STEPS, last);
 
@@ -40,7 +42,7 @@ final class Lanes implements AutoCloseable {
   }
 
   /**
-   * Fails with a {@link Refusal} if the play is too long, or has to wait too long.
+   * Fails with a {@link Refusal} if the execution is too long, or has to wait too long.
    *
    * @param bytes of the values that it holds while it waits
    * @param play runs several times, and the last run counts
@@ -49,7 +51,7 @@ final class Lanes implements AutoCloseable {
     return start(bytes, true, play);
   }
 
-  /** Plays a round whose write is applied, and which therefore is never refused. */
+  /** Executes a round whose write is applied, and which therefore is never refused. */
   <T> CompletableFuture<T> replay(Function<Effort, T> play) {
     return start(0, false, play);
   }
@@ -87,7 +89,7 @@ final class Lanes implements AutoCloseable {
         return CompletableFuture.failedFuture(Refusal.busy());
       }
       heldBytes += bytes;
-      long deadline = loop.ticker().nanoTime() + Rounds.PATIENCE_NANOS;
+      long deadline = loop.ticker().nanoTime() + Rounds.MAX_WAIT_NANOS;
       return CompletableFuture.supplyAsync(
               () -> {
                 if (refusable && loop.ticker().nanoTime() - deadline > 0) {

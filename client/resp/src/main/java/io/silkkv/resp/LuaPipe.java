@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * The messages between the gateway and a {@link LuaProcess}; {@code pipe.lua} is the other end. The
- * two take turns, and the process begins with a result. The gateway writes RESP2.
+ * two alternate, and the process begins with a result. The gateway writes RESP2.
  *
  * <pre>
  * request := [source]                         only compile

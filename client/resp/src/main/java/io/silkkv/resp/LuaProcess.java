@@ -30,8 +30,8 @@ final class LuaProcess {
 
   /**
    * Linux enforces the data limit, in KiB, on allocations that are too sudden for {@code
-   * memory.lua}; it leaves room for the JVM and for garbage. If the machine runs out of memory, the
-   * kernel picks this process first. Ctrl-C is ignored because the gateway still drains then.
+   * memory.lua}; it leaves memory for the JVM and for garbage. If the machine runs out of memory,
+   * the kernel picks this process first. Ctrl-C is ignored because the gateway still drains then.
    */
   private static final String SHELL =
       """
@@ -127,7 +127,7 @@ final class LuaProcess {
     try {
       return converse(request, resp3, commands);
     } catch (IOException ended) {
-      throw new ScriptAborted(offence(end()));
+      throw new ScriptAborted(violation(end()));
     } catch (RuntimeException | Error halfway) {
       end();
       throw halfway;
@@ -159,7 +159,7 @@ final class LuaProcess {
     return ((Reply.Bulk) bulk).text();
   }
 
-  private String offence(int exitCode) {
+  private String violation(int exitCode) {
     if (exitCode == LuaMain.OUT_OF_MEMORY) {
       return "used over " + (LuaMain.MEMORY_BYTES >> 20) + " MiB of memory";
     }

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Keeps the jobs of one connection in order: it runs one {@link Fold} at a time, whose jobs all
+ * Keeps the jobs of one connection in order: it runs one {@link JobBatch} at a time, whose jobs all
  * take effect at one moment. To stay fast, a read takes along the reads behind it, and a write the
  * writes behind it and the reads between them.
  *
@@ -54,7 +54,8 @@ final class Pipeline {
   private void write() {
     List<Job> jobs = take(job -> true);
     int end = jobs.size();
-    // In the fold, a read becomes a condition that can fail. Those at its end can run afterwards.
+    // In the job batch, a read becomes a condition that can fail. Those at its end can run
+    // afterwards.
     while (jobs.get(end - 1).kind == Job.Kind.READ) {
       waiting.addFirst(jobs.get(--end));
     }
@@ -62,13 +63,13 @@ final class Pipeline {
   }
 
   private List<Job> take(Predicate<Job> wanted) {
-    var fold = new Fold();
+    var batch = new JobBatch();
     while (!waiting.isEmpty()
         && wanted.test(waiting.element())
-        && fold.add(List.of(waiting.element()))) {
+        && batch.add(List.of(waiting.element()))) {
       waiting.remove();
     }
-    return fold.jobs();
+    return batch.jobs();
   }
 
   private void start(List<Job> jobs) {

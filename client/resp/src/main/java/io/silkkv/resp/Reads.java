@@ -34,7 +34,7 @@ final class Reads {
   private static final long WAVE_BYTES = 4 << 20;
 
   /** For so long after a large value, a round expects more of them. */
-  private static final long WARY_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final long EXPECT_LARGE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final AsyncKvClient client;
   private final ValueCache cache;
@@ -47,25 +47,25 @@ final class Reads {
   /** Reads in pieces run one after another, which bounds their memory. */
   private CompletableFuture<?> lastInPieces = CompletableFuture.completedFuture(null);
 
-  private long waryUntilNanos;
+  private long expectLargeUntilNanos;
 
   Reads(AsyncKvClient client, ValueCache cache, LongSupplier nanos) {
     this.client = client;
     this.cache = cache;
     this.nanos = nanos;
-    this.waryUntilNanos = nanos.getAsLong();
+    this.expectLargeUntilNanos = nanos.getAsLong();
   }
 
   /** Notes a write of this gateway, and the size of its values. */
   void written(List<String> keys, long bytes) {
     keys.forEach(key -> cache.forget(reader, key));
     if (bytes >= (long) ValueCache.LARGE_BYTES * keys.size()) {
-      waryUntilNanos = nanos.getAsLong() + WARY_NANOS;
+      expectLargeUntilNanos = nanos.getAsLong() + EXPECT_LARGE_NANOS;
     }
   }
 
   /** Reads each key at a moment of its own. */
-  CompletableFuture<Map<String, Optional<Found>>> each(List<String> keys) {
+  CompletableFuture<Map<String, Optional<FoundKey>>> each(List<String> keys) {
     return withCache(keys, this::fetchEach);
   }
 
@@ -75,12 +75,12 @@ final class Reads {
    * in between: to rule out that it came and went, a snapshot takes locks in the Raft log, which a
    * cache cannot afford for each miss.
    */
-  CompletableFuture<Map<String, Optional<Found>>> together(List<String> keys, long deadline) {
+  CompletableFuture<Map<String, Optional<FoundKey>>> together(List<String> keys, long deadline) {
     return withCache(keys, wanted -> fetchTwice(wanted, deadline));
   }
 
   /** Reads all keys as of one moment. */
-  CompletableFuture<Map<String, Optional<Found>>> snapshot(List<String> keys, long deadline) {
+  CompletableFuture<Map<String, Optional<FoundKey>>> snapshot(List<String> keys, long deadline) {
     return withCache(keys, wanted -> fetchSnapshot(wanted, deadline));
   }
 
@@ -88,12 +88,12 @@ final class Reads {
    * Fetches the keys that are not cached, and then asks for the versions of the others. A key that
    * still has its cached version has had it all the time, so also at the moment of the fetch.
    */
-  private CompletableFuture<Map<String, Optional<Found>>> withCache(
+  private CompletableFuture<Map<String, Optional<FoundKey>>> withCache(
       List<String> keys,
-      Function<List<String>, CompletableFuture<Map<String, Optional<Found>>>> fetch) {
-    Map<String, Found> cached = new HashMap<>();
-    for (int i = 0; i < keys.size() && cached.size() < Fold.MAX_KEYS; i++) {
-      Found found = cache.get(reader, keys.get(i));
+      Function<List<String>, CompletableFuture<Map<String, Optional<FoundKey>>>> fetch) {
+    Map<String, FoundKey> cached = new HashMap<>();
+    for (int i = 0; i < keys.size() && cached.size() < JobBatch.MAX_KEYS; i++) {
+      FoundKey found = cache.get(reader, keys.get(i));
       if (found != null) {
         cached.put(keys.get(i), found);
       }
@@ -119,10 +119,12 @@ final class Reads {
                     : fetch.apply(keys));
   }
 
-  /** Adds a cached value if the key still has it. A scan checks rights and TTLs as a get does. */
-  private CompletableFuture<Void> confirm(String key, Found copy, Values values) {
+  /**
+   * Adds a cached value if the key still has it. A scan checks permissions and TTLs as a get does.
+   */
+  private CompletableFuture<Void> confirm(String key, FoundKey copy, Values values) {
     return client
-        .page(new KeyRange(key, key + '\0').scan().keysOnly(), 1)
+        .page(new StoredRange(key, key + '\0').scan().keysOnly(), 1)
         .handle(
             (page, failure) -> {
               if (failure != null && Refusal.has(failure, ErrorReason.DEADLINE_EXCEEDED)) {
@@ -131,7 +133,7 @@ final class Reads {
               // After any other failure, the fetch works or gives the error that a get has.
               List<KvEntry> entries = failure == null ? page.entries() : List.of();
               if (!entries.isEmpty() && entries.get(0).version() == copy.version()) {
-                values.put(key, Optional.of(Found.of(entries.get(0), copy.value(), true)));
+                values.put(key, Optional.of(FoundKey.of(entries.get(0), copy.value(), true)));
               } else {
                 cache.forget(reader, key);
               }
@@ -139,11 +141,11 @@ final class Reads {
             });
   }
 
-  private Optional<Found> fetched(String key, Optional<KvEntry> entry) {
-    Optional<Found> found = entry.map(Found::of);
+  private Optional<FoundKey> fetched(String key, Optional<KvEntry> entry) {
+    Optional<FoundKey> found = entry.map(FoundKey::of);
     if (Values.size(found) >= ValueCache.LARGE_BYTES) {
       cache.offer(reader, key, found.orElseThrow());
-      waryUntilNanos = nanos.getAsLong() + WARY_NANOS;
+      expectLargeUntilNanos = nanos.getAsLong() + EXPECT_LARGE_NANOS;
     }
     return found;
   }
@@ -154,7 +156,7 @@ final class Reads {
     }
   }
 
-  private CompletableFuture<Map<String, Optional<Found>>> fetchEach(List<String> keys) {
+  private CompletableFuture<Map<String, Optional<FoundKey>>> fetchEach(List<String> keys) {
     if (keys.size() == 1) {
       String key = keys.get(0);
       return client.get(Bytes.of(key)).thenApply(entry -> Map.of(key, fetched(key, entry)));
@@ -164,7 +166,7 @@ final class Reads {
         .thenApply(values -> values.byKey);
   }
 
-  private CompletableFuture<Map<String, Optional<Found>>> fetchTwice(
+  private CompletableFuture<Map<String, Optional<FoundKey>>> fetchTwice(
       List<String> keys, long deadline) {
     if (keys.size() == 1) {
       return fetchEach(keys);
@@ -187,7 +189,7 @@ final class Reads {
 
   /** Where all values are small, a further wave would only add a round trip. */
   private int firstWave(List<String> keys) {
-    return nanos.getAsLong() - waryUntilNanos < 0 ? BATCH_KEYS : keys.size();
+    return nanos.getAsLong() - expectLargeUntilNanos < 0 ? BATCH_KEYS : keys.size();
   }
 
   /** Reads {@code count} keys at once, and then as many as the values so far suggest. */
@@ -227,7 +229,7 @@ final class Reads {
     return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new));
   }
 
-  private CompletableFuture<Map<String, Optional<Found>>> fetchSnapshot(
+  private CompletableFuture<Map<String, Optional<FoundKey>>> fetchSnapshot(
       List<String> keys, long deadline) {
     return inOneCall(keys)
         .thenApply(values -> values.byKey)
@@ -254,10 +256,10 @@ final class Reads {
   }
 
   private static final class Values {
-    final Map<String, Optional<Found>> byKey = new HashMap<>();
+    final Map<String, Optional<FoundKey>> byKey = new HashMap<>();
     long bytes;
 
-    void put(String key, Optional<Found> entry) {
+    void put(String key, Optional<FoundKey> entry) {
       bytes += size(entry) - size(get(key));
       if (bytes > MAX_BYTES) {
         throw Refusal.tooMuchToRead(MAX_BYTES);
@@ -277,16 +279,16 @@ final class Reads {
               i -> versions[i] != Draft.UNVERSIONED && versions[i] == version(get(keys.get(i))));
     }
 
-    Optional<Found> get(String key) {
+    Optional<FoundKey> get(String key) {
       return byKey.getOrDefault(key, Optional.empty());
     }
 
-    static long size(Optional<Found> entry) {
+    static long size(Optional<FoundKey> entry) {
       return entry.map(found -> found.value().length()).orElse(0);
     }
 
-    static long version(Optional<Found> entry) {
-      return entry.map(Found::version).orElse(Draft.ABSENT);
+    static long version(Optional<FoundKey> entry) {
+      return entry.map(FoundKey::version).orElse(Draft.ABSENT);
     }
   }
 
@@ -310,18 +312,18 @@ final class Reads {
       this.pieceKeys = Math.max(1, keys.size() / 2);
     }
 
-    CompletableFuture<Map<String, Optional<Found>>> read() {
+    CompletableFuture<Map<String, Optional<FoundKey>>> read() {
       return pass(keys).thenCompose(done -> confirm());
     }
 
-    private CompletableFuture<Map<String, Optional<Found>>> confirm() {
+    private CompletableFuture<Map<String, Optional<FoundKey>>> confirm() {
       Set<String> between = new HashSet<>();
-      long room = Limits.REPLY_BYTES * 3L / 4;
+      long freeBytes = Limits.REPLY_BYTES * 3L / 4;
       for (String key : keys) {
-        Optional<Found> entry = values.get(key);
-        if (entry.isEmpty() || (changing.contains(key) && Values.size(entry) <= room)) {
+        Optional<FoundKey> entry = values.get(key);
+        if (entry.isEmpty() || (changing.contains(key) && Values.size(entry) <= freeBytes)) {
           between.add(key);
-          room -= Values.size(entry);
+          freeBytes -= Values.size(entry);
         }
       }
       changed = false;
@@ -362,7 +364,7 @@ final class Reads {
           .thenCompose(this::pass);
     }
 
-    private void compare(String key, Optional<Found> entry) {
+    private void compare(String key, Optional<FoundKey> entry) {
       if (Values.version(entry) == Draft.UNVERSIONED) {
         throw Refusal.tooMuchToRead(Limits.REPLY_BYTES);
       } else if (values.byKey.containsKey(key)

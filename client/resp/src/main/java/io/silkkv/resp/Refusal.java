@@ -9,9 +9,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A command ends with an error and has changed nothing. Clients match Redis' texts, so keep them.
- */
+/** The error of a command that has changed nothing. Clients match Redis' texts, so keep them. */
 final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final Logger LOG = LoggerFactory.getLogger(Refusal.class);
@@ -122,7 +120,7 @@ final class Refusal extends RuntimeException {
         || has(failure, ErrorReason.BATCH_TOO_LARGE);
   }
 
-  /** Whether the gateway or the cluster had no room for a round, which may pass. */
+  /** Whether the gateway or the cluster had no capacity for a round, which may pass. */
   static boolean isOverload(Throwable failure) {
     return (cause(failure) instanceof Refusal refusal && refusal.kind == Kind.BUSY)
         || has(failure, ErrorReason.OVERLOADED);

@@ -39,7 +39,7 @@ final class RespMetrics {
     long unsupported;
   }
 
-  /** The same for one command. */
+  /** The counts of one command. */
   static final class Calls {
     long count;
     long failed;
@@ -114,7 +114,7 @@ final class RespMetrics {
     }
   }
 
-  void answered(@Nullable Command command, Reply reply, long nanos) {
+  void answered(@Nullable RedisCommand command, Reply reply, long nanos) {
     String name = command == null ? "unknown" : command.name();
     Calls calls = commands.computeIfAbsent(name, first -> new Calls(timer(first)));
     calls.timer.record(nanos, TimeUnit.NANOSECONDS);
@@ -132,7 +132,7 @@ final class RespMetrics {
 
   /** Counts a command that the gateway does not know. Libraries may hide the error from users. */
   void unsupported(Args args) {
-    String name = Commands.fullName(args.name(), args);
+    String name = CommandTable.fullName(args.name(), args);
     boolean named =
         unsupported.containsKey(name)
             || (unsupported.size() < MAX_UNSUPPORTED_NAMES && COMMAND_NAME.matcher(name).matches());

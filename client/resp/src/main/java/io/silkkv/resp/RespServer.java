@@ -85,7 +85,7 @@ public final class RespServer implements AutoCloseable {
   static RespServer start(
       InetSocketAddress address,
       @Nullable SslContext tls,
-      Settings settings,
+      GatewaySettings settings,
       Supplier<KvClientBuilder> cluster,
       MeterRegistry registry,
       int socketThreads)
@@ -172,7 +172,7 @@ public final class RespServer implements AutoCloseable {
         .thenComposeAsync(drained -> logins.close(), loop)
         .join();
     around.scripts().close();
-    around.lanes().close();
+    around.tiers().close();
     stop(sockets);
     stop(loop);
   }

@@ -149,7 +149,7 @@ public final class RespServerBuilder {
                 .protocols(NodeTls.PROTOCOLS)
                 .build();
     var settings =
-        new Settings(
+        new GatewaySettings(
             new Databases(prefix),
             login,
             serial,

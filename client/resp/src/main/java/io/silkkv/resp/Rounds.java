@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link Fold} of jobs: it repeats {@link Attempt}s until one succeeds. A fold that cannot
- * succeed as a whole runs in two halves, one after the other.
+ * Runs a {@link JobBatch} as one <em>round</em>, an atomic step in the cluster: it repeats {@link
+ * RoundAttempt}s until one succeeds. A job batch that cannot succeed as a whole runs in two halves,
+ * one after the other.
  *
  * <p>Confined to the event loop, on which the client must complete its futures.
  */
@@ -21,7 +22,7 @@ final class Rounds {
   /**
    * How long a job may wait while the jobs ahead make no progress, and then for conflicts to end.
    */
-  static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   static final Reply WAITED_TOO_LONG =
       Reply.error("TRYAGAIN the command waited too long for earlier ones, and was not run");
@@ -30,20 +31,20 @@ final class Rounds {
   private static final Duration OVERLOAD_PAUSE = Duration.ofMillis(10);
   private static final Duration WARNING_PAUSE = Duration.ofSeconds(1);
 
-  /** After this many conflicts, a round asks other gateways to give way. */
+  /** After this many conflicts, a round asks other gateways to yield. */
   private static final int LOSSES_TO_QUEUE = 2;
 
   /** After this many, jobs on different keys part, because most may have no conflict. */
   private static final int LOSSES_TO_HALVE = 4;
 
-  private final Attempt.Context context;
-  private final Turns turns;
+  private final RoundAttempt.Context context;
+  private final KeyTurns turns;
   private final Surroundings around;
   private long nextWarningNanos;
 
-  Rounds(AsyncKvClient client, Watches watches, Turns turns, Surroundings around) {
+  Rounds(AsyncKvClient client, WatchRegistry watches, KeyTurns turns, Surroundings around) {
     this.context =
-        new Attempt.Context(
+        new RoundAttempt.Context(
             client, new Reads(client, around.values(), around::nanos), watches, around);
     this.turns = turns;
     this.around = around;
@@ -57,13 +58,13 @@ final class Rounds {
   }
 
   private long newDeadline() {
-    return around.nanos() + PATIENCE_NANOS;
+    return around.nanos() + MAX_WAIT_NANOS;
   }
 
   private CompletableFuture<Void> run(List<Job> jobs, long deadline, int losses) {
-    List<String> keys = Fold.keysOf(jobs);
-    var attempt = new Attempt(context, jobs, keys, deadline);
-    return (Fold.onlyRead(jobs) ? attempt.run() : inTurn(attempt, keys, losses))
+    List<String> keys = JobBatch.keysOf(jobs);
+    var attempt = new RoundAttempt(context, jobs, keys, deadline);
+    return (JobBatch.onlyRead(jobs) ? attempt.run() : inTurn(attempt, keys, losses))
         .thenCompose(
             replies ->
                 replies.isEmpty()
@@ -83,7 +84,7 @@ final class Rounds {
   }
 
   private CompletableFuture<Optional<List<Reply>>> inTurn(
-      Attempt attempt, List<String> keys, int losses) {
+      RoundAttempt attempt, List<String> keys, int losses) {
     return turns
         .await(keys, losses >= LOSSES_TO_QUEUE)
         .thenCompose(
@@ -133,7 +134,7 @@ final class Rounds {
                 && call.reason() != ErrorReason.DEADLINE_EXCEEDED);
     Job first = jobs.get(0);
     if (refused && jobs.size() > 1) {
-      // No job may fail for another's size or lack of a right.
+      // No job may fail for another's size or lack of a permission.
       return inTime ? inHalves(jobs, deadline, 0) : fail(jobs, WAITED_TOO_LONG);
     } else if (jobs.size() == 1
         && first.kind == Job.Kind.DELETE

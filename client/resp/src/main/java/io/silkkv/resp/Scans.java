@@ -1,6 +1,6 @@
 package io.silkkv.resp;
 
-import static io.silkkv.resp.Command.alone;
+import static io.silkkv.resp.RedisCommand.alone;
 
 import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvEntry;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands on all keys. They see each shard at its own moment. Confined to the event loop. */
 final class Scans {
-  static final List<Command> ALL =
+  static final List<RedisCommand> ALL =
       List.of(
           alone(
               "scan",
@@ -30,7 +30,7 @@ final class Scans {
               "dbsize", 1, (session, args) -> session.keyspace().scans().count(session.database())),
           alone("flushdb", -1, Scans::flush),
           alone("flushall", -1, Scans::flush),
-          Command.local(
+          RedisCommand.local(
               "function|flush",
               -2,
               (session, args) -> {
@@ -179,7 +179,9 @@ final class Scans {
         next = key;
       } else if (filter.glob().matches(key)
           && (filter.type() == null
-              || filter.type().equals(new Stored(entry.value()).isHash() ? "hash" : "string"))) {
+              || filter
+                  .type()
+                  .equals(new StoredValue(entry.value()).isHash() ? "hash" : "string"))) {
         keys.add(Reply.bulk(key));
         bytes += Reply.ELEMENT_BYTES + (long) key.length();
       }

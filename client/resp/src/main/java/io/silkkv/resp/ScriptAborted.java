@@ -14,38 +14,38 @@ final class ScriptAborted extends RuntimeException {
   final String logged;
 
   /**
-   * @param offence completes "the script …"
+   * @param violation completes "the script …"
    */
-  ScriptAborted(String offence) {
-    this(offence, "do less in one call");
+  ScriptAborted(String violation) {
+    this(violation, "do less in one call");
   }
 
-  ScriptAborted(String offence, String remedy) {
-    this("", offence, remedy);
+  ScriptAborted(String violation, String remedy) {
+    this("", violation, remedy);
   }
 
-  private ScriptAborted(String redisText, String offence, String remedy) {
-    this(redisText, offence, offence, remedy);
+  private ScriptAborted(String redisText, String violation, String remedy) {
+    this(redisText, violation, violation, remedy);
   }
 
-  private ScriptAborted(String redisText, String offence, String loggedOffence, String remedy) {
-    super(text(redisText, offence, remedy), null, false, false);
+  private ScriptAborted(String redisText, String violation, String loggedOffence, String remedy) {
+    super(text(redisText, violation, remedy), null, false, false);
     this.logged = text(redisText, loggedOffence, remedy);
   }
 
-  private static String text(String redisText, String offence, String remedy) {
-    return "ERR " + redisText + "the script " + offence + ", and nothing was written: " + remedy;
+  private static String text(String redisText, String violation, String remedy) {
+    return "ERR " + redisText + "the script " + violation + ", and nothing was written: " + remedy;
   }
 
   static ScriptAborted undeclared(String key) {
-    String offence = "used the undeclared key '";
+    String violation = "used the undeclared key '";
     return new ScriptAborted(
-        "", offence + key + "'", offence + LoggedKeys.conceal(key) + "'", "pass it in KEYS");
+        "", violation + key + "'", violation + LoggedKeys.conceal(key) + "'", "pass it in KEYS");
   }
 
   /** For something that a script can use in Redis. */
-  static ScriptAborted missing(String offence) {
-    return new ScriptAborted(offence, SEE_MANUAL);
+  static ScriptAborted missing(String violation) {
+    return new ScriptAborted(violation, SEE_MANUAL);
   }
 
   /** Begins with Redis' text, which clients match. */

@@ -105,9 +105,9 @@ final class ScriptCall {
     try {
       reply = execute(draft, args);
     } catch (Refusal refusal) {
-      String offence = "met a limit of the gateway in '" + shownName(args) + "'";
+      String violation = "met a limit of the gateway in '" + shownName(args) + "'";
       return Refusal.replyTo(
-          refusal.isOwnLimit() ? abort(new ScriptAborted(offence, refusal.reason())) : refusal);
+          refusal.isOwnLimit() ? abort(new ScriptAborted(violation, refusal.reason())) : refusal);
     }
     if (reply.size() > Reply.MAX_BYTES) {
       throw new ScriptAborted("read over " + (Reply.MAX_BYTES >> 20) + " MiB with one command");
@@ -118,15 +118,15 @@ final class ScriptCall {
   }
 
   private Reply execute(Draft draft, Args args) {
-    Command command = Commands.find(args);
+    RedisCommand command = CommandTable.find(args);
     if (command == null) {
       throw session.around().onLoop(() -> unsupported(args));
     } else if (!command.accepts(args)) {
       throw new Refusal("ERR Wrong number of args calling Redis command from script");
-    } else if (command.action() instanceof Command.OnKeys data) {
+    } else if (command.action() instanceof RedisCommand.OnKeys data) {
       checkAccess(data, args);
       return data.body().apply(draft, args);
-    } else if (command.action() instanceof Command.Local local
+    } else if (command.action() instanceof RedisCommand.Local local
         && WITHOUT_KEYS.contains(command.name())) {
       return local.body().apply(session, args);
     } else if (ONLY_IN_REDIS.contains(args.name())) {
@@ -143,10 +143,10 @@ final class ScriptCall {
   }
 
   private static String shownName(Args args) {
-    return Commands.fullName(args.name(), args).replace('|', ' ');
+    return CommandTable.fullName(args.name(), args).replace('|', ' ');
   }
 
-  private void checkAccess(Command.OnKeys data, Args args) {
+  private void checkAccess(RedisCommand.OnKeys data, Args args) {
     if (readOnly && data.kind() != Job.Kind.READ) {
       throw new Refusal("ERR Write commands are not allowed from read-only scripts.");
     }

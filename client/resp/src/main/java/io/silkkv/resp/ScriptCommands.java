@@ -10,32 +10,32 @@ import java.util.function.Function;
 
 /** Commands that run and manage Lua scripts. */
 final class ScriptCommands {
-  static final List<Command> ALL =
+  static final List<RedisCommand> ALL =
       List.of(
           running("eval", ScriptCommands::bySource),
           running("eval_ro", ScriptCommands::bySource),
           running("evalsha", ScriptStore::find),
           running("evalsha_ro", ScriptStore::find),
-          Command.alone("script|load", 3, ScriptCommands::load),
-          Command.alone("script|exists", -3, ScriptCommands::exists),
-          Command.alone("script|flush", -2, ScriptCommands::flush));
+          RedisCommand.alone("script|load", 3, ScriptCommands::load),
+          RedisCommand.alone("script|exists", -3, ScriptCommands::exists),
+          RedisCommand.alone("script|flush", -2, ScriptCommands::flush));
 
   /** Each may cost a read from the cluster. */
   private static final int MAX_ASKED = 256;
 
   private ScriptCommands() {}
 
-  private static Command running(
+  private static RedisCommand running(
       String name, BiFunction<ScriptStore, String, CompletableFuture<Optional<Script>>> finder) {
-    return new Command(
+    return new RedisCommand(
         name,
         -3,
-        new Command.Prepared(
+        new RedisCommand.Prepared(
             (session, args) ->
                 prepare(session, args, word -> finder.apply(ScriptStore.of(session), word))));
   }
 
-  private static Command.OnKeys prepare(
+  private static RedisCommand.OnKeys prepare(
       Session session, Args args, Function<String, CompletableFuture<Optional<Script>>> finder) {
     BiFunction<Draft, Args, Reply> body;
     try {
@@ -45,7 +45,7 @@ final class ScriptCommands {
       // In a transaction, this error is one of the replies of EXEC.
       body = (draft, same) -> Refusal.replyTo(malformed);
     }
-    return new Command.OnKeys(Job.Kind.WRITE, Command.Keys.COUNTED, body);
+    return new RedisCommand.OnKeys(Job.Kind.WRITE, RedisCommand.Keys.COUNTED, body);
   }
 
   /** Caches the script at once, because clients pipeline {@code EVALSHA} right behind it. */

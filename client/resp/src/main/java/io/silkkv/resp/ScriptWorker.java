@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the scripts of one round at a time, and replaces its {@link LuaProcess} when that has ended.
- * It belongs to the thread that plays the round; only {@link #tick} and {@link #close} are for
+ * It belongs to the thread that executes the round; only {@link #tick} and {@link #close} are for
  * others.
  */
 final class ScriptWorker implements AutoCloseable {

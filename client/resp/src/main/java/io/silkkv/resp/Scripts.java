@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plays rounds that contain scripts on other threads, so that the event loop never waits for Lua. A
- * connection occupies one {@link ScriptWorker} at most, and connections take turns. The rounds that
- * wait are bounded by {@link KeyQueues}. No thread or process starts before the first script.
+ * Executes rounds that contain scripts on other threads, so that the event loop never waits for
+ * Lua. A connection occupies one {@link ScriptWorker} at most, and connections share the workers
+ * fairly. The rounds that wait are bounded by {@link KeyQueues}. No thread or process starts before
+ * the first script.
  */
 final class Scripts implements AutoCloseable {
   static final int WORKERS = 4;
@@ -32,7 +33,7 @@ final class Scripts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Scripts.class);
   private static final long MAX_HELD_BYTES = 64 << 20;
   private static final int MAX_WARNINGS = 256;
-  private static final ThreadLocal<ScriptWorker> PLAYING = new ThreadLocal<>();
+  private static final ThreadLocal<ScriptWorker> CURRENT = new ThreadLocal<>();
 
   private final EventLoop loop;
   private final ScriptCache cache = new ScriptCache();
@@ -79,9 +80,9 @@ final class Scripts implements AutoCloseable {
     }
   }
 
-  /** The worker of the round that this thread plays. */
+  /** The worker of the round that this thread executes. */
   static ScriptWorker worker() {
-    return Objects.requireNonNull(PLAYING.get(), "scripts run only inside Scripts.play");
+    return Objects.requireNonNull(CURRENT.get(), "scripts run only inside Scripts.execute");
   }
 
   /**
@@ -97,19 +98,19 @@ final class Scripts implements AutoCloseable {
               "TRYAGAIN too many scripts with large values are waiting, and this one was not run"));
     }
     heldBytes += bytes;
-    long deadline = loop.ticker().nanoTime() + Rounds.PATIENCE_NANOS;
-    CompletableFuture<T> played =
+    long deadline = loop.ticker().nanoTime() + Rounds.MAX_WAIT_NANOS;
+    CompletableFuture<T> executed =
         lastRounds
             .getOrDefault(connection, CompletableFuture.completedFuture(true))
             .handleAsync((earlier, failure) -> onWorker(round, deadline), threads);
-    lastRounds.put(connection, played);
+    lastRounds.put(connection, executed);
     if (!ticking) {
       scheduleTick();
     }
-    return played.whenCompleteAsync(
+    return executed.whenCompleteAsync(
         (result, failure) -> {
           heldBytes -= bytes;
-          lastRounds.remove(connection, played);
+          lastRounds.remove(connection, executed);
         },
         loop);
   }
@@ -119,7 +120,7 @@ final class Scripts implements AutoCloseable {
       throw new Refusal("TRYAGAIN the script waited too long for other scripts, and was not run");
     }
     ScriptWorker worker = idle.pop();
-    PLAYING.set(worker);
+    CURRENT.set(worker);
     try {
       worker.beginRound();
       return round.get();
@@ -128,7 +129,7 @@ final class Scripts implements AutoCloseable {
     } catch (Effort.Spent tooLong) {
       throw Refusal.tooMuchWork();
     } finally {
-      PLAYING.remove();
+      CURRENT.remove();
       if (worker.hasProcess()) {
         idle.addFirst(worker);
       } else {

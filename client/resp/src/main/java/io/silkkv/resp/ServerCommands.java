@@ -1,6 +1,6 @@
 package io.silkkv.resp;
 
-import static io.silkkv.resp.Command.local;
+import static io.silkkv.resp.RedisCommand.local;
 
 import java.time.Instant;
 import java.time.temporal.ChronoField;
@@ -15,19 +15,21 @@ final class ServerCommands {
   /** Whose behaviour the commands have. Clients choose their commands by it. */
   static final String REDIS_VERSION = "7.0.15";
 
-  static final List<Command> ALL =
+  static final List<RedisCommand> ALL =
       List.of(
           local("time", 1, (session, args) -> time(session.around().clock().instant())),
           local("info", -1, (session, args) -> Info.of(session).reply(args)),
           local("config|get", -3, ServerCommands::config),
-          local("command", -1, (session, args) -> Catalog.DESCRIBED),
-          local("command|count", 2, (session, args) -> Reply.of(Catalog.COUNT)),
-          local("command|list", 2, (session, args) -> Catalog.NAMES),
+          local("command", -1, (session, args) -> CommandCatalog.DESCRIBED),
+          local("command|count", 2, (session, args) -> Reply.of(CommandCatalog.COUNT)),
+          local("command|list", 2, (session, args) -> CommandCatalog.NAMES),
           local(
               "command|info",
               -2,
               (session, args) ->
-                  args.size() == 2 ? Catalog.DESCRIBED : Catalog.describe(asked(args, 2))),
+                  args.size() == 2
+                      ? CommandCatalog.DESCRIBED
+                      : CommandCatalog.describe(asked(args, 2))),
           local("command|docs", -2, (session, args) -> Reply.map(List.of())));
 
   /** Names or patterns of one command. */

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the commands of one connection have set up, and how each is run. Confined to the event loop.
+ * The protocol state of one connection: login, database, transaction and watch. It dispatches the
+ * connection's commands. Confined to the event loop.
  */
 final class Session {
   private static final Reply QUEUED = Reply.status("QUEUED");
@@ -27,8 +28,8 @@ final class Session {
   private final Surroundings around;
   private final Logins logins;
   private Logins.@Nullable Entry login;
-  private @Nullable Transaction transaction;
-  private Watches.@Nullable Watch watch;
+  private @Nullable QueuedTransaction transaction;
+  private WatchRegistry.@Nullable Watch watch;
   private boolean closed;
 
   /**
@@ -76,10 +77,10 @@ final class Session {
   }
 
   /** Whether the command must wait for the earlier replies, and the later commands for its own. */
-  boolean runsAlone(@Nullable Command command) {
+  boolean runsAlone(@Nullable RedisCommand command) {
     return around.settings().serial()
         || (command != null
-            && (command.action() instanceof Command.Alone
+            && (command.action() instanceof RedisCommand.Alone
                 || command.name().equals("reset")
                 // Only its outcome tells which database the later commands use.
                 || (command.name().equals("exec")
@@ -87,18 +88,18 @@ final class Session {
                     && transaction.database() != database)));
   }
 
-  CompletableFuture<Reply> execute(@Nullable Command command, Args args) {
+  CompletableFuture<Reply> execute(@Nullable RedisCommand command, Args args) {
     try {
       if (command == null) {
         if (isAdmitted()) {
           around.metrics().unsupported(args);
         }
-        throw Commands.unknown(args);
+        throw CommandTable.unknown(args);
       } else if (!command.accepts(args)) {
         throw Refusal.arity(command.name());
       } else if (!isAdmitted() && !OPEN_TO_ALL.contains(command.name())) {
         throw new Refusal("NOAUTH Authentication required.");
-      } else if (transaction != null && !(command.action() instanceof Command.Control)) {
+      } else if (transaction != null && !(command.action() instanceof RedisCommand.Control)) {
         return CompletableFuture.completedFuture(queue(transaction, command, args));
       }
     } catch (Refusal refusal) {
@@ -122,7 +123,7 @@ final class Session {
   }
 
   /** The reply to a command that is neither run nor queued. */
-  Reply reject(@Nullable Command command, Args args, String error) {
+  Reply reject(@Nullable RedisCommand command, Args args, String error) {
     if (command != null && command.name().equals("exec")) {
       discard();
       return Reply.error(
@@ -133,7 +134,7 @@ final class Session {
     return reject(error);
   }
 
-  /** The same for a request that was not parsed. */
+  /** The reply to a request that was not parsed. */
   Reply reject(String error) {
     if (transaction != null) {
       transaction.fail();
@@ -141,14 +142,14 @@ final class Session {
     return Reply.error(error);
   }
 
-  private Reply queue(Transaction open, Command command, Args args) {
-    if (command.action() instanceof Command.Alone) {
+  private Reply queue(QueuedTransaction open, RedisCommand command, Args args) {
+    if (command.action() instanceof RedisCommand.Alone) {
       throw new Refusal("ERR Command not allowed inside a transaction");
     }
     // EXEC has ended the watch by then, and a later one must stay.
     open.add(
         command.name().equals("unwatch")
-            ? Command.local("unwatch", 1, (session, none) -> Reply.OK)
+            ? RedisCommand.local("unwatch", 1, (session, none) -> Reply.OK)
             : command,
         args);
     if (command.name().equals("select")) {
@@ -157,23 +158,23 @@ final class Session {
     return QUEUED;
   }
 
-  private CompletableFuture<Reply> run(Command.Action action, Args args) {
-    if (action instanceof Command.OnKeys data) {
+  private CompletableFuture<Reply> run(RedisCommand.Action action, Args args) {
+    if (action instanceof RedisCommand.OnKeys data) {
       return submit(data.kind(), data, args);
-    } else if (action instanceof Command.Prepared script) {
+    } else if (action instanceof RedisCommand.Prepared script) {
       return submit(Job.Kind.SCRIPT, script.bind().apply(this, args), args);
-    } else if (action instanceof Command.Local local) {
+    } else if (action instanceof RedisCommand.Local local) {
       return CompletableFuture.completedFuture(local.body().apply(this, args));
-    } else if (action instanceof Command.Control control) {
+    } else if (action instanceof RedisCommand.Control control) {
       return control.body().apply(this, args);
     }
     if (args.size() > MAX_ALONE_WORDS) {
       throw new Refusal("ERR this command may have at most " + MAX_ALONE_WORDS + " words");
     }
-    return ((Command.Alone) action).body().apply(this, args);
+    return ((RedisCommand.Alone) action).body().apply(this, args);
   }
 
-  private CompletableFuture<Reply> submit(Job.Kind kind, Command.OnKeys data, Args args) {
+  private CompletableFuture<Reply> submit(Job.Kind kind, RedisCommand.OnKeys data, Args args) {
     Database selected = database();
     if (kind == Job.Kind.DELETE) {
       return submit(Job.deleting(this, selected, data.keys().of(args), args.bytes()));
@@ -198,13 +199,13 @@ final class Session {
     if (transaction != null) {
       throw new Refusal("ERR MULTI calls can not be nested");
     }
-    transaction = new Transaction(database);
+    transaction = new QueuedTransaction(database);
   }
 
   CompletableFuture<Reply> exec() {
-    Transaction ending = inTransaction("EXEC");
+    QueuedTransaction ending = inTransaction("EXEC");
     transaction = null;
-    Watches.Watch guard = watch;
+    WatchRegistry.Watch guard = watch;
     Job job;
     try {
       job = ending.job(this, guard);
@@ -233,7 +234,7 @@ final class Session {
             });
   }
 
-  Transaction inTransaction(String command) {
+  QueuedTransaction inTransaction(String command) {
     if (transaction == null) {
       throw new Refusal("ERR " + command + " without MULTI");
     }

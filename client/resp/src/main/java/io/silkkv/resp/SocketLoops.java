@@ -9,7 +9,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 
 /**
  * Threads that take system calls and TLS off the gateway's event loop. Commands still run on that
- * loop, because folds, watches and cursors are shared between connections. Thread-safe.
+ * loop, because job batches, watches and cursors are shared between connections. Thread-safe.
  */
 final class SocketLoops extends MultiThreadIoEventLoopGroup {
   /** A few connections stay on the event loop: two hand-offs would only add to their latency. */

@@ -1,8 +1,8 @@
 package io.silkkv.resp;
 
-import static io.silkkv.resp.Command.onKeys;
-import static io.silkkv.resp.Command.reads;
-import static io.silkkv.resp.Command.writes;
+import static io.silkkv.resp.RedisCommand.onKeys;
+import static io.silkkv.resp.RedisCommand.reads;
+import static io.silkkv.resp.RedisCommand.writes;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,21 +13,26 @@ import java.util.Set;
 
 /** Commands on strings and counters. Each checks in Redis' order, so that the same error wins. */
 final class StringCommands {
-  static final List<Command> ALL =
+  static final List<RedisCommand> ALL =
       List.of(
           reads("get", 2, (keys, args) -> keys.bulk(keys.string(args.get(1)))),
           reads("strlen", 2, (keys, args) -> Reply.of(orEmpty(keys, args).length())),
           reads("getrange", 4, StringCommands::getRange),
-          onKeys("mget", -2, Job.Kind.READ, Command.Keys.ALL, StringCommands::getAll),
+          onKeys("mget", -2, Job.Kind.READ, RedisCommand.Keys.ALL, StringCommands::getAll),
           writes("set", -3, StringCommands::set),
           writes("setnx", 3, StringCommands::setAllIfAbsent),
-          writes("setex", 4, (keys, args) -> setFor(keys, args, Expiry.EX)),
-          writes("psetex", 4, (keys, args) -> setFor(keys, args, Expiry.PX)),
+          writes("setex", 4, (keys, args) -> setFor(keys, args, ExpiryOption.EX)),
+          writes("psetex", 4, (keys, args) -> setFor(keys, args, ExpiryOption.PX)),
           writes("getset", 3, StringCommands::getAndSet),
           writes("getdel", 2, StringCommands::getAndDelete),
           writes("getex", -2, StringCommands::getAndExpire),
-          onKeys("mset", -3, Job.Kind.WRITE, Command.Keys.PAIRS, StringCommands::setAll),
-          onKeys("msetnx", -3, Job.Kind.WRITE, Command.Keys.PAIRS, StringCommands::setAllIfAbsent),
+          onKeys("mset", -3, Job.Kind.WRITE, RedisCommand.Keys.PAIRS, StringCommands::setAll),
+          onKeys(
+              "msetnx",
+              -3,
+              Job.Kind.WRITE,
+              RedisCommand.Keys.PAIRS,
+              StringCommands::setAllIfAbsent),
           writes(
               "append",
               3,
@@ -42,7 +47,7 @@ final class StringCommands {
   /** The options of {@code SET} and {@code GETEX}. One may be repeated, but not contradicted. */
   private static final class Options {
     String condition = "";
-    String lifetime = "";
+    String ttlOption = "";
     boolean get;
     int timeIndex;
 
@@ -50,8 +55,8 @@ final class StringCommands {
       int i = from;
       while (i < args.size()) {
         String option = args.option(i++);
-        if (Expiry.named(option) != null && i < args.size()) {
-          lifetime = only(lifetime, option);
+        if (ExpiryOption.named(option) != null && i < args.size()) {
+          ttlOption = only(ttlOption, option);
           timeIndex = i++;
         } else if (!flags.contains(option)) {
           throw Refusal.syntax();
@@ -60,7 +65,7 @@ final class StringCommands {
         } else if (option.equals("nx") || option.equals("xx")) {
           condition = only(condition, option);
         } else {
-          lifetime = only(lifetime, option);
+          ttlOption = only(ttlOption, option);
         }
       }
     }
@@ -73,15 +78,15 @@ final class StringCommands {
     }
 
     OptionalLong time(Args args, long now) {
-      Expiry form = Expiry.named(lifetime);
+      ExpiryOption form = ExpiryOption.named(ttlOption);
       return form == null
           ? OptionalLong.empty()
           : OptionalLong.of(form.positiveTime(args, timeIndex, now));
     }
 
     /** Only if there is a {@link #time}. */
-    Expiry form() {
-      return Objects.requireNonNull(Expiry.named(lifetime));
+    ExpiryOption form() {
+      return Objects.requireNonNull(ExpiryOption.named(ttlOption));
     }
   }
 
@@ -97,25 +102,25 @@ final class StringCommands {
     if (!options.condition.isEmpty() && keys.exists(key) != options.condition.equals("xx")) {
       return options.get ? reply : Reply.NIL;
     }
-    Value value = new Text(args.get(2));
-    if (options.lifetime.equals("keepttl")) {
+    Value value = new StringValue(args.get(2));
+    if (options.ttlOption.equals("keepttl")) {
       keys.update(key, value);
     } else {
-      keys.put(key, value, Draft.FOR_EVER);
+      keys.put(key, value, Draft.NO_TTL);
       time.ifPresent(end -> keys.expireAt(key, end, options.form()));
     }
     return reply;
   }
 
-  private static Reply setFor(Draft keys, Args args, Expiry form) {
+  private static Reply setFor(Draft keys, Args args, ExpiryOption form) {
     long time = form.positiveTime(args, 2, keys.now());
-    keys.put(args.get(1), new Text(args.get(3)), time - keys.now());
+    keys.put(args.get(1), new StringValue(args.get(3)), time - keys.now());
     return Reply.OK;
   }
 
   private static Reply getAndSet(Draft keys, Args args) {
     CharSequence old = keys.string(args.get(1));
-    keys.put(args.get(1), new Text(args.get(2)), Draft.FOR_EVER);
+    keys.put(args.get(1), new StringValue(args.get(2)), Draft.NO_TTL);
     return keys.bulk(old);
   }
 
@@ -133,7 +138,7 @@ final class StringCommands {
     CharSequence value = keys.string(key);
     if (value != null) {
       options.time(args, keys.now()).ifPresent(end -> keys.expireAt(key, end, options.form()));
-      if (options.lifetime.equals("persist")) {
+      if (options.ttlOption.equals("persist")) {
         keys.persist(key);
       }
     }
@@ -143,11 +148,11 @@ final class StringCommands {
   private static Reply getAll(Draft keys, Args args) {
     return Reply.array(
         args.from(1),
-        key -> keys.get(key) instanceof Text string ? keys.bulk(string.chars()) : Reply.NIL);
+        key -> keys.get(key) instanceof StringValue string ? keys.bulk(string.chars()) : Reply.NIL);
   }
 
   private static Reply setAll(Draft keys, Args args) {
-    pairs(args).forEach((key, value) -> keys.put(key, value, Draft.FOR_EVER));
+    pairs(args).forEach((key, value) -> keys.put(key, value, Draft.NO_TTL));
     return Reply.OK;
   }
 
@@ -155,7 +160,7 @@ final class StringCommands {
     Map<String, Value> pairs = pairs(args);
     boolean free = pairs.keySet().stream().noneMatch(keys::exists);
     if (free) {
-      pairs.forEach((key, value) -> keys.put(key, value, Draft.FOR_EVER));
+      pairs.forEach((key, value) -> keys.put(key, value, Draft.NO_TTL));
     }
     return Reply.of(free);
   }
@@ -166,7 +171,7 @@ final class StringCommands {
     }
     Map<String, Value> pairs = new LinkedHashMap<>();
     for (int i = 1; i < args.size(); i += 2) {
-      pairs.put(args.get(i), new Text(args.get(i + 1)));
+      pairs.put(args.get(i), new StringValue(args.get(i + 1)));
     }
     return pairs;
   }
@@ -205,12 +210,13 @@ final class StringCommands {
     String sum =
         LongDouble.parse(old, LongDouble.NO_FLOAT, keys.effort())
             .plus(LongDouble.parse(args.get(2), LongDouble.NO_FLOAT, keys.effort()));
-    keys.update(args.get(1), new Text(sum));
+    keys.update(args.get(1), new StringValue(sum));
     return Reply.bulk(sum);
   }
 
   private static Reply write(Draft keys, Args args, long offset, String part) {
-    Text text = Objects.requireNonNullElseGet(keys.text(args.get(1)), () -> new Text(""));
+    StringValue text =
+        Objects.requireNonNullElseGet(keys.text(args.get(1)), () -> new StringValue(""));
     text.write(offset, part, keys.effort());
     keys.update(args.get(1), text);
     return Reply.of(text.bytes());

@@ -12,19 +12,19 @@ import java.util.function.Supplier;
  * What all parts of one gateway share.
  *
  * @param loop the one thread on which they run
- * @param clock converts absolute times to lifetimes
+ * @param clock converts absolute times to TTLs
  * @param startNanos when the gateway started
  */
 record Surroundings(
-    Settings settings,
+    GatewaySettings settings,
     EventLoop loop,
     Clock clock,
     RespMetrics metrics,
     Scripts scripts,
-    Lanes lanes,
+    Lanes tiers,
     ValueCache values,
     long startNanos) {
-  Surroundings(Settings settings, EventLoop loop, Clock clock, RespMetrics metrics) {
+  Surroundings(GatewaySettings settings, EventLoop loop, Clock clock, RespMetrics metrics) {
     this(
         settings,
         loop,
@@ -41,7 +41,7 @@ record Surroundings(
     return loop.ticker().nanoTime();
   }
 
-  /** Lets a play on any thread use state that is confined to the event loop. */
+  /** Lets an execution on any thread use state that is confined to the event loop. */
   <T> T onLoop(Supplier<T> part) {
     try {
       return loop.inEventLoop() ? part.get() : CompletableFuture.supplyAsync(part, loop).join();
@@ -51,8 +51,8 @@ record Surroundings(
   }
 
   /**
-   * Completes on the loop. Even after no pause, the sockets have had their turn by then, which a
-   * plain task does not wait for.
+   * Completes on the loop. Even after no pause, the sockets have been served by then, which a plain
+   * task does not wait for.
    */
   CompletableFuture<Void> after(Duration pause) {
     var over = new CompletableFuture<Void>();

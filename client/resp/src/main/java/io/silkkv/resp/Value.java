@@ -16,7 +16,7 @@ import io.silkkv.router.Limits;
  * <p>So other clients of the cluster read, count and watch strings as they are. No UTF-8 text
  * begins with the header.
  */
-sealed interface Value permits Text, Hash {
+sealed interface Value permits StringValue, HashValue {
   String HEADER = "\377RESP\0";
 
   /** Where the content begins, behind a header and its letter. */

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * whenever the cluster still names its version, which {@link Reads} asks each time.
  *
  * <p>A value is kept only once two reads have found the same version. So one that is read once
- * takes no room, and one that keeps changing costs no vain questions. Confined to the event loop.
+ * takes no memory, and one that keeps changing costs no useless version checks. Confined to the
+ * event loop.
  */
 final class ValueCache {
   /** Fetching a shorter value costs about as much as asking for its version. */
@@ -19,13 +20,13 @@ final class ValueCache {
   /** About the heap of an entry, without its key and value. */
   private static final int ENTRY_BYTES = 256;
 
-  /** Readers share no values: the client of a new token may have met another cluster. */
+  /** Readers share no values: the client of a new token may have reached another cluster. */
   private record Name(Object reader, String key) {}
 
   /**
    * @param value null while only one read has found the version
    */
-  private record Entry(long version, @Nullable Found value, long bytes) {}
+  private record Entry(long version, @Nullable FoundKey value, long bytes) {}
 
   private final long maxBytes;
 
@@ -39,13 +40,13 @@ final class ValueCache {
   }
 
   /** What the key held at some earlier time; null if that is not kept. */
-  @Nullable Found get(Object reader, String key) {
+  @Nullable FoundKey get(Object reader, String key) {
     Entry entry = entries.isEmpty() ? null : entries.get(new Name(reader, key));
     return entry == null ? null : entry.value();
   }
 
   /** Notes a large value that was fetched. */
-  void offer(Object reader, String key, Found found) {
+  void offer(Object reader, String key, FoundKey found) {
     var name = new Name(reader, key);
     Entry known = entries.get(name);
     boolean again = known != null && known.version() == found.version();

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CommandCostTest {
   private static final int REPEATS = 1000;
 
-  private static final Map<String, Optional<Found>> READ =
+  private static final Map<String, Optional<FoundKey>> READ =
       Map.of(
           "string", found(Bytes.of("1".repeat(2_000_000))),
           "hash", found(hash(60_000, "user", "0123456789")),
@@ -25,17 +25,17 @@ class CommandCostTest {
           "long-field", found(hash(1, "a".repeat(100_000), "v")));
 
   private static byte[] hash(int size, String field, String value) {
-    var hash = new Hash(Fields.NONE, new Effort(0));
+    var hash = new HashValue(Fields.NONE, new Effort(0));
     for (int i = 0; i < size; i++) {
       hash.put(field + i, value);
     }
     return hash.encode();
   }
 
-  private static Optional<Found> found(byte[] bytes) {
-    var stored = new Stored(bytes);
+  private static Optional<FoundKey> found(byte[] bytes) {
+    var stored = new StoredValue(bytes);
     Value unused = stored.decode(new Effort(Long.MAX_VALUE));
-    return Optional.of(new Found(stored, 1, Draft.FOR_EVER, true));
+    return Optional.of(new FoundKey(stored, 1, Draft.NO_TTL, true));
   }
 
   private static Draft draft(long steps) {
@@ -47,7 +47,7 @@ class CommandCostTest {
     Reply reply = Reply.NIL;
     for (String line : commands.split("; ", -1)) {
       var args = new Args(List.of(line.split(" ", -1)));
-      var command = (Command.OnKeys) Objects.requireNonNull(Commands.find(args)).action();
+      var command = (RedisCommand.OnKeys) Objects.requireNonNull(CommandTable.find(args)).action();
       reply =
           new Job(draft, command.kind(), List.of(), 0, keys -> command.body().apply(keys, args))
               .run(draft);
@@ -101,7 +101,7 @@ class CommandCostTest {
       assertThatThrownBy(() -> run(draft(Lanes.LOOP_STEPS), commands), "%s", commands)
           .isInstanceOf(Effort.Spent.class);
     }
-    var unindexed = new Stored(hash(60_000, "f", ""));
+    var unindexed = new StoredValue(hash(60_000, "f", ""));
     assertThatThrownBy(() -> unindexed.decode(new Effort(Lanes.LOOP_STEPS)))
         .isInstanceOf(Effort.Spent.class);
   }
@@ -126,7 +126,7 @@ class CommandCostTest {
   }
 
   @Test
-  void aChangeThatNeedsRoomForTheHeaderIsRefusedWhole() {
+  void aChangeThatLeavesNoSpaceForTheHeaderIsRefusedWhole() {
     Draft draft = draft(Lanes.MAX_STEPS);
     run(draft, "setrange full " + (Value.MAX_BYTES - 1) + " x");
 

@@ -35,7 +35,8 @@ class ConnectionTest {
   void connect() {
     channel.freezeTime();
     var settings =
-        new Settings(new Databases(""), Login.REQUIRED, false, false, false, 1, BUFFER_BYTES);
+        new GatewaySettings(
+            new Databases(""), Login.REQUIRED, false, false, false, 1, BUFFER_BYTES);
     var around =
         new Surroundings(settings, channel.eventLoop(), Clock.systemUTC(), new RespMetrics(meters));
     var session = new Session(1, new Logins(KvClient::builder, around), around);

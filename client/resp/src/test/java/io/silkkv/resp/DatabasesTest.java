@@ -51,7 +51,7 @@ class DatabasesTest {
     return Objects.requireNonNull(databases.named(Integer.toString(number)));
   }
 
-  private static Stream<String> within(NavigableSet<String> keys, List<KeyRange> ranges) {
+  private static Stream<String> within(NavigableSet<String> keys, List<StoredRange> ranges) {
     return ranges.stream().flatMap(range -> keys.subSet(range.start(), range.end()).stream());
   }
 }

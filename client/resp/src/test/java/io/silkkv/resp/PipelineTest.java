@@ -112,8 +112,9 @@ class PipelineTest {
 
   @Test
   void aRoundOfFewKeysPassesThoseOfMany() {
-    String[] many = IntStream.range(0, Fold.MAX_KEYS).mapToObj(i -> "k" + i).toArray(String[]::new);
-    int room = KeyQueues.MAX_CALLS / Fold.MAX_KEYS;
+    String[] many =
+        IntStream.range(0, JobBatch.MAX_KEYS).mapToObj(i -> "k" + i).toArray(String[]::new);
+    int room = KeyQueues.MAX_CALLS / JobBatch.MAX_KEYS;
     IntStream.rangeClosed(0, room).forEach(i -> send(connect(), Job.Kind.READ, many));
     assertThat(rounds()).hasSize(room);
 
@@ -126,11 +127,12 @@ class PipelineTest {
   @Test
   void onlyTheJobsThatWaitedTooLongAreRefused() {
     Pipeline connection = connect();
-    IntStream.rangeClosed(0, Fold.MAX_KEYS).forEach(i -> send(connection, Job.Kind.WRITE, "k" + i));
-    Job late = unanswered.get(Fold.MAX_KEYS);
-    assertThat(rounds()).containsExactly(Fold.MAX_KEYS);
+    IntStream.rangeClosed(0, JobBatch.MAX_KEYS)
+        .forEach(i -> send(connection, Job.Kind.WRITE, "k" + i));
+    Job late = unanswered.get(JobBatch.MAX_KEYS);
+    assertThat(rounds()).containsExactly(JobBatch.MAX_KEYS);
 
-    nanos += Rounds.PATIENCE_NANOS + 1;
+    nanos += Rounds.MAX_WAIT_NANOS + 1;
     send(connection, Job.Kind.WRITE, "new");
     end(0, Reply.error("TRYAGAIN"));
 
@@ -145,7 +147,7 @@ class PipelineTest {
         .forEach(i -> send(connection, i % 2 == 0 ? Job.Kind.READ : Job.Kind.WATCH, "k"));
     for (int i = 0; i < 4; i++) {
       assertThat(rounds()).containsExactly(1);
-      nanos += Rounds.PATIENCE_NANOS + 1;
+      nanos += Rounds.MAX_WAIT_NANOS + 1;
       end(0, Reply.error("WRONGTYPE"));
     }
   }

@@ -77,7 +77,7 @@ class RequestParserTest {
   }
 
   @Test
-  void soundAndDamagedBytesMeanTheSameHoweverTheyAreCut() {
+  void validAndDamagedBytesMeanTheSameHoweverTheyAreCut() {
     RandomGenerator random = seeded.random();
     for (int round = 0; round < 20_000; round++) {
       List<Args> sent =

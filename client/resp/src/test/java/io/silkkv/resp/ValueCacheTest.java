@@ -12,7 +12,8 @@ class ValueCacheTest {
 
   private void read(String key, long... versions) {
     for (long version : versions) {
-      cache.offer(reader, key, new Found(new Stored(new byte[VALUE_BYTES]), version, 0, false));
+      cache.offer(
+          reader, key, new FoundKey(new StoredValue(new byte[VALUE_BYTES]), version, 0, false));
     }
   }
 
@@ -31,7 +32,7 @@ class ValueCacheTest {
   }
 
   @Test
-  void theLeastRecentlyUsedValueMakesRoom() {
+  void theLeastRecentlyUsedValueIsEvicted() {
     read("forgotten", 1, 1);
     cache.forget(reader, "forgotten");
     read("a", 1, 1);

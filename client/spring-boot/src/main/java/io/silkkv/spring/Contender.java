@@ -38,11 +38,11 @@ final class Contender {
   private static final Duration RESERVATION_TTL = Duration.ofSeconds(2);
 
   /** A change of instance costs two writes and a poll, so short turns pass in batches. */
-  private static final long PATIENCE_NANOS = MILLISECONDS.toNanos(50);
+  private static final long RESERVE_AFTER_NANOS = MILLISECONDS.toNanos(50);
 
-  private static final long SHORTEST_PAUSE_NANOS = MILLISECONDS.toNanos(4);
-  private static final long LONGEST_PAUSE_NANOS = MILLISECONDS.toNanos(320);
-  private static final long LONGEST_OVERTAKEN_PAUSE_NANOS = MILLISECONDS.toNanos(100);
+  private static final long MIN_PAUSE_NANOS = MILLISECONDS.toNanos(4);
+  private static final long MAX_PAUSE_NANOS = MILLISECONDS.toNanos(320);
+  private static final long MAX_OVERTAKEN_PAUSE_NANOS = MILLISECONDS.toNanos(100);
 
   private final KvClient client;
   private final LockOptions options;
@@ -84,7 +84,7 @@ final class Contender {
             return taken;
           }
         } catch (KvException failure) {
-          if (!Failures.isTransient(failure) || waitedNanos() >= waitNanos) {
+          if (!TransientFailures.isTransient(failure) || waitedNanos() >= waitNanos) {
             throw failure;
           }
         }
@@ -105,7 +105,7 @@ final class Contender {
       found = client.batchGet(List.of(key, reservationKey));
     } catch (KvException.InvalidRequest refused) {
       if (refused.reason() == ErrorReason.KEY_TOO_LARGE) {
-        // The longest names leave no room for a reservation.
+        // The longest names leave no bytes for a reservation's suffix.
         return true;
       }
       throw refused;
@@ -122,7 +122,7 @@ final class Contender {
     if (lock.flatMap(KvEntry::timeLeft).isEmpty() && (next || reservation.isEmpty())) {
       return true;
     }
-    if (ticket != null && overtaken && waitedNanos() >= PATIENCE_NANOS) {
+    if (ticket != null && overtaken && waitedNanos() >= RESERVE_AFTER_NANOS) {
       reserve(ticket, reservation);
     }
     return false;
@@ -162,8 +162,8 @@ final class Contender {
   /** The next in turn polls most often, because the lock lies idle until it notices the release. */
   private long pauseNanos() {
     long wanted = next ? (nanoTime.getAsLong() - holderSinceNanos) / 8 : waitedNanos() / 2;
-    long longest = overtaken ? LONGEST_OVERTAKEN_PAUSE_NANOS : LONGEST_PAUSE_NANOS;
-    return Math.max(SHORTEST_PAUSE_NANOS, Math.min(wanted, longest));
+    long longest = overtaken ? MAX_OVERTAKEN_PAUSE_NANOS : MAX_PAUSE_NANOS;
+    return Math.max(MIN_PAUSE_NANOS, Math.min(wanted, longest));
   }
 
   private long waitedNanos() {

@@ -1,6 +1,6 @@
 package io.silkkv.spring;
-import io.silkkv.client.KvClientBuilder;
 
+import io.silkkv.client.KvClientBuilder;
 import io.silkkv.testkit.SilkKvContainer;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionDetailsFactory;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionSource;

@@ -1,13 +1,11 @@
 package io.silkkv.spring;
-import org.springframework.context.annotation.Import;
-import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
-import io.silkkv.testkit.cluster.FaultyCluster;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvException;
 import io.silkkv.client.micrometer.KvMetrics;
+import io.silkkv.testkit.cluster.FaultyCluster;
 import java.time.Duration;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -19,8 +17,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;

@@ -133,7 +133,7 @@ public final class SilkKvLockProvider implements ExtensibleLockProvider {
               ? Optional.of(new JobLock(longer, runner, fence))
               : Optional.empty();
         } catch (KvException failure) {
-          if (!Failures.isTransient(failure)
+          if (!TransientFailures.isTransient(failure)
               || Thread.currentThread().isInterrupted()
               || !ClockProvider.now().isBefore(lockConfiguration.getLockAtMostUntil())) {
             LOG.warn(

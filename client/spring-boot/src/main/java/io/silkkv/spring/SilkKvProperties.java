@@ -119,7 +119,7 @@ record SilkKvProperties(
       applyConnection(builder, environment);
     } else {
       service.applyTo(builder);
-}
+    }
   }
 
   private void applyConnection(KvClientBuilder builder, Environment environment) {

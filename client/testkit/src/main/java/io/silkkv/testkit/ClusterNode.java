@@ -68,7 +68,7 @@ final class ClusterNode {
   }
 
   /** Why it has stopped itself, to follow a sentence; empty if it has not. */
-  String lastWords() {
+  String diagnostics() {
     return fault.isDone() ? ": " + fault.join() : "";
   }
 

@@ -1,7 +1,7 @@
 package io.silkkv.testkit;
 
-import io.silkkv.testkit.internal.network.LinkOrder;
-import io.silkkv.testkit.internal.network.LinkOrder.Kind;
+import io.silkkv.testkit.internal.network.LinkCommand;
+import io.silkkv.testkit.internal.network.LinkCommand.Kind;
 import io.silkkv.testkit.internal.nodes.Blueprint;
 import io.silkkv.testkit.internal.nodes.Deployment;
 import io.silkkv.testkit.internal.nodes.Member;
@@ -27,7 +27,7 @@ final class EmbeddedDeployment implements Deployment {
   private final Map<String, ClusterNode> nodes = new ConcurrentHashMap<>();
 
   /** The pauses and partitions that have begun and not ended. Changed under this monitor. */
-  private final Set<LinkOrder> faults = ConcurrentHashMap.newKeySet();
+  private final Set<LinkCommand> faults = ConcurrentHashMap.newKeySet();
 
   /** Written by the threads that start and close the nodes. */
   private volatile @Nullable Wiring wiring;
@@ -61,7 +61,7 @@ final class EmbeddedDeployment implements Deployment {
   private void prepare() throws IOException {
     Wiring wired = new Wiring(plan.nodes());
     wiring = wired;
-    String cluster = Member.founding(plan.nodes().stream().map(wired::member).toList());
+    String cluster = Member.bootstrapConfig(plan.nodes().stream().map(wired::member).toList());
     for (String node : plan.nodes()) {
       Map<String, String> settings = new LinkedHashMap<>();
       settings.put("node.id", node);
@@ -178,8 +178,8 @@ final class EmbeddedDeployment implements Deployment {
   }
 
   @Override
-  public String lastWords(String node) {
-    return node(node).lastWords();
+  public String diagnostics(String node) {
+    return node(node).diagnostics();
   }
 
   @Override
@@ -203,7 +203,7 @@ final class EmbeddedDeployment implements Deployment {
   }
 
   private void setEnded(String node, boolean ended) {
-    change(List.of(LinkOrder.ofNode(Kind.END, node, ended)));
+    change(List.of(LinkCommand.ofNode(Kind.END, node, ended)));
   }
 
   @Override
@@ -217,8 +217,8 @@ final class EmbeddedDeployment implements Deployment {
   }
 
   private synchronized void setFault(Kind kind, String node, boolean begins) {
-    change(List.of(LinkOrder.ofNode(kind, node, begins)));
-    LinkOrder fault = LinkOrder.ofNode(kind, node, true);
+    change(List.of(LinkCommand.ofNode(kind, node, begins)));
+    LinkCommand fault = LinkCommand.ofNode(kind, node, true);
     var unused = begins ? faults.add(fault) : faults.remove(fault);
   }
 
@@ -228,7 +228,7 @@ final class EmbeddedDeployment implements Deployment {
   }
 
   @Override
-  public void change(List<LinkOrder> orders) {
+  public void change(List<LinkCommand> orders) {
     Objects.requireNonNull(wiring, "the cluster does not run").proxy().apply(orders);
   }
 

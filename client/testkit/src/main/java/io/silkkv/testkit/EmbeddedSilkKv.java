@@ -66,7 +66,7 @@ public final class EmbeddedSilkKv implements AutoCloseable {
   private static EmbeddedSilkKv startOnFreePorts(Map<String, String> settings) throws Exception {
     EmbeddedSilkKv embedded = new EmbeddedSilkKv(NodeDirectory.create(), settings);
     try {
-      embedded.startNode(/* founding= */ true);
+      embedded.startNode(/* bootstrap= */ true);
       return embedded;
     } catch (Exception e) {
       embedded.close();
@@ -109,7 +109,7 @@ public final class EmbeddedSilkKv implements AutoCloseable {
     }
   }
 
-  /** The same, for a key given as UTF-8. */
+  /** Like {@link #split(byte[])}, for a key given as UTF-8. */
   public void split(String key) {
     split(key.getBytes(StandardCharsets.UTF_8));
   }
@@ -132,7 +132,7 @@ public final class EmbeddedSilkKv implements AutoCloseable {
     checkOpen();
     stop();
     try {
-      startNode(/* founding= */ false);
+      startNode(/* bootstrap= */ false);
     } catch (Exception e) {
       throw unchecked("start", e);
     }
@@ -170,10 +170,10 @@ public final class EmbeddedSilkKv implements AutoCloseable {
     return directory.data();
   }
 
-  private synchronized void startNode(boolean founding) throws Exception {
+  private synchronized void startNode(boolean bootstrap) throws Exception {
     List<String> overrides = new ArrayList<>();
     overrides.add("node.data-dir=" + directory.data());
-    overrides.add("cluster.bootstrap=" + founding);
+    overrides.add("cluster.bootstrap=" + bootstrap);
     settings.forEach((key, value) -> overrides.add(key + "=" + value));
     fault = new CompletableFuture<>();
     node = NodeClasses.get().start(directory.config(), overrides, fault);

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EmbeddedSilkKvCluster extends FaultyCluster {
   /** Each has its own copy of the node's classes. */
-  private static final int MOST_NODES = 7;
+  private static final int MAX_NODES = 7;
 
   /** Starts nothing yet. */
   public EmbeddedSilkKvCluster() {
-    super(MOST_NODES);
+    super(MAX_NODES);
   }
 
   /** Starts this many nodes instead of three, at most seven. */
@@ -39,7 +39,7 @@ public final class EmbeddedSilkKvCluster extends FaultyCluster {
     return this;
   }
 
-  /** Requires TLS, and enforces users and roles. The user {@code root} has all rights. */
+  /** Requires TLS, and enforces users and roles. The user {@code root} has all permissions. */
   public EmbeddedSilkKvCluster withTls() {
     blueprint().useTls();
     return this;

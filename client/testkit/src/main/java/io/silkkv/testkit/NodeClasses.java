@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The node and its libraries, which this jar carries as jars. They get a class loader that sees the
- * JDK and nothing of the application, so neither side meets the other's gRPC, protobuf or logging.
+ * JDK and nothing of the application, so neither side sees the other's gRPC, protobuf or logging.
  * Relocation could not do that: the native code of zstd, LZ4 and JNA names its classes.
  */
 final class NodeClasses {

@@ -27,7 +27,7 @@ record NodeDirectory(Path root, String endpoint, String httpEndpoint) {
               address(http.getLocalPort()));
       return create(
           self,
-          Member.founding(List.of(self))
+          Member.bootstrapConfig(List.of(self))
               + "raft: {election-timeout-min-millis: 500ms, election-timeout-max-millis: 750ms}\n");
     }
   }

@@ -59,7 +59,7 @@ public final class SilkKvContainer extends GenericContainer<SilkKvContainer> {
     addEnv("SILKKV_MEMORY_MIB", "512");
     // Clients stay with the endpoint at which the node answered them, so it may name any address.
     String cluster =
-        Member.founding(
+        Member.bootstrapConfig(
             List.of(new Member("n1", local(CLIENT_PORT), local(RAFT_PORT), local(HTTP_PORT))));
     withCopyToContainer(Transferable.of(NODE + cluster), CONFIG_FILE);
     waitingFor(
@@ -139,7 +139,7 @@ public final class SilkKvContainer extends GenericContainer<SilkKvContainer> {
     }
   }
 
-  /** The same, for a key given as UTF-8. */
+  /** Like {@link #split(byte[])}, for a key given as UTF-8. */
   public void split(String key) {
     split(key.getBytes(StandardCharsets.UTF_8));
   }

@@ -16,22 +16,22 @@ import java.util.Objects;
 import java.util.Random;
 
 /**
- * The ports of an embedded cluster, and its proxy. The proxy has a door for each caller and each
- * port of a node, so the door tells who calls. A node advertises its door for clients, and so no
- * client goes around the proxy. Thread-safe.
+ * The ports of an embedded cluster, and its proxy. The proxy has a listener for each caller and
+ * each port of a node, so the listener tells who calls. A node advertises its listener for clients,
+ * and so no client goes around the proxy. Thread-safe.
  */
 final class Wiring implements AutoCloseable {
   /** Where a node listens. */
   record Ports(int client, int raft, int http) {}
 
-  /** A door: the caller, and the node's port behind it. */
-  private record Way(String from, String to, int port) {}
+  /** A listener: the caller, and the node's port behind it. */
+  private record Route(String from, String to, int port) {}
 
   private final List<String> nodes;
 
   // The constructor fills these two.
   private final Map<String, Ports> ports = new HashMap<>();
-  private final List<Way> ways = new ArrayList<>();
+  private final List<Route> routes = new ArrayList<>();
 
   private final TcpProxy proxy;
 
@@ -46,16 +46,16 @@ final class Wiring implements AutoCloseable {
       for (String node : nodes) {
         Ports own = new Ports(hold(held), hold(held), hold(held));
         ports.put(node, own);
-        ways.add(new Way(Network.CLIENTS, node, own.client()));
+        routes.add(new Route(Network.CLIENTS, node, own.client()));
         for (String caller : nodes) {
-          ways.add(new Way(caller, node, own.client()));
-          ways.add(new Way(caller, node, own.raft()));
+          routes.add(new Route(caller, node, own.client()));
+          routes.add(new Route(caller, node, own.raft()));
         }
       }
       proxy =
           new TcpProxy(
-              ways.stream().map(way -> door(host, way)).toList(),
-              () -> (door, caller) -> ways.get(door).from(),
+              routes.stream().map(way -> listener(host, way)).toList(),
+              () -> (listener, caller) -> routes.get(listener).from(),
               System::nanoTime,
               new Random(0));
     } finally {
@@ -71,7 +71,7 @@ final class Wiring implements AutoCloseable {
     return socket.getLocalPort();
   }
 
-  private static TcpProxy.Door door(InetAddress host, Way way) {
+  private static TcpProxy.Door listener(InetAddress host, Route way) {
     return new TcpProxy.Door(
         way.to(), new InetSocketAddress(host, 0), new InetSocketAddress(host, way.port()));
   }
@@ -89,24 +89,24 @@ final class Wiring implements AutoCloseable {
     Ports own = ports(node);
     return new Member(
         node,
-        address(new Way(Network.CLIENTS, node, own.client())),
+        address(new Route(Network.CLIENTS, node, own.client())),
         NodeDirectory.address(own.raft()),
         NodeDirectory.address(own.http()));
   }
 
-  /** The doors of a calling node, by the advertised addresses that they stand for. */
+  /** The listeners for a calling node, by the advertised addresses that they stand for. */
   Map<String, String> detours(String caller) {
     Map<String, String> detours = new HashMap<>();
     for (String node : nodes) {
       Member member = member(node);
-      detours.put(member.address(), address(new Way(caller, node, ports(node).client())));
-      detours.put(member.raftAddress(), address(new Way(caller, node, ports(node).raft())));
+      detours.put(member.address(), address(new Route(caller, node, ports(node).client())));
+      detours.put(member.raftAddress(), address(new Route(caller, node, ports(node).raft())));
     }
     return detours;
   }
 
-  private String address(Way way) {
-    return NodeDirectory.address(proxy.port(ways.indexOf(way)));
+  private String address(Route way) {
+    return NodeDirectory.address(proxy.port(routes.indexOf(way)));
   }
 
   @Override

@@ -7,7 +7,7 @@ import io.silkkv.v1.ChangeRulesRequest;
 import java.util.List;
 import java.util.function.Function;
 
-/** How the commands for users, roles and tokens call a cluster. */
+/** The calls and output that the commands for users, roles and tokens share. */
 final class AccessCalls {
   private static final int DEADLINE_SECONDS = 10;
 

@@ -3,7 +3,7 @@ package io.silkkv.ops.access;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.Refusals;
+import io.silkkv.ops.admin.AuthFailures;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AccessGrpc;
@@ -28,7 +28,7 @@ public record AccessClient(AdminClient admin) {
             .withDeadlineAfter(admin.deadline().toMillis(), TimeUnit.MILLISECONDS)
             .whoAmI(WhoAmIRequest.getDefaultInstance());
       } catch (StatusRuntimeException e) {
-        Refusals.check(e);
+        AuthFailures.check(e);
       }
     }
     return call(access -> access.whoAmI(WhoAmIRequest.getDefaultInstance()));

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The switch of access control. */
+/** {@code silkkv auth}: turns access control on or off. */
 @Command(
     name = "auth",
     description = "Turns access control on or off, and shows who you are.",

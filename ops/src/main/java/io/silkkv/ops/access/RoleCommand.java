@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Roles and their key prefixes. */
+/** {@code silkkv role}: manages roles and their key prefixes. */
 @Command(
     name = "role",
     description = "Manages roles, which allow reading and writing key prefixes.",
@@ -38,13 +38,13 @@ public final class RoleCommand {
     this.console = console;
   }
 
-  /** A right of a role on a prefix. */
+  /** A permission of a role on a prefix. */
   static final class GrantArguments {
     @Parameters(index = "0", paramLabel = "ROLE")
     private String role = "";
 
     @Parameters(index = "1", paramLabel = "PERMISSION", description = "read, write or readwrite.")
-    private String right = "";
+    private String permission = "";
 
     @Parameters(
         index = "2",
@@ -60,10 +60,10 @@ public final class RoleCommand {
     private boolean hex;
 
     RoleGrant parse() {
-      if (!List.of("read", "write", "readwrite").contains(right)) {
+      if (!List.of("read", "write", "readwrite").contains(permission)) {
         throw new OpsException(
             ExitCode.BAD_INPUT,
-            "PERMISSION is '" + right + "', but must be read, write or readwrite");
+            "PERMISSION is '" + permission + "', but must be read, write or readwrite");
       }
       // An unset shell variable must not grant everything.
       if (prefix.typed().isEmpty() != allKeys) {
@@ -75,8 +75,8 @@ public final class RoleCommand {
           .setGrant(
               PrefixGrant.newBuilder()
                   .setPrefix(ByteString.copyFrom(prefix.bytes(hex)))
-                  .setRead(right.contains("read"))
-                  .setWrite(right.contains("write")))
+                  .setRead(permission.contains("read"))
+                  .setWrite(permission.contains("write")))
           .build();
     }
   }

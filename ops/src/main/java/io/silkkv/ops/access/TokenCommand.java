@@ -25,13 +25,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Tokens of users. */
+/** {@code silkkv token}: manages the tokens of users. */
 @Command(
     name = "token",
     description = "Manages the tokens of users.",
     mixinStandardHelpOptions = true)
 public final class TokenCommand {
-  private static final Duration LONGEST_TTL = Duration.ofDays(3650);
+  private static final Duration MAX_TTL = Duration.ofDays(3650);
 
   private final Console console;
 
@@ -93,7 +93,7 @@ public final class TokenCommand {
 
   private static int seconds(String ttl) {
     long seconds = Units.duration(ttl, TimeUnit.SECONDS).orElse(0);
-    if (seconds > 0 && seconds <= LONGEST_TTL.toSeconds()) {
+    if (seconds > 0 && seconds <= MAX_TTL.toSeconds()) {
       return (int) seconds;
     }
     throw new OpsException(

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Users and their roles. */
+/** {@code silkkv user}: manages users and their roles. */
 @Command(
     name = "user",
     description = "Manages users. A user calls with a token, or a certificate with its name.",

@@ -79,11 +79,11 @@ public final class AdminClient implements AutoCloseable {
       GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
 
   /** Enough for an election, however short the deadline. */
-  private static final int LEAST_ATTEMPTS = 20;
+  private static final int MIN_ATTEMPTS = 20;
 
   private static final long RETRY_MILLIS = 250;
 
-  /** For questions that any node answers at once. Bulk commands have far longer deadlines. */
+  /** For calls that any node answers at once. Bulk commands have far longer deadlines. */
   private static final long QUICK_MILLIS = 10_000;
 
   private final Duration deadline;
@@ -155,7 +155,7 @@ public final class AdminClient implements AutoCloseable {
       }
     }
     if (causes.size() == statuses.size()) {
-      causes.forEach(Refusals::check);
+      causes.forEach(AuthFailures::check);
     }
     return statuses;
   }
@@ -193,7 +193,7 @@ public final class AdminClient implements AutoCloseable {
     return events(channel(address));
   }
 
-  /** The same of a node, wherever it is reached. */
+  /** Like {@link #events(String)}, over whichever route reaches the node. */
   public List<Event> events(NodeInfo node) {
     return events(channel(node));
   }
@@ -213,7 +213,7 @@ public final class AdminClient implements AutoCloseable {
     return explained(() -> changeEngineOptions(channel(address), values));
   }
 
-  /** The same at a node, wherever it is reached. */
+  /** Like {@link #changeEngineOptions(String, Map)}, over whichever route reaches the node. */
   public List<EngineOptionStatus> changeEngineOptions(NodeInfo node, Map<String, String> values) {
     return explained(() -> changeEngineOptions(channel(node), values));
   }
@@ -227,14 +227,14 @@ public final class AdminClient implements AutoCloseable {
     try {
       return call.get();
     } catch (StatusRuntimeException e) {
-      Refusals.check(e);
+      AuthFailures.check(e);
       boolean bad = KvErrors.fromStatus(e).getReason() == Reason.INVALID_ARGUMENT;
       throw new OpsException(
           bad ? ExitCode.BAD_INPUT : ExitCode.UNAVAILABLE, FailedCalls.describe(e), e);
     }
   }
 
-  /** The node that leads a shard, by what any end point knows; empty when none knows one. */
+  /** The node that leads a shard, by what any endpoint knows; empty when none knows one. */
   public Optional<String> leader(long shardId) {
     return Optional.ofNullable(map().leaders().get(shardId));
   }
@@ -298,7 +298,7 @@ public final class AdminClient implements AutoCloseable {
     return splitShard(SplitShardRequest.newBuilder().setShardId(shardId).setAt(at).build());
   }
 
-  /** The same with all options. */
+  /** Splits a shard with all options of the request. */
   public long splitShard(SplitShardRequest request) {
     return decide(admin -> admin.splitShard(request), SplitShardResponse::getShardMapVersion)
         .getNewShardId();
@@ -331,7 +331,7 @@ public final class AdminClient implements AutoCloseable {
         .getTargetGroup();
   }
 
-  /** Marks a node to be emptied, or takes that back; returns when that is decided. */
+  /** Marks a node to be drained, or takes that back; returns when that is decided. */
   public void setDraining(String nodeId, boolean draining) {
     SetDrainingRequest request =
         SetDrainingRequest.newBuilder().setNodeId(nodeId).setDraining(draining).build();
@@ -347,7 +347,7 @@ public final class AdminClient implements AutoCloseable {
     return atLeader(ShardMap.META_SHARD_ID, AdminClient::explainPlacement);
   }
 
-  /** The same from one try at a node; empty when that fails. */
+  /** Asks one node once for the coordinator's report; empty when that fails. */
   public Optional<PlacementReport> placementAt(NodeInfo node) {
     try {
       return Optional.of(explainPlacement(withDeadline(channel(node))));
@@ -406,16 +406,16 @@ public final class AdminClient implements AutoCloseable {
   }
 
   /**
-   * Calls a shard's leader, within {@link #deadline} unless the call has its own. The lead may
-   * move, or the leader die, between the question who has it and the call. The leader may also not
-   * know of a new shard yet, or ask for a retry.
+   * Calls a shard's leader, within {@link #deadline} unless the call has its own. The leadership
+   * may move, or the leader die, between the lookup and the call. The leader may also not know of a
+   * new shard yet, or ask for a retry.
    *
    * @throws OpsException with what is wrong
    */
   public <R> R atLeader(long shardId, Function<Channel, R> call) {
     Deadline end = Deadline.after(deadline.toMillis(), TimeUnit.MILLISECONDS);
     for (int attempt = 1; ; attempt++) {
-      boolean last = attempt >= LEAST_ATTEMPTS && end.isExpired();
+      boolean last = attempt >= MIN_ATTEMPTS && end.isExpired();
       ClusterMap known = map();
       String leader = known.leaders().get(shardId);
       if (known.shards().byId(shardId) == null) {

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Tells a cluster of its finished backups and restore points, so that it can show when they stop. A
- * backup is good without its report, so a failure gives only a note. Thread-safe.
+ * Reports finished backups and restore points to their cluster, so that it can show when they stop.
+ * A backup is good without its report, so a failure gives only a note. Thread-safe.
  */
 public final class BackupReports {
   private final AdminClient admin;

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A cluster as its nodes see it.
+ * The shard map with the leaders, as the nodes report them.
  *
  * @param leaders node id by shard id; shards without a known leader are missing
  * @param silent the ids of the nodes that have not answered

@@ -39,7 +39,7 @@ public final class ConnectionOptions {
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(30);
 
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(2);
-  private static final Duration LEAST_ATTEMPT = Duration.ofSeconds(2);
+  private static final Duration MIN_ATTEMPT = Duration.ofSeconds(2);
 
   @Option(
       names = "--endpoint",
@@ -185,7 +185,7 @@ public final class ConnectionOptions {
     return connect(defaultSeconds, false);
   }
 
-  /** The same, whose calls may give way to those of other clients. */
+  /** Like {@link #connect()}; a background client's calls yield to those of other clients. */
   public KvClient connect(int defaultSeconds, boolean background) {
     KvClient client = newClient(defaultSeconds, background);
     try {
@@ -205,7 +205,7 @@ public final class ConnectionOptions {
         // Long, so that nodes can hold calls, but with time to try other nodes when one is silent.
         builder
             .background(true)
-            .attemptTimeout(Collections.max(List.of(LEAST_ATTEMPT, deadline.dividedBy(3))));
+            .attemptTimeout(Collections.max(List.of(MIN_ATTEMPT, deadline.dividedBy(3))));
       }
       return builder.build();
     } catch (CredentialFileException e) {
@@ -266,7 +266,7 @@ public final class ConnectionOptions {
     if (failure instanceof KvException.AccessDenied) {
       return new OpsException(
           ExitCode.DENIED,
-          why + (failure.reason() == ErrorReason.UNAUTHENTICATED ? Refusals.HINT : ""));
+          why + (failure.reason() == ErrorReason.UNAUTHENTICATED ? AuthFailures.HINT : ""));
     }
     if (failure instanceof KvException.DeadlineExceeded) {
       try {

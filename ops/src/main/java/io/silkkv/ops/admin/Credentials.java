@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a command trusts, and who it is. Any part turns TLS on.
+ * A command's trusted CA, certificate and token. Any part turns TLS on.
  *
  * @param ca of the nodes; null for the JVM's trust store
  */

@@ -16,7 +16,7 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import java.util.Optional;
 
-/** What the failure of an administrative call means. */
+/** Classifies and describes the failures of administrative calls. */
 public final class FailedCalls {
   private static final Metadata.Key<byte[]> AT_RELAY =
       Metadata.Key.of("silkkv-at-relay-bin", Metadata.BINARY_BYTE_MARSHALLER);
@@ -25,7 +25,7 @@ public final class FailedCalls {
 
   private FailedCalls() {}
 
-  static void noteWhatTheRelayMet(Metadata trailers, String why) {
+  static void noteRelayFailure(Metadata trailers, String why) {
     trailers.put(AT_RELAY, why.getBytes(UTF_8));
   }
 
@@ -86,7 +86,7 @@ public final class FailedCalls {
 
   /** How a command ends after a failed call. */
   public static OpsException explain(StatusRuntimeException e) {
-    Optional<OpsException> refusal = Refusals.of(e);
+    Optional<OpsException> refusal = AuthFailures.of(e);
     if (refusal.isPresent()) {
       return refusal.get();
     }

@@ -48,7 +48,7 @@ final class MapLookup {
   /** So long an endpoint may be silent before the next is asked too. */
   private static final long HEDGE_MILLIS = 1_000;
 
-  /** Further connections in one search for a sound node. A balancer may choose at random. */
+  /** Further connections in one search for a healthy node. A balancer may choose at random. */
   private static final int RECONNECTS = 4;
 
   /** Between searches: commands poll while a group has no leader. */
@@ -172,7 +172,7 @@ final class MapLookup {
 
   private OpsException noAnswer(List<StatusRuntimeException> causes, List<String> failures) {
     // Only now: one node with bad files must not hide the others.
-    causes.forEach(Refusals::check);
+    causes.forEach(AuthFailures::check);
     for (StatusRuntimeException cause : causes) {
       if (Addressee.isWrongCluster(cause.getTrailers())) {
         // An endpoint that was right before may lead to the right cluster again.
@@ -197,7 +197,7 @@ final class MapLookup {
     answer.getMap().getNodesList().forEach(node -> strangers.remove(node.getAddress()));
     // Holds one answer per endpoint at most.
     BlockingQueue<Asked> answers = new LinkedBlockingQueue<>();
-    strangers.forEach(address -> askForMap(address, routes.at(address), patience(), answers));
+    strangers.forEach(address -> askForMap(address, routes.at(address), timeout(), answers));
     for (int left = strangers.size(); left > 0; left--) {
       Asked asked = Uninterruptibles.takeUninterruptibly(answers);
       try {
@@ -211,7 +211,7 @@ final class MapLookup {
     }
   }
 
-  private Duration patience() {
+  private Duration timeout() {
     return Duration.ofMillis(Math.min(OTHERS_MILLIS, deadline.toMillis()));
   }
 
@@ -248,7 +248,7 @@ final class MapLookup {
     MapSurvey survey = new MapSurvey(first);
     Set<String> asked = new HashSet<>(Set.of(endpoint));
     Set<NodeInfo> relayed = new HashSet<>();
-    Duration limit = patience();
+    Duration limit = timeout();
     // Holds one answer per address and one per node at most.
     BlockingQueue<Asked> answers = new LinkedBlockingQueue<>();
     for (int taken = 1; !survey.complete() || survey.newest().version() < least; taken++) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A command's channel to one node. A unary call that has certainly not arrived is repeated through
  * a relay. That costs little, because gRPC fails calls at once while an address stays out of reach.
  * If the relay does not deliver either, the call fails as the direct one did, and {@link
- * FailedCalls} tells what the relay met. Thread-safe.
+ * FailedCalls} tells how the relay failed. Thread-safe.
  */
 final class NodeChannel extends Channel {
   private final Channel direct;
@@ -143,7 +143,7 @@ final class NodeChannel extends Channel {
       StatusRuntimeException failure = first == null ? last : first;
       Metadata trailers = Objects.requireNonNull(failure.getTrailers());
       if (Addressee.wasNotRelayed(last.getTrailers())) {
-        FailedCalls.noteWhatTheRelayMet(trailers, CallFailures.describe(last));
+        FailedCalls.noteRelayFailure(trailers, CallFailures.describe(last));
       } else if (first == null || Addressee.isWrongNode(last.getTrailers())) {
         FailedCalls.noteThatNoNodeRelays(trailers);
       }

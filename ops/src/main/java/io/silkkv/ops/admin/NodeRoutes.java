@@ -40,7 +40,7 @@ final class NodeRoutes implements AutoCloseable {
       GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
 
   private final List<String> endpoints;
-  private final Duration patience;
+  private final Duration timeout;
   private final ChannelCredentials credentials;
   private final ClusterPin pin;
   private final boolean endpointsOnly;
@@ -55,17 +55,17 @@ final class NodeRoutes implements AutoCloseable {
   private volatile @Nullable String relay;
 
   /**
-   * @param patience how long an endpoint may take to say whose it is
+   * @param timeout how long an endpoint may take to say whose it is
    */
   NodeRoutes(
       List<String> endpoints,
-      Duration patience,
+      Duration timeout,
       Credentials credentials,
       ClusterPin pin,
       boolean endpointsOnly) {
     this.endpoints = endpoints;
     this.endpointsOnly = endpointsOnly;
-    this.patience = patience;
+    this.timeout = timeout;
     this.credentials = credentials.forChannels();
     this.pin = pin;
   }
@@ -107,12 +107,12 @@ final class NodeRoutes implements AutoCloseable {
     }
     try {
       return AdminGrpc.newBlockingStub(at(endpoint))
-          .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS)
+          .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
           .getNodeStatus(GROUPS_ONLY)
           .getPeerId();
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
-        silent.put(endpoint, Deadline.after(6 * patience.toMillis(), TimeUnit.MILLISECONDS));
+        silent.put(endpoint, Deadline.after(6 * timeout.toMillis(), TimeUnit.MILLISECONDS));
       }
       if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
         throw FailedCalls.explain(e);

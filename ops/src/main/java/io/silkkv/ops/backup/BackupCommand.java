@@ -52,15 +52,14 @@ public final class BackupCommand implements Callable<Integer> {
   @SuppressWarnings("try") // The progress line draws itself.
   public Integer call() throws InterruptedException {
     BackupRun.Options options = copy.of(cluster);
-    Watch watch = new Watch();
+    ProgressReporter watch = new ProgressReporter();
     BackupRun.Result result;
     try (Catalog catalog =
-            destination.open(
-                console, options.patience().multipliedBy(CopyOptions.STORE_DEADLINES));
+            destination.open(console, options.timeout().multipliedBy(CopyOptions.STORE_DEADLINES));
         AdminClient admin = cluster.admin(CopyOptions.ADMIN_DEADLINE);
         ProgressLine line = new ProgressLine(console, () -> watch.line)) {
-      new Recognition(admin, destination.place(console), watch::note)
-          .require(catalog, copy.acceptsNewDestination(), options.patience());
+      new DestinationCheck(admin, destination.place(console), watch::note)
+          .require(catalog, copy.acceptsNewDestination(), options.timeout());
       result =
           new BackupRun(admin, options, console.nanoClock(), InstantSource.system(), watch)
               .into(catalog);
@@ -83,7 +82,7 @@ public final class BackupCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private final class Watch implements BackupRun.Watcher {
+  private final class ProgressReporter implements BackupRun.Watcher {
     private static final String CUTTING = "waiting for a consistent cut";
 
     private final long began = console.nanoClock().getAsLong();

@@ -1,9 +1,9 @@
 package io.silkkv.ops.backup;
 
+import io.silkkv.ops.backup.catalog.BackupHistory;
 import io.silkkv.ops.backup.catalog.Catalog;
-import io.silkkv.ops.backup.catalog.History;
-import io.silkkv.ops.backup.catalog.Span;
 import io.silkkv.ops.backup.catalog.Timeline;
+import io.silkkv.ops.backup.catalog.TimelineSpan;
 import io.silkkv.ops.backup.catalog.Verification;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.ByteText;
@@ -54,7 +54,7 @@ final class CatalogCommands {
     public Integer call() {
       try (Catalog catalog = destination.open(console)) {
         var unused = catalog.select(List.of());
-        History history = catalog.history();
+        BackupHistory history = catalog.history();
         Table table = new Table("BACKUP", "TAKEN", "CLUSTER", "SHARDS", "SIZE", "FOUNDING");
         for (Catalog.Summary backup : history.backups()) {
           table.row(
@@ -80,12 +80,12 @@ final class CatalogCommands {
       }
     }
 
-    private void printTimes(List<Span> spans) {
+    private void printTimes(List<TimelineSpan> spans) {
       if (spans.isEmpty()) {
         return;
       }
       Table table = new Table("TIMES", "FROM", "TO", "POINTS", "FOUNDING");
-      for (Span span : spans) {
+      for (TimelineSpan span : spans) {
         table.row(
             span.kind().name().toLowerCase(Locale.ROOT),
             span.from(),
@@ -94,7 +94,7 @@ final class CatalogCommands {
             brief(span.foundingId()));
       }
       console.out().print("\n" + table);
-      if (spans.stream().anyMatch(span -> span.kind() == Span.Kind.DAMAGED)) {
+      if (spans.stream().anyMatch(span -> span.kind() == TimelineSpan.Kind.DAMAGED)) {
         console.report("some restore points lack objects; 'silkkv backup verify' names them");
       }
     }

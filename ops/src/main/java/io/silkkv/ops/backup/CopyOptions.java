@@ -15,9 +15,9 @@ final class CopyOptions {
   /** So many deadlines long, a store may fail. The nodes keep the cut's files meanwhile. */
   static final int STORE_DEADLINES = 2;
 
-  static final int PATIENCE_SECONDS = 60;
+  static final int TIMEOUT_SECONDS = 60;
 
-  private static final long LOWEST_RATE = 64 << 10;
+  private static final long MIN_RATE = 64 << 10;
 
   @Option(
       names = "--rate",
@@ -37,10 +37,10 @@ final class CopyOptions {
 
   BackupRun.Options of(ConnectionOptions cluster) {
     long bytes = ByteSize.parseRate("--rate", rate);
-    if (bytes < LOWEST_RATE) {
+    if (bytes < MIN_RATE) {
       throw new OpsException(
           ExitCode.BAD_INPUT, "--rate is " + rate + ", but must be at least 64KiB");
     }
-    return new BackupRun.Options(cluster.deadline(PATIENCE_SECONDS), bytes);
+    return new BackupRun.Options(cluster.deadline(TIMEOUT_SECONDS), bytes);
   }
 }

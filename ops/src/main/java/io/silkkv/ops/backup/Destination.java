@@ -4,9 +4,9 @@ import io.silkkv.ops.backup.catalog.BackupKey;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.store.DirectoryStore;
 import io.silkkv.ops.backup.store.ObjectStore;
-import io.silkkv.ops.backup.store.Retries;
 import io.silkkv.ops.backup.store.S3Location;
 import io.silkkv.ops.backup.store.S3Store;
+import io.silkkv.ops.backup.store.StoreRetries;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.CommandRuntime;
 import io.silkkv.ops.base.Console;
@@ -68,19 +68,19 @@ final class Destination {
 
   /** The caller closes it. */
   Catalog open(Console console) {
-    return open(console, Retries.USUAL_PATIENCE);
+    return open(console, StoreRetries.DEFAULT_TIMEOUT);
   }
 
-  /** The same, with another limit on how long a request to S3 is repeated. */
-  Catalog open(Console console, Duration patience) {
+  /** Like {@link #open}, with another limit on how long a request to S3 is retried. */
+  Catalog open(Console console, Duration timeout) {
     BackupKey key = keyFile == null ? null : BackupKey.read(keyFile);
     return new Catalog(
-        store(console, patience),
+        store(console, timeout),
         CommandRuntime.of(InstantSource.system(), console.nanoClock()),
         key);
   }
 
-  private ObjectStore store(Console console, Duration patience) {
+  private ObjectStore store(Console console, Duration timeout) {
     String text = place.typed();
     if (text.isEmpty() || text.equals("-")) {
       throw new OpsException(ExitCode.BAD_INPUT, "give DEST: a directory, or s3://BUCKET/PATH");
@@ -88,9 +88,9 @@ final class Destination {
     if (URL.matcher(text).lookingAt()) {
       S3Location location =
           S3Location.parse(text, endpoint, region, console.environment()).withKmsKey(kmsKey);
-      Retries retries =
-          new Retries(
-              patience,
+      StoreRetries retries =
+          new StoreRetries(
+              timeout,
               console.nanoClock(),
               notice -> {
                 console.clearLine();
@@ -109,7 +109,7 @@ final class Destination {
     return new DirectoryStore(UserFiles.path(text));
   }
 
-  /** The same text for each way to type it. Follows no link, which may lead onto the share. */
+  /** The canonical form of the destination. Follows no link, which may lead onto the share. */
   String place(Console console) {
     String text = place.typed();
     if (!URL.matcher(text).lookingAt()) {

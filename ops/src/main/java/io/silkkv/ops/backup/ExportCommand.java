@@ -8,10 +8,10 @@ import io.silkkv.ops.base.JsonLine;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.ingest.KeyRange;
-import io.silkkv.ops.ingest.Scratch;
+import io.silkkv.ops.ingest.ScratchDirectory;
 import io.silkkv.ops.restore.BackupReader;
+import io.silkkv.ops.restore.RestoreSource;
 import io.silkkv.ops.restore.Selection;
-import io.silkkv.ops.restore.Source;
 import io.silkkv.router.Plural;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -68,7 +68,7 @@ final class ExportCommand implements Callable<Integer> {
     NativeLibraries.load();
     try (Catalog catalog = destination.open(console);
         Selection chosen = what.choose(catalog, clock, console)) {
-      Source source = what.source(chosen, console);
+      RestoreSource source = what.source(chosen, console);
       try (var reader =
           new BackupReader(
               catalog, source, KeyRange.ofPrefix(what.prefix()), destination.scratch(console))) {
@@ -90,8 +90,9 @@ final class ExportCommand implements Callable<Integer> {
 
   /** Only its owner may read it. */
   private void writeFile(BackupReader reader) throws IOException, InterruptedException {
-    try (Scratch beside =
-        Scratch.inUsersDirectory(Objects.requireNonNull(output.toAbsolutePath().getParent()))) {
+    try (ScratchDirectory beside =
+        ScratchDirectory.inUsersDirectory(
+            Objects.requireNonNull(output.toAbsolutePath().getParent()))) {
       Path draft = Files.createTempFile(beside.directory(), "", "");
       try (FileChannel file = FileChannel.open(draft, StandardOpenOption.WRITE)) {
         write(reader, Channels.newOutputStream(file));

@@ -72,14 +72,14 @@ final class FollowCommand implements Callable<Integer> {
     BackupRun.Options base = copy.of(cluster);
     NativeLibraries.load();
     try (Catalog catalog =
-            destination.open(console, base.patience().multipliedBy(CopyOptions.STORE_DEADLINES));
+            destination.open(console, base.timeout().multipliedBy(CopyOptions.STORE_DEADLINES));
         AdminClient admin = cluster.admin(CopyOptions.ADMIN_DEADLINE);
-        KvClient client = cluster.newClient(CopyOptions.PATIENCE_SECONDS, false)) {
+        KvClient client = cluster.newClient(CopyOptions.TIMEOUT_SECONDS, false)) {
       var followed = new LiveCluster(admin, client, base, catalog.runtime(), console::report);
       var follower = new Follower(catalog, followed, options, new Log(catalog));
       follower.announce();
-      new Recognition(admin, destination.place(console), console::report)
-          .require(catalog, copy.acceptsNewDestination(), base.patience());
+      new DestinationCheck(admin, destination.place(console), console::report)
+          .require(catalog, copy.acceptsNewDestination(), base.timeout());
       follower.run();
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

@@ -18,13 +18,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** Which backups stay, and the pruning of the others. */
+/** The retention options, and the pruning that they ask for. */
 final class KeepOptions {
   /** Who writes 6m may mean months, and would lose all backups but the newest. */
   private static final Pattern MAYBE_MONTHS = Pattern.compile("(?i)[^a-z]*m\\s*");
 
   /** Older than any backup, and within what a date can hold. */
-  private static final long LONGEST_AGE_SECONDS = TimeUnit.DAYS.toSeconds(10_000_000);
+  private static final long MAX_AGE_SECONDS = TimeUnit.DAYS.toSeconds(10_000_000);
 
   @Option(
       names = "--keep",
@@ -76,7 +76,7 @@ final class KeepOptions {
               ? OptionalLong.empty()
               : Units.duration(rule, TimeUnit.SECONDS);
       if (age.isPresent()) {
-        seconds = Math.max(seconds, Math.min(age.getAsLong(), LONGEST_AGE_SECONDS));
+        seconds = Math.max(seconds, Math.min(age.getAsLong(), MAX_AGE_SECONDS));
       } else if (rule.matches("[1-9][0-9]{0,8}")) {
         last = Math.max(last, Integer.parseInt(rule));
       } else {

@@ -19,16 +19,16 @@ import io.silkkv.ops.base.ProgressLine;
 import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.ingest.KeyRange;
-import io.silkkv.ops.load.Progress;
+import io.silkkv.ops.load.ProgressText;
+import io.silkkv.ops.restore.AccessRestore;
 import io.silkkv.ops.restore.BackupReader;
-import io.silkkv.ops.restore.Lanes;
-import io.silkkv.ops.restore.LastingRules;
-import io.silkkv.ops.restore.Protection;
-import io.silkkv.ops.restore.Renaming;
+import io.silkkv.ops.restore.PrefixRewrite;
+import io.silkkv.ops.restore.RestorableRules;
 import io.silkkv.ops.restore.Restore;
+import io.silkkv.ops.restore.RestoreSource;
+import io.silkkv.ops.restore.RestoreWorkers;
 import io.silkkv.ops.restore.Selection;
-import io.silkkv.ops.restore.Shaping;
-import io.silkkv.ops.restore.Source;
+import io.silkkv.ops.restore.SplitAndScatter;
 import io.silkkv.router.KeyText;
 import io.silkkv.router.Plural;
 import java.io.IOException;
@@ -64,7 +64,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private static final long MAX_BUMP = 1L << 48;
 
   /** Each has two uploads under way, and a node takes eight. */
-  private static final int USUAL_LANES = 4;
+  private static final int DEFAULT_WORKERS = 4;
 
   private final Console console;
   private final Clock clock;
@@ -115,19 +115,19 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     checkOptions();
-    Lanes lanes = lanes();
-    Renaming names =
-        new Renaming(
+    RestoreWorkers workers = workers();
+    PrefixRewrite names =
+        new PrefixRewrite(
             what.prefix(), toPrefix == null ? what.prefix() : what.bytes("--to-prefix", toPrefix));
     Path scratch = destination.scratch(console);
-    Duration patience = cluster.deadline(DEADLINE_SECONDS).multipliedBy(STORE_DEADLINES);
-    try (Catalog catalog = destination.open(console, patience);
+    Duration timeout = cluster.deadline(DEADLINE_SECONDS).multipliedBy(STORE_DEADLINES);
+    try (Catalog catalog = destination.open(console, timeout);
         AdminClient admin = cluster.admin(DEADLINE_SECONDS);
         Selection chosen = what.choose(catalog, clock, console)) {
-      Source source = what.source(chosen, console);
-      var rules = LastingRules.of(source.access(), chosen.lastAccess());
+      RestoreSource source = what.source(chosen, console);
+      var rules = RestorableRules.of(source.access(), chosen.lastAccess());
       var protection =
-          new Protection(new AccessClient(admin), rules, withoutAccessControl, this::tell);
+          new AccessRestore(new AccessClient(admin), rules, withoutAccessControl, this::printNote);
       ClusterClock time = ClusterClock.read(admin, admin.map().shards(), InstantSource.system());
       time.warning().ifPresent(console::report);
       // The backup's own cluster knows its later versions, and its own newer rules.
@@ -137,12 +137,12 @@ public final class RestoreCommand implements Callable<Integer> {
           Ingester.Options.DEFAULT
               .withFloor(seen + bump)
               .withScratch(scratch)
-              .withPatience(admin.deadline());
+              .withTimeout(admin.deadline());
       Supplier<Duration> age = what.keepTtl() ? () -> Duration.ZERO : age(source, time);
       try (var reader =
               new BackupReader(catalog, source, KeyRange.ofPrefix(names.from()), scratch);
           KvClient client = cluster.connect(DEADLINE_SECONDS)) {
-        Restore restore = new Restore(reader, admin, client, options, age, lanes);
+        Restore restore = new Restore(reader, admin, client, options, age, workers);
         if (what.hasPrefix() || overwrite || onlyMissing) {
           // Rules of the cluster's own are newer: a merge would bring revoked tokens back.
           boolean withRules = overwrite && !isOrigin && !protection.hasOwnRules();
@@ -154,11 +154,11 @@ public final class RestoreCommand implements Callable<Integer> {
         report(restore, source);
       }
       if (!what.hasPrefix()) {
-        new Recognition(admin, destination.place(console), console::report).record(catalog);
+        new DestinationCheck(admin, destination.place(console), console::report).record(catalog);
       }
       if (!what.hasPrefix() && chosen.lastPointDate().isPresent()) {
         new BackupReports(admin, console::report).expectPoints();
-        tell(
+        printNote(
             "RestorePointOld fires unless 'silkkv backup follow' runs for this cluster; 'silkkv backup silence --points' ends that");
       }
       return ExitCode.OK;
@@ -170,9 +170,9 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private void report(Restore restore, Source source) {
+  private void report(Restore restore, RestoreSource source) {
     if (restore.expired() > 0) {
-      tell(
+      printNote(
           Plural.of(restore.expired(), "key has", "keys have")
               + " expired since "
               + source.taken().truncatedTo(ChronoUnit.SECONDS)
@@ -191,9 +191,9 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /** By one reading of the wall clocks, so that no later jump counts. */
-  private Supplier<Duration> age(Source source, ClusterClock time) {
+  private Supplier<Duration> age(RestoreSource source, ClusterClock time) {
     long began = console.nanoClock().getAsLong();
-    // A backup that is dated in the future lengthens no lifetime.
+    // A backup that is dated in the future lengthens no TTL.
     Duration age =
         Collections.max(List.of(Duration.ZERO, Duration.between(source.taken(), time.earliest())));
     return () -> age.plusNanos(console.nanoClock().getAsLong() - began);
@@ -220,8 +220,8 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private Lanes lanes() {
-    int most = Lanes.most(Runtime.getRuntime().maxMemory());
+  private RestoreWorkers workers() {
+    int most = RestoreWorkers.maxFor(Runtime.getRuntime().maxMemory());
     if (parallel != null && (parallel < 1 || parallel > most)) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
@@ -230,13 +230,13 @@ public final class RestoreCommand implements Callable<Integer> {
               + ", but must be from 1 to "
               + most
               + " with this heap; each further shard needs "
-              + ByteSize.rounded(Lanes.LANE_BYTES)
+              + ByteSize.rounded(RestoreWorkers.WORKER_BYTES)
               + " more of -Xmx in SILKKV_JAVA_OPTS");
     }
-    return new Lanes(parallel != null ? parallel : Math.min(USUAL_LANES, most));
+    return new RestoreWorkers(parallel != null ? parallel : Math.min(DEFAULT_WORKERS, most));
   }
 
-  private static boolean isOrigin(AdminClient admin, Source source) {
+  private static boolean isOrigin(AdminClient admin, RestoreSource source) {
     return admin.map().shards().foundingId().toString().equals(source.backup().foundingId());
   }
 
@@ -244,10 +244,10 @@ public final class RestoreCommand implements Callable<Integer> {
       Restore restore,
       BackupReader reader,
       AdminClient admin,
-      Protection protection,
+      AccessRestore protection,
       boolean isOrigin)
       throws IOException, InterruptedException {
-    Source source = reader.source();
+    RestoreSource source = reader.source();
     boolean isNew = checking(reader, restore::checkUnused);
     // What an earlier run has restored may have been revoked since.
     if (isOrigin || (!isNew && protection.hasOwnRules())) {
@@ -256,7 +256,7 @@ public final class RestoreCommand implements Callable<Integer> {
       protection.restoreRules();
     }
     if (!isNew) {
-      tell(
+      printNote(
           "resuming behind "
               + Plural.of(restore.keys(), "key that is restored", "keys that are restored")
               + " already");
@@ -264,7 +264,7 @@ public final class RestoreCommand implements Callable<Integer> {
     resumably(
         source,
         () -> {
-          Shaping shaping = new Shaping(admin, console);
+          SplitAndScatter shaping = new SplitAndScatter(admin, console);
           if (isNew) {
             restore.raiseAllVersions();
             shaping.spread(source.backup().shards());
@@ -274,22 +274,22 @@ public final class RestoreCommand implements Callable<Integer> {
     writing(restore, reader, source.backup().bytes(), restore::fill);
   }
 
-  private void tell(String text) {
+  private void printNote(String text) {
     console.err().println(text);
   }
 
   private void intoLive(
       Restore restore,
       BackupReader reader,
-      Renaming names,
-      Protection protection,
+      PrefixRewrite names,
+      AccessRestore protection,
       boolean withRules)
       throws IOException, InterruptedException {
     if (!withRules) {
       protection.keepRules();
     }
     // Read twice, so that a damaged backup changes nothing.
-    tell(plan(names.to(), checking(reader, () -> restore.compare(names))));
+    printNote(plan(names.to(), checking(reader, () -> restore.compare(names))));
     confirmation.ask(console, "Continue?");
     if (withRules) {
       protection.restoreRules();
@@ -347,7 +347,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     LongSupplier nanos = console.nanoClock();
     long before = reader.fetched();
-    Progress progress = new Progress(bytes, 0, nanos.getAsLong());
+    ProgressText progress = new ProgressText(bytes, 0, nanos.getAsLong());
     ProgressLine line =
         new ProgressLine(
             console,
@@ -361,7 +361,8 @@ public final class RestoreCommand implements Callable<Integer> {
         });
   }
 
-  private void resumably(Source source, Change change) throws IOException, InterruptedException {
+  private void resumably(RestoreSource source, Change change)
+      throws IOException, InterruptedException {
     try {
       change.run();
     } catch (OpsException | KvException | IOException e) {

@@ -6,8 +6,8 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.DataArgument;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.restore.RestoreSource;
 import io.silkkv.ops.restore.Selection;
-import io.silkkv.ops.restore.Source;
 import io.silkkv.ops.why.TimeRange;
 import io.silkkv.router.Limits;
 import java.time.Clock;
@@ -86,8 +86,8 @@ final class SourceOptions {
     Instant time =
         at == null || at.equalsIgnoreCase("latest") ? null : TimeRange.startOf(at, clock);
     Selection chosen =
-        Selection.of(catalog, new Selection.Wish(id, isBackup, time), console::report);
-    Source source = chosen.source();
+        Selection.of(catalog, new Selection.Request(id, isBackup, time), console::report);
+    RestoreSource source = chosen.source();
     console.err().println(source);
     if (time != null) {
       console
@@ -120,7 +120,7 @@ final class SourceOptions {
   /**
    * What is read of the choice. Only its changes tell whether a partial point has all of a prefix.
    */
-  Source source(Selection chosen, Console console) {
+  RestoreSource source(Selection chosen, Console console) {
     if (chosen.isPartial() && withoutIngests) {
       console.err().println("it lacks what was ingested after its backup; ingest that again");
     } else if (chosen.isPartial() && prefix == null) {

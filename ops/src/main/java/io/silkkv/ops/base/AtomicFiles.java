@@ -20,7 +20,7 @@ public final class AtomicFiles {
   }
 
   /**
-   * The same for a file that must have exactly some permissions, and never more.
+   * Writes a file that must have exactly some permissions, and never more.
    *
    * @param mode as {@code ls} shows it, such as {@code rw-------}
    */

@@ -13,7 +13,7 @@ public final class ByteSize {
       Pattern.compile("(?i)^\\s*\\d+\\.\\d+(?=[\\sb]*(/s\\s*)?$)");
 
   /** Sums of a few sizes still fit into a long. */
-  private static final long MOST_BYTES = 1_000_000_000_000_000_000L;
+  private static final long MAX_BYTES = 1_000_000_000_000_000_000L;
 
   private ByteSize() {}
 
@@ -42,7 +42,7 @@ public final class ByteSize {
     } catch (IllegalArgumentException e) {
       throw refused(name, text, rate);
     }
-    if (bytes > MOST_BYTES) {
+    if (bytes > MAX_BYTES) {
       throw refused(name, text, rate);
     }
     return bytes;

@@ -10,8 +10,8 @@ import java.util.concurrent.Future;
 import java.util.function.LongSupplier;
 
 /**
- * The clocks, threads and chance of a command that works on a destination of backups. A simulation
- * replaces them, to run several commands in any interleaving. Thread-safe.
+ * The clocks, threads and randomness of a command that works on a destination of backups. A
+ * simulation replaces them, to run several commands in any interleaving. Thread-safe.
  */
 public interface CommandRuntime {
   /** This machine's wall clock, which may be wrong. */

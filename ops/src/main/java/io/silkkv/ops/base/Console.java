@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * The world as a command sees it.
+ * A command's standard streams, clock and environment.
  *
  * @param in data and answers
  * @param out results; what a script reads
@@ -53,12 +53,12 @@ public record Console(
     return UserFiles.path(named.isEmpty() ? System.getProperty("java.io.tmpdir", "") : named);
   }
 
-  /** Tells of a problem. The message may quote any input, so control bytes are escaped. */
+  /** Reports a problem. The message may quote any input, so control bytes are escaped. */
   public void report(String message) {
     err.println("silkkv: " + ByteText.printable(message));
   }
 
-  /** Makes room for a message where a progress line may stand. */
+  /** Erases a progress line, so that a message can take its place. */
   public void clearLine() {
     if (interactive()) {
       err().print("\r\u001b[K");

@@ -1,6 +1,6 @@
 package io.silkkv.ops.base;
 
-/** How a command ends; scripts rely on these numbers. */
+/** The exit codes of commands; scripts rely on these numbers. */
 public final class ExitCode {
   /** Done. */
   public static final int OK = 0;
@@ -26,7 +26,7 @@ public final class ExitCode {
   /** A lock was lost while its command ran. */
   public static final int LOCK_LOST = 76;
 
-  /** TLS failed, or the user is unknown or lacks a right: it takes other credentials. */
+  /** TLS failed, or the user is unknown or lacks a permission: it takes other credentials. */
   public static final int DENIED = 77;
 
   /** The command that was to run under a lock cannot be started; the number is the shell's. */

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Files of a directory in which a system is at work: they may vanish while one looks. */
+/** Lists the files of a directory that is in use, where they may vanish during the listing. */
 public final class LiveFiles {
   private LiveFiles() {}
 

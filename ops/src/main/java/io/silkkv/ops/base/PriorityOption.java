@@ -2,7 +2,7 @@ package io.silkkv.ops.base;
 
 import picocli.CommandLine.Option;
 
-/** The option of commands whose calls give way to other clients by default. */
+/** The option of commands whose calls yield to other clients by default. */
 public final class PriorityOption {
   @Option(
       names = "--foreground",

@@ -121,7 +121,7 @@ public final class CertificateDirectory {
     if (!Files.isDirectory(dir)) {
       Files.createDirectories(dir);
     }
-    Authority ca = Authority.create(holder, clock.instant(), life);
+    CertificateAuthority ca = CertificateAuthority.create(holder, clock.instant(), life);
     PemWriter.write(caKey(holder), ca.key());
     PemWriter.write(ca(holder), List.of(ca.certificate()));
     return List.of(ca(holder), caKey(holder));
@@ -134,7 +134,7 @@ public final class CertificateDirectory {
           if (subject.holder() == Holder.GATEWAY) {
             written.addAll(provideCa(Holder.GATEWAY, Duration.ofDays(CA_DAYS)));
           }
-          KeyPair keys = Authority.newKeys();
+          KeyPair keys = CertificateAuthority.newKeys();
           X509Certificate issued =
               signer(subject.holder()).issue(subject, keys.getPublic(), clock.instant(), life);
           PemWriter.write(key(subject), keys.getPrivate());
@@ -200,7 +200,7 @@ public final class CertificateDirectory {
         written -> {
           for (Holder holder : holders()) {
             List<X509Certificate> bundle = new ArrayList<>(trusted(holder));
-            Authority ca = Authority.create(holder, clock.instant(), life);
+            CertificateAuthority ca = CertificateAuthority.create(holder, clock.instant(), life);
             bundle.add(0, ca.certificate());
             // The bundle first: it has the certificates of both keys.
             PemWriter.write(ca(holder), bundle);
@@ -218,7 +218,7 @@ public final class CertificateDirectory {
           for (Holder holder : holders()) {
             X509Certificate ca = signer(holder).certificate();
             for (Path file : leaves(holder)) {
-              if (!Authority.hasIssued(ca, leaf(file))) {
+              if (!CertificateAuthority.hasIssued(ca, leaf(file))) {
                 throw bad(
                     file
                         + " is not from the newest CA; run 'silkkv certs renew' and install the results first");
@@ -246,7 +246,7 @@ public final class CertificateDirectory {
             }
             for (Path file : leaves(holder)) {
               X509Certificate leaf = leaf(file);
-              boolean known = cas.stream().anyMatch(ca -> Authority.hasIssued(ca, leaf));
+              boolean known = cas.stream().anyMatch(ca -> CertificateAuthority.hasIssued(ca, leaf));
               entries.add(
                   new Entry(
                       file,
@@ -294,13 +294,13 @@ public final class CertificateDirectory {
     return Pem.certificates(ca(holder));
   }
 
-  private Authority signer(Holder holder) {
+  private CertificateAuthority signer(Holder holder) {
     List<X509Certificate> bundle = trusted(holder);
     PrivateKey key = Pem.privateKey(caKey(holder));
-    Authority ca =
+    CertificateAuthority ca =
         bundle.stream()
-            .map(certificate -> new Authority(certificate, key))
-            .filter(Authority::canSign)
+            .map(certificate -> new CertificateAuthority(certificate, key))
+            .filter(CertificateAuthority::canSign)
             .findFirst()
             .orElseThrow(
                 () ->

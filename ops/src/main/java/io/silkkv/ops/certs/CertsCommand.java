@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-/** A small CA for those who have none. */
+/** {@code silkkv certs}: a small CA for those who have none. */
 @Command(
     name = "certs",
     description = "Makes CAs, and certificates for nodes, clients and gateways.",
@@ -50,7 +50,7 @@ public final class CertsCommand {
   private Path dir = Path.of("certs");
 
   /** How long a new certificate is valid. */
-  static final class Life {
+  static final class Validity {
     private static final int DAYS_MAX = 36_500;
 
     @Option(
@@ -84,9 +84,9 @@ public final class CertsCommand {
       description =
           "Makes a CA for nodes, one for clients, and a certificate for the user root. Keeps what exists.",
       mixinStandardHelpOptions = true)
-  void init(@Mixin Life life) {
+  void init(@Mixin Validity validity) {
     report(
-        directory().init(life.or(CertificateDirectory.CA_DAYS)),
+        directory().init(validity.or(CertificateDirectory.CA_DAYS)),
         "Next, for each node: silkkv certs node ID HOST... No node needs the keys of the CAs.");
   }
 
@@ -95,7 +95,7 @@ public final class CertsCommand {
       description = "Makes a node's key and certificate.",
       mixinStandardHelpOptions = true)
   void node(
-      @Mixin Life life,
+      @Mixin Validity validity,
       @Option(names = "--force", description = FORCE) boolean force,
       @Parameters(index = "0", paramLabel = "ID", description = "The node's id.") String id,
       @Parameters(
@@ -108,7 +108,7 @@ public final class CertsCommand {
                   "DNS names and IP addresses by which nodes and clients reach it. localhost and 127.0.0.1 are added.")
           List<String> hosts) {
     report(
-        issue(Subject.node(id, hosts), life, force),
+        issue(Subject.node(id, hosts), validity, force),
         "These are the node's tls.cert and tls.key. It also needs tls.ca and tls.client-ca.");
   }
 
@@ -117,21 +117,21 @@ public final class CertsCommand {
       description = "Makes a user's key and certificate.",
       mixinStandardHelpOptions = true)
   void client(
-      @Mixin Life life,
+      @Mixin Validity validity,
       @Option(names = "--force", description = FORCE) boolean force,
       @Parameters(paramLabel = "USER", description = "The user's name.") String user) {
     report(
-        issue(Subject.client(user), life, force),
+        issue(Subject.client(user), validity, force),
         "These are the user's --cert and --key. Permissions come from 'silkkv user'.");
   }
 
   @Command(
       name = "gateway",
       description =
-          "Makes a Redis gateway's key and certificate, which give no rights in the cluster.",
+          "Makes a Redis gateway's key and certificate, which give no permissions in the cluster.",
       mixinStandardHelpOptions = true)
   void gateway(
-      @Mixin Life life,
+      @Mixin Validity validity,
       @Option(names = "--force", description = FORCE) boolean force,
       @Parameters(index = "0", paramLabel = "ID", description = "A name for the gateway.")
           String id,
@@ -145,7 +145,7 @@ public final class CertsCommand {
                   "DNS names and IP addresses by which Redis clients reach it. localhost and 127.0.0.1 are added.")
           List<String> hosts) {
     report(
-        issue(Subject.gateway(id, hosts), life, force),
+        issue(Subject.gateway(id, hosts), validity, force),
         "These are the gateway's --tls-cert and --tls-key. Its clients trust "
             + directory().ca(Holder.GATEWAY)
             + ".");
@@ -157,13 +157,13 @@ public final class CertsCommand {
           "In a pod: makes the Secrets silkkv-node and silkkv-root, and those of their CAs. Keeps what exists. They last as long as the CAs, unless --days is given.",
       mixinStandardHelpOptions = true)
   void kubernetes(
-      @Mixin Life life,
+      @Mixin Validity validity,
       @Option(
               names = "--gateway",
               description = "Also make silkkv-gateway, for the Redis gateway, and its CA.")
           boolean gateway)
       throws InterruptedException {
-    Duration days = life.or(CertificateDirectory.CA_DAYS);
+    Duration days = validity.or(CertificateDirectory.CA_DAYS);
     try {
       NamespaceSecrets secrets = NamespaceSecrets.ofThisPod(console.environment());
       Path scratch = Files.createTempDirectory(console.temporaryDirectory(), "silkkv-certs");
@@ -178,14 +178,14 @@ public final class CertsCommand {
     }
   }
 
-  private List<Path> issue(Subject subject, Life life, boolean force) {
+  private List<Path> issue(Subject subject, Validity validity, boolean force) {
     Path file = directory().certificate(subject);
     if (!force && Files.exists(file)) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
           file + " exists; 'silkkv certs renew' extends it, and --force replaces it");
     }
-    return directory().issue(subject, life.or(CertificateDirectory.LEAF_DAYS));
+    return directory().issue(subject, validity.or(CertificateDirectory.LEAF_DAYS));
   }
 
   @Command(
@@ -193,9 +193,9 @@ public final class CertsCommand {
       description =
           "Issues all certificates of nodes, clients and gateways again, for the same keys.",
       mixinStandardHelpOptions = true)
-  void renew(@Mixin Life life) {
+  void renew(@Mixin Validity validity) {
     report(
-        directory().renew(life.or(CertificateDirectory.LEAF_DAYS)),
+        directory().renew(validity.or(CertificateDirectory.LEAF_DAYS)),
         "Copy each to its node or client. No restart is needed.");
   }
 
@@ -203,9 +203,9 @@ public final class CertsCommand {
       name = "rotate-ca",
       description = "Adds new CAs, which sign from now on. The old ones stay trusted.",
       mixinStandardHelpOptions = true)
-  void rotateCa(@Mixin Life life) {
+  void rotateCa(@Mixin Validity validity) {
     report(
-        directory().rotateCa(life.or(CertificateDirectory.CA_DAYS)),
+        directory().rotateCa(validity.or(CertificateDirectory.CA_DAYS)),
         "Copy the .crt files to all nodes and clients. Then run 'silkkv certs renew'.");
   }
 

@@ -26,13 +26,14 @@ final class PodCertificates {
 
   private final NamespaceSecrets secrets;
   private final CertificateDirectory directory;
-  private final Duration life;
+  private final Duration validity;
   private final List<String> created = new ArrayList<>();
 
-  private PodCertificates(NamespaceSecrets secrets, CertificateDirectory directory, Duration life) {
+  private PodCertificates(
+      NamespaceSecrets secrets, CertificateDirectory directory, Duration validity) {
     this.secrets = secrets;
     this.directory = directory;
-    this.life = life;
+    this.validity = validity;
   }
 
   /**
@@ -42,7 +43,7 @@ final class PodCertificates {
    * @param gateway whether the Redis gateway needs one too
    */
   static List<String> provide(
-      NamespaceSecrets secrets, Path scratch, Clock clock, Duration life, boolean gateway)
+      NamespaceSecrets secrets, Path scratch, Clock clock, Duration validity, boolean gateway)
       throws IOException, InterruptedException {
     String namespace = secrets.namespace();
     List<String> nodes = new ArrayList<>(List.of("*.silkkv-nodes." + namespace + ".svc"));
@@ -54,7 +55,7 @@ final class PodCertificates {
       wanted.put(
           "silkkv-gateway", Subject.gateway("silkkv-gateway", hosts("silkkv-resp", namespace)));
     }
-    var all = new PodCertificates(secrets, new CertificateDirectory(scratch, clock), life);
+    var all = new PodCertificates(secrets, new CertificateDirectory(scratch, clock), validity);
     // For their CAs, which those of the namespace replace.
     var unused = all.directory.provide(List.copyOf(wanted.values()));
     for (var secret : wanted.entrySet()) {
@@ -73,7 +74,7 @@ final class PodCertificates {
       return;
     }
     String ca = provideCa(subject.holder());
-    var unused = directory.issue(subject, life);
+    var unused = directory.issue(subject, validity);
     String certificate = Files.readString(directory.certificate(subject));
     String key = Files.readString(directory.key(subject));
     create(name, Map.of(CERTIFICATE, certificate, KEY, key, CA, ca, GENERATED, ""));

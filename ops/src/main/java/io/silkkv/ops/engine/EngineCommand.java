@@ -26,17 +26,20 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Looks into the files of a replica's engine. The work is done by {@link EngineInspector}. */
+/**
+ * {@code silkkv engine}: inspects the files of a replica's engine. The work is done by {@link
+ * EngineInspector}.
+ */
 @Command(
     name = "engine",
-    description = "Looks into the files of a stopped node or of a checkpoint; changes nothing.",
+    description = "Inspects the files of a stopped node or of a checkpoint; changes nothing.",
     mixinStandardHelpOptions = true)
 public final class EngineCommand implements Runnable {
   @Spec private @Nullable CommandSpec spec;
 
   private EngineCommand() {}
 
-  /** The group with its commands. */
+  /** The command with its subcommands. */
   public static CommandLine commandLine(Console console) {
     return new CommandLine(new EngineCommand())
         .addSubcommand(new Verify(console))
@@ -139,7 +142,7 @@ public final class EngineCommand implements Runnable {
     }
   }
 
-  /** Reads everything. */
+  /** Verifies all files. */
   @Command(
       name = "verify",
       description = "Reads and checks every SST file of an engine directory. Exit code 1: damage.",
@@ -187,7 +190,7 @@ public final class EngineCommand implements Runnable {
     }
   }
 
-  /** Figures per level. */
+  /** Statistics per level. */
   @Command(
       name = "stats",
       description = "Prints files, bytes, compression and deletions of each level.",
@@ -263,7 +266,7 @@ public final class EngineCommand implements Runnable {
     return String.format(Locale.ROOT, "%.1f", bytes / 1048576.0);
   }
 
-  /** One table. */
+  /** Dumps an SST file. */
   @Command(
       name = "dump-sst",
       description = "Prints the properties and the entries of an SST file.",
@@ -299,7 +302,7 @@ public final class EngineCommand implements Runnable {
     }
   }
 
-  /** One manifest. */
+  /** Dumps a manifest. */
   @Command(
       name = "dump-manifest",
       description = "Prints the edits of a manifest.",

@@ -1,6 +1,6 @@
 /**
- * Commands that look into the files of an engine. They print; the engine module's inspector knows
- * the files.
+ * Commands that inspect the files of an engine. They print; the engine module's inspector knows the
+ * files.
  */
 @NullMarked
 package io.silkkv.ops.engine;

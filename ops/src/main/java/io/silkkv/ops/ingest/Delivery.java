@@ -2,9 +2,9 @@ package io.silkkv.ops.ingest;
 
 import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
+import io.silkkv.ops.admin.AuthFailures;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.admin.FailedCalls;
-import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.KeyText;
@@ -72,10 +72,10 @@ final class Delivery {
   }
 
   /**
-   * @param patience how long to retry after a failure
+   * @param timeout how long to retry after a failure
    * @throws OpsException when it gives up; the piece may have been applied
    */
-  End run(Duration patience) throws IOException, InterruptedException {
+  End run(Duration timeout) throws IOException, InterruptedException {
     Deadline overall = null;
     Deadline limit = null;
     while (true) {
@@ -86,14 +86,14 @@ final class Delivery {
         }
         return end;
       } catch (StatusRuntimeException e) {
-        Refusals.check(e);
+        AuthFailures.check(e);
         ErrorDetail error = KvErrors.fromStatus(e);
         boolean busy = error.getReason() == Reason.OVERLOADED;
         if (overall == null) {
-          overall = after(patience.plusMinutes(BACKPRESSURE_MINUTES));
+          overall = after(timeout.plusMinutes(BACKPRESSURE_MINUTES));
         }
         if (limit == null || busy) {
-          limit = after(patience).minimum(overall);
+          limit = after(timeout).minimum(overall);
         }
         if ((busy ? overall : limit).isExpired() || error.getReason() == Reason.INVALID_ARGUMENT) {
           throw giveUp(error, e);
@@ -177,7 +177,7 @@ final class Delivery {
         if (!(e.getCause() instanceof StatusRuntimeException failure)) {
           throw new IOException("cannot send " + table.file() + ": " + e.getCause(), e);
         }
-        Refusals.check(failure);
+        AuthFailures.check(failure);
         ErrorDetail error = KvErrors.fromStatus(failure);
         if (DOWN.contains(error.getReason())) {
           down.add(node.address());

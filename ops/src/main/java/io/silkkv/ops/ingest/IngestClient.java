@@ -7,9 +7,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.engine.NativeLibraries;
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.AuthFailures;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.admin.FailedCalls;
-import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
@@ -50,7 +50,7 @@ public final class IngestClient implements IngestCalls {
 
   private final Map<NodeInfo, Channel> channels = new ConcurrentHashMap<>();
 
-  /** Of silent nodes: whether the last question has run out too. */
+  /** Of silent nodes: whether the last probe has timed out too. */
   private final Map<NodeInfo, CompletableFuture<Boolean>> probes = new ConcurrentHashMap<>();
 
   /** Written under this object's lock. */
@@ -93,7 +93,7 @@ public final class IngestClient implements IngestCalls {
             stub(node).getLimits(GetIngestLimitsRequest.getDefaultInstance());
         return new Limits(said.getKeyBytes(), said.getValueBytes(), said.getBatchBytes());
       } catch (StatusRuntimeException e) {
-        Refusals.check(e);
+        AuthFailures.check(e);
         failure = e;
       }
     }

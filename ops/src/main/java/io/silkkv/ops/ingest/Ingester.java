@@ -31,11 +31,11 @@ public final class Ingester implements AutoCloseable {
   /**
    * @param floor the versions in each shard that is touched are above this afterwards
    * @param replaced ends up with the given records and no others; null to keep other keys
-   * @param scratch has room for five tables
-   * @param patience how long a table is retried after a failure
+   * @param scratch has space for five tables
+   * @param timeout how long a table is retried after a failure
    */
   public record Options(
-      long floor, @Nullable KeyRange replaced, Path scratch, Duration patience, long tableBytes) {
+      long floor, @Nullable KeyRange replaced, Path scratch, Duration timeout, long tableBytes) {
     public static final Options DEFAULT =
         new Options(
             0,
@@ -45,19 +45,19 @@ public final class Ingester implements AutoCloseable {
             32 << 20);
 
     public Options withFloor(long version) {
-      return new Options(version, replaced, scratch, patience, tableBytes);
+      return new Options(version, replaced, scratch, timeout, tableBytes);
     }
 
     /** An empty end is no bound. */
     public Options replacing(ByteString start, ByteString end) {
-      return new Options(floor, new KeyRange(start, end), scratch, patience, tableBytes);
+      return new Options(floor, new KeyRange(start, end), scratch, timeout, tableBytes);
     }
 
     public Options withScratch(Path directory) {
-      return new Options(floor, replaced, directory, patience, tableBytes);
+      return new Options(floor, replaced, directory, timeout, tableBytes);
     }
 
-    public Options withPatience(Duration limit) {
+    public Options withTimeout(Duration limit) {
       return new Options(floor, replaced, scratch, limit, tableBytes);
     }
   }
@@ -87,7 +87,7 @@ public final class Ingester implements AutoCloseable {
   private final AtomicReference<Totals> done = new AtomicReference<>(Totals.NONE);
   private final Options options;
   private final IngestClient client;
-  private final Scratch scratch;
+  private final ScratchDirectory scratch;
   private final TableCutter cutter;
   private int underWay;
 
@@ -103,7 +103,7 @@ public final class Ingester implements AutoCloseable {
   public Ingester(IngestClient client, Options options) {
     this.options = options;
     this.client = client;
-    this.scratch = Scratch.inUsersDirectory(options.scratch());
+    this.scratch = ScratchDirectory.inUsersDirectory(options.scratch());
     this.cutter = cutter(options.replaced());
   }
 
@@ -165,8 +165,7 @@ public final class Ingester implements AutoCloseable {
 
   private void deliver(Piece piece) throws IOException, InterruptedException {
     Piece.Table table = piece.table();
-    if (new Delivery(client, piece, options.floor()).run(options.patience())
-        == Delivery.End.SPLIT) {
+    if (new Delivery(client, piece, options.floor()).run(options.timeout()) == Delivery.End.SPLIT) {
       deliverInParts(piece);
     } else if (table != null) {
       Files.delete(table.file());

@@ -6,7 +6,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one log entry ingests.
+ * The unit of an ingest: the SST file and key range that one log entry commits.
  *
  * @param range contains the table
  * @param clears whether all other keys of the range are deleted

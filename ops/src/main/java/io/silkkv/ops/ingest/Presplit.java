@@ -18,26 +18,26 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * Makes shards before their keys come, while that moves no data. Each round halves all shards that
+ * Splits shards before their keys come, while that moves no data. Each round halves all shards that
  * lack a cut, in one change of the map, so a thousand shards take ten rounds.
  */
 public final class Presplit {
-  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(20);
 
-  /** A look at the map costs the more, the more shards it has. */
+  /** A poll of the map costs more with each shard. */
   private static final Duration PAUSE_PER_SHARD = Duration.ofNanos(250_000);
 
   private final AdminClient admin;
   private final Console console;
-  private final Duration patience;
+  private final Duration timeout;
   private final boolean kept;
 
   /**
-   * @param patience how long it goes on while no shard is made
+   * @param timeout how long it goes on while no shard is made
    * @param kept whether the cuts count as placed by hand, so that no automatic merge removes them
    */
-  public Presplit(AdminClient admin, Console console, Duration patience, boolean kept) {
-    this.patience = patience;
+  public Presplit(AdminClient admin, Console console, Duration timeout, boolean kept) {
+    this.timeout = timeout;
     this.admin = admin;
     this.console = console;
     this.kept = kept;
@@ -47,7 +47,7 @@ public final class Presplit {
    * Returns when a shard starts at each of the keys, or the cluster has as many as it may.
    *
    * @param cuts ascending
-   * @throws OpsException when its patience ends
+   * @throws OpsException when it times out
    */
   public void make(List<ByteString> cuts) throws InterruptedException {
     ShardMap map = admin.map().shards();
@@ -67,7 +67,7 @@ public final class Presplit {
         long now = console.nanoClock().getAsLong();
         if (made.getAndSet(wanted.size() - open.size()) < made.get()) {
           progressAt = now;
-        } else if (now - progressAt >= patience.toNanos()) {
+        } else if (now - progressAt >= timeout.toNanos()) {
           throw new OpsException(
               ExitCode.UNAVAILABLE,
               "cannot split at " + KeyText.show(open.get(0)) + ": " + obstacle);
@@ -118,7 +118,7 @@ public final class Presplit {
 
   private static void pause(ShardMap map) throws InterruptedException {
     LockSupport.parkNanos(
-        SHORTEST_PAUSE.plus(PAUSE_PER_SHARD.multipliedBy(map.shards().size())).toNanos());
+        MIN_PAUSE.plus(PAUSE_PER_SHARD.multipliedBy(map.shards().size())).toNanos());
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }

@@ -72,7 +72,7 @@ public final class SortedRecords implements Closeable {
   private ByteBuffer buffer = ByteBuffer.allocate(0);
 
   /** Made with the first run: few records need no disk. */
-  private @Nullable Scratch scratch;
+  private @Nullable ScratchDirectory scratch;
 
   public SortedRecords(Path directory, int memoryBytes) {
     this.directory = directory;
@@ -132,7 +132,7 @@ public final class SortedRecords implements Closeable {
 
   private void addRun(int tier, Cursor records) throws IOException {
     if (scratch == null) {
-      scratch = Scratch.in(directory);
+      scratch = ScratchDirectory.in(directory);
     }
     long number = runs.isEmpty() ? 0 : runs.get(runs.size() - 1).number + 1;
     Run run = new Run(scratch.directory(), tier, number);

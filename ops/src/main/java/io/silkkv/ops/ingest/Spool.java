@@ -47,8 +47,8 @@ final class Spool implements Closeable {
       }
       // A merge reads its spools at one pace; their files must not all end at once.
       long windows = filesWritten == 0 ? 1 + number % WINDOWS_PER_FILE : WINDOWS_PER_FILE;
-      long room = windows * WINDOW_BYTES - out.size();
-      out.write(bytes.limit((int) Math.min(end, bytes.position() + room)));
+      long freeBytes = windows * WINDOW_BYTES - out.size();
+      out.write(bytes.limit((int) Math.min(end, bytes.position() + freeBytes)));
       if (out.size() == windows * WINDOW_BYTES) {
         finish();
       }

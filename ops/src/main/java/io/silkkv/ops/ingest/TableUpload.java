@@ -23,7 +23,7 @@ final class TableUpload {
   private static final int CHUNK_BYTES = 256 << 10;
 
   /** The sender's own limit: each delivery has an upload for each replica. */
-  private static final int MOST_CHUNKS = 32;
+  private static final int MAX_CHUNKS = 32;
 
   /** A node that answers but takes no byte for so long counts as down. */
   private static final long STALL_MINUTES = 10;
@@ -68,7 +68,7 @@ final class TableUpload {
           stalled = Deadline.after(STALL_MINUTES, TimeUnit.MINUTES);
         }
         received = state.getReceivedBytes();
-        window = Math.max(1, Math.min(MOST_CHUNKS, state.getWindowBytes() / CHUNK_BYTES));
+        window = Math.max(1, Math.min(MAX_CHUNKS, state.getWindowBytes() / CHUNK_BYTES));
         if (received < oldest.end()) {
           // Its disk is behind, or it has lost the upload. The chunks in flight go the same way.
           for (; !inFlight.isEmpty(); inFlight.removeFirst()) {

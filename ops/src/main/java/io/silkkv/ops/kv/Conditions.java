@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The conditions of a command's batch, with the words in which it tells of their failure. */
+/** The conditions of a command's batch, with the messages for their failures. */
 final class Conditions {
   private final KvBatch batch;
   private final List<String> failures = new ArrayList<>();

@@ -34,7 +34,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 
-/** Single keys and ranges from the shell. */
+/** {@code silkkv kv}: reads and writes keys and ranges. */
 @Command(
     name = "kv",
     description = "Reads and writes keys.",
@@ -152,21 +152,21 @@ public final class KvCommand {
       throw new OpsException(ExitCode.BAD_INPUT, "give either VALUE or --file");
     }
     byte[] bytes = value == null ? content(Objects.requireNonNull(file)) : notation.bytes(value);
-    Duration lifetime = ttl == null ? null : Lifetime.parse(ttl);
+    Duration parsedTtl = ttl == null ? null : TtlText.parse(ttl);
     try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
       OptionalLong version;
       if (conditions.any()) {
         KvBatch batch =
-            lifetime == null
+            parsedTtl == null
                 ? KvBatch.create().put(notation.bytes(key), bytes)
-                : KvBatch.create().put(notation.bytes(key), bytes, lifetime);
+                : KvBatch.create().put(notation.bytes(key), bytes, parsedTtl);
         version = conditions.send(client, batch, key, notation.hex(), console);
       } else {
         version =
             OptionalLong.of(
-                lifetime == null
+                parsedTtl == null
                     ? client.put(notation.bytes(key), bytes)
-                    : client.put(notation.bytes(key), bytes, lifetime));
+                    : client.put(notation.bytes(key), bytes, parsedTtl));
       }
       if (notation.json()) {
         JsonLine line = notation.line(key);
@@ -194,11 +194,11 @@ public final class KvCommand {
           DataArgument ttl,
       @Parameters(paramLabel = "KEY") DataArgument key)
       throws IOException {
-    Duration lifetime = Lifetime.parse(ttl);
+    Duration parsedTtl = TtlText.parse(ttl);
     try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
-      if (client.touch(notation.bytes(key), lifetime)) {
+      if (client.touch(notation.bytes(key), parsedTtl)) {
         if (notation.json()) {
-          notation.line(key).number("ttl_millis", lifetime.toMillis()).print(console.out());
+          notation.line(key).number("ttl_millis", parsedTtl.toMillis()).print(console.out());
         }
         return ExitCode.OK;
       }
@@ -224,12 +224,12 @@ public final class KvCommand {
               description = "May be negative; default 1.")
           long delta)
       throws IOException {
-    Duration lifetime = ttl == null ? null : Lifetime.parse(ttl);
+    Duration parsedTtl = ttl == null ? null : TtlText.parse(ttl);
     try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
       long sum =
-          lifetime == null
+          parsedTtl == null
               ? client.increment(notation.bytes(key), delta)
-              : client.increment(notation.bytes(key), delta, lifetime);
+              : client.increment(notation.bytes(key), delta, parsedTtl);
       if (notation.json()) {
         notation
             .line(key)

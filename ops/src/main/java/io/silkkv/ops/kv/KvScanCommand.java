@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 final class KvScanCommand implements Callable<Integer> {
   private static final int DEADLINE_SECONDS = 5;
 
-  /** A scan of more keys gives way to other clients. */
+  /** A scan of more keys yields to other clients. */
   private static final int SMALL_SCAN = 1_000;
 
   private static final int WRITE_BYTES = 64 << 10;

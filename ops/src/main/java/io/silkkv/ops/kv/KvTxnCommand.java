@@ -96,11 +96,11 @@ final class KvTxnCommand implements Callable<Integer> {
           batch.put(
               notation.bytes(next.apply("KEY")),
               notation.bytes(next.apply("VALUE")),
-              Lifetime.parse("the TIME of put-for", next.apply("TIME")));
+              TtlText.parse("the TIME of put-for", next.apply("TIME")));
       case "touch" ->
           batch.touch(
               notation.bytes(next.apply("KEY")),
-              Lifetime.parse("the TIME of touch", next.apply("TIME")));
+              TtlText.parse("the TIME of touch", next.apply("TIME")));
       case "incr" -> {
         DataArgument key = next.apply("KEY");
         batch.increment(notation.bytes(key), delta(next.apply("DELTA")));

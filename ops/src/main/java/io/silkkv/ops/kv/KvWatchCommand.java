@@ -86,7 +86,7 @@ final class KvWatchCommand implements Callable<Integer> {
   @Parameters(paramLabel = "KEY", arity = "0..1")
   private @Nullable DataArgument key;
 
-  /** Behind all that is printed; null before the watch is open and once it was told. */
+  /** Behind all that is printed; null before the watch is open and once it was printed. */
   @GuardedBy("this")
   private @Nullable WatchToken printed;
 
@@ -115,7 +115,7 @@ final class KvWatchCommand implements Callable<Integer> {
   }
 
   private int watch(WatchOptions options) throws IOException {
-    Thread hook = new Thread(this::tellToken);
+    Thread hook = new Thread(this::printToken);
     try (KvClient client = cluster.connect(DEADLINE_SECONDS);
         KvWatch watch = client.watch(options)) {
       passed(watch.token(), true);
@@ -127,11 +127,11 @@ final class KvWatchCommand implements Callable<Integer> {
       forgetToken();
       throw lost;
     } finally {
-      tellToken();
+      printToken();
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
       } catch (IllegalStateException stopping) {
-        // The hook finds nothing left to tell.
+        // The hook finds nothing left to print.
       }
     }
   }
@@ -247,7 +247,7 @@ final class KvWatchCommand implements Callable<Integer> {
     printed = null;
   }
 
-  private synchronized void tellToken() {
+  private synchronized void printToken() {
     WatchToken last = printed;
     printed = null;
     if (last != null && resumeFile != null) {

@@ -50,8 +50,8 @@ public final class LockCommand implements Callable<Integer> {
   /** For a command that is stopped while its lock is still renewed. */
   private static final Duration GRACE = Duration.ofSeconds(10);
 
-  /** A lock is lost a tenth of its lifetime before it expires; the command gets half of that. */
-  private static final int GRACES_PER_LIFETIME = 20;
+  /** A lock is lost a tenth of its TTL before it expires; the command gets half of that. */
+  private static final int GRACES_PER_TTL = 20;
 
   private final Console console;
 
@@ -96,8 +96,8 @@ public final class LockCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     List<String> words = words();
-    Duration lifetime = Lifetime.parse("--ttl", ttl, "1s", "1d");
-    LockOptions options = options(lifetime);
+    Duration lockTtl = TtlText.parse("--ttl", ttl, "1s", "1d");
+    LockOptions options = options(lockTtl);
     try (SignalWatch signal = new SignalWatch();
         KvClient client = cluster.connect(DEADLINE_SECONDS);
         KvLock lock = acquire(client, options, signal.received())) {
@@ -109,7 +109,7 @@ public final class LockCommand implements Callable<Integer> {
       // A lock that is lost meanwhile cuts the grace short.
       CompletableFuture<?> overdue =
           lock.lost()
-              .thenRunAsync(() -> {}, after(lifetime.dividedBy(GRACES_PER_LIFETIME)))
+              .thenRunAsync(() -> {}, after(lockTtl.dividedBy(GRACES_PER_TTL)))
               .completeAsync(() -> null, after(GRACE));
       if (process.isAlive()) {
         stop(process, overdue);
@@ -143,12 +143,12 @@ public final class LockCommand implements Callable<Integer> {
     return command.stream().map(DataArgument::typed).toList();
   }
 
-  private LockOptions options(Duration lifetime) {
+  private LockOptions options(Duration lockTtl) {
     if (!(waitSeconds >= 0)) {
       throw new OpsException(ExitCode.BAD_INPUT, "--wait must be 0 or more but is " + waitSeconds);
     }
     try {
-      return LockOptions.key(key.bytes(false)).ttl(lifetime).holder(holder);
+      return LockOptions.key(key.bytes(false)).ttl(lockTtl).holder(holder);
     } catch (IllegalArgumentException e) {
       throw new OpsException(ExitCode.BAD_INPUT, "--holder: " + e.getMessage(), e);
     }
@@ -232,7 +232,7 @@ public final class LockCommand implements Callable<Integer> {
     return CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Tells of SIGTERM, SIGINT or SIGHUP, and keeps the process alive until it is closed. */
+  /** Reports SIGTERM, SIGINT or SIGHUP, and keeps the process alive until it is closed. */
   private static final class SignalWatch implements AutoCloseable {
     private final CompletableFuture<Void> received = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();

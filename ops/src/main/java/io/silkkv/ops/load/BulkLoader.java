@@ -99,7 +99,8 @@ public final class BulkLoader {
 
   /**
    * @param reader stands where {@code start} ends
-   * @param onSkipped told about each line that is passed over; called with the loader's lock held
+   * @param onSkipped notified about each line that is passed over; called with the loader's lock
+   *     held
    */
   public BulkLoader(
       LoadReader reader,
@@ -244,7 +245,7 @@ public final class BulkLoader {
             + bad.number()
             + ": "
             + bad.reason()
-            + ". Mend it and run the same command again, or pass over such lines with --on-error"
+            + ". Fix it and run the same command again, or pass over such lines with --on-error"
             + " skip",
         null);
     return Outcome.FAILED;

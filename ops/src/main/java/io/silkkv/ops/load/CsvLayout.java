@@ -48,14 +48,14 @@ record CsvLayout(int key, int value, int width, boolean hasHeader, int expiry, S
           "it has "
               + filled(row)
               + " columns ("
-              + TopRows.show(names)
+              + HeaderHeuristics.show(names)
               + "); choose two with --key-column and --value-column");
     }
     int width = value < 0 ? Math.max(2, key + 1) : row.size();
     key = key >= 0 ? key : value == 0 ? 1 : 0;
     value = value >= 0 ? value : key == 0 ? 1 : 0;
     if (dialect.header() != Dialect.Header.ABSENT && !hasHeader) {
-      TopRows.checkHeader(names);
+      HeaderHeuristics.checkHeader(names);
     }
     boolean unchosen = chosen.key() == null && chosen.value() == null;
     int expiry = hasHeader && usualNames && unchosen ? expiryColumn(names) : -1;
@@ -67,7 +67,7 @@ record CsvLayout(int key, int value, int width, boolean hasHeader, int expiry, S
     if (found.size() > 1 || !Expiry.FIELDS.containsAll(found)) {
       throw new IOException(
           "it seems to have TTLs ("
-              + TopRows.show(found)
+              + HeaderHeuristics.show(found)
               + "); load them from one column named ttl_millis or expires_at, or drop them with"
               + " --key-column key --value-column value");
     }
@@ -122,7 +122,7 @@ record CsvLayout(int key, int value, int width, boolean hasHeader, int expiry, S
     if (index < 0 || index >= names.size()) {
       throw new IOException(
           "its first row ("
-              + TopRows.show(names)
+              + HeaderHeuristics.show(names)
               + ") has no column '"
               + choice
               + "'; give a name from there, or a number from 1 to "

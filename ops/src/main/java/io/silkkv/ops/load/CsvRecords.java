@@ -99,7 +99,7 @@ final class CsvRecords implements RecordSource {
               PlainText.withoutMark(bytes(row.get(layout.key()))), bytes(row.get(layout.value())));
       boolean lateHeader = dialect.header() != Dialect.Header.ABSENT && record.looksLikeHeader();
       if (!dialect.meaning().verbatim() && (lateHeader || row.equals(header))) {
-        throw TopRows.repeatedHeader();
+        throw HeaderHeuristics.repeatedHeader();
       }
       return new KeyValue(record.key(), record.value(), layout.expiryOf(row));
     }
@@ -142,14 +142,14 @@ final class CsvRecords implements RecordSource {
     }
   }
 
-  private byte[] bytes(String cell) throws DoubtException {
+  private byte[] bytes(String cell) throws AmbiguousInputException {
     Dialect.Meaning meaning = dialect.meaning();
     if (!meaning.verbatim() && !meaning.trim() && (cell.startsWith(" ") || cell.endsWith(" "))) {
-      throw new DoubtException(
+      throw new AmbiguousInputException(
           "a field has spaces around it; drop them with --trim, or store them with --verbatim");
     }
     if (!meaning.verbatim() && !ByteText.isUtf8(cell.getBytes(ISO_8859_1))) {
-      throw DoubtException.notUtf8();
+      throw AmbiguousInputException.notUtf8();
     }
     if (crlfIsLineEnd && cell.contains("\r\n")) {
       notes.accept("CRLF inside a field is stored as LF; --keep-cr keeps it");

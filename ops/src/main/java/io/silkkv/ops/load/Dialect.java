@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a person has said about a file; the rest is detected.
+ * What the user's options say about a file's format; the rest is detected.
  *
  * @param encoding of a file without a byte order mark; null for UTF-8
  * @param skipLines lines at the top that are no data
@@ -41,7 +41,7 @@ public record Dialect(
   }
 
   /**
-   * The answers to what a file leaves in doubt.
+   * The answers to what a file leaves ambiguous.
    *
    * @param keepCr a CR before an LF is data
    * @param verbatim whatever else may be formatting or damage is data

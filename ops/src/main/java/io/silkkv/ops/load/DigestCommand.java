@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** One number for everything that is stored. */
+/** {@code silkkv digest}: one hash of all keys and values of a cluster or a file. */
 @Command(
     name = "digest",
     description =

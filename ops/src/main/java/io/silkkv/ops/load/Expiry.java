@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Set;
 
-/** When the key of a record ends. */
+/** When the key of a record expires. */
 public sealed interface Expiry {
   /** The members of JSON, or columns of CSV, that hold one. */
   Set<String> FIELDS = Set.of("ttl_millis", "expires_at");

@@ -45,7 +45,7 @@ public final class FileDigest {
                   + bad.number()
                   + ": "
                   + bad.reason()
-                  + ". Mend it, or pass over such lines with --on-error skip");
+                  + ". Fix it, or pass over such lines with --on-error skip");
         } else {
           skipped = true;
         }

@@ -1,9 +1,9 @@
 package io.silkkv.ops.load;
 
 import io.silkkv.ops.base.UserFiles;
-import io.silkkv.ops.ingest.IngestCuts;
 import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.ingest.SortedRecords;
+import io.silkkv.ops.ingest.SplitKeySampler;
 import io.silkkv.router.Limits;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,7 +23,7 @@ public final class IngestLoader implements Closeable {
   private static final int PACE_BYTES = 256 << 10;
 
   private final Ingester ingester;
-  private final IngestCuts cuts;
+  private final SplitKeySampler cuts;
   private final SortedRecords sorter;
   private final AtomicLong records = new AtomicLong();
   private final long bytesPerSecond;
@@ -34,13 +34,13 @@ public final class IngestLoader implements Closeable {
 
   /**
    * @param ingester is not closed
-   * @param cuts is told of each record
-   * @param scratch needs room for all records
+   * @param cuts notified of each record
+   * @param scratch needs space for all records
    * @param bytesPerSecond limits each of the two steps
    */
   public IngestLoader(
       Ingester ingester,
-      IngestCuts cuts,
+      SplitKeySampler cuts,
       Path scratch,
       long bytesPerSecond,
       LongSupplier nanoClock) {
@@ -119,7 +119,7 @@ public final class IngestLoader implements Closeable {
   }
 
   /** Of the records read so far. */
-  public IngestCuts cuts() {
+  public SplitKeySampler cuts() {
     return cuts;
   }
 

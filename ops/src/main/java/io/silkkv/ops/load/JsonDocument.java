@@ -140,9 +140,9 @@ final class JsonDocument implements RecordSource {
   private void leave() throws IOException {
     if (inside == Inside.DUMP) {
       json.endObject();
-      checkWhole(dumpKeys >= dumpCount);
+      checkComplete(dumpKeys >= dumpCount);
       if (dumpKeys > 1 && !dumpHasValues && !meaning.verbatim()) {
-        throw new DoubtException(
+        throw new AmbiguousInputException(
             "no key of this dump has a value; dump them without --keys-only, or store empty values"
                 + " with --verbatim");
       }
@@ -180,7 +180,7 @@ final class JsonDocument implements RecordSource {
       json.beginArray();
       inside = Inside.KVS;
     } else if (name.equals("more") && json.peek() == JsonToken.BOOLEAN) {
-      checkWhole(!json.nextBoolean());
+      checkComplete(!json.nextBoolean());
     } else if (name.equals("count") && json.peek() == JsonToken.NUMBER) {
       dumpCount = json.nextDouble();
     } else {
@@ -191,9 +191,9 @@ final class JsonDocument implements RecordSource {
     }
   }
 
-  private void checkWhole(boolean whole) throws DoubtException {
+  private void checkComplete(boolean whole) throws AmbiguousInputException {
     if (!whole && !meaning.verbatim()) {
-      throw new DoubtException(
+      throw new AmbiguousInputException(
           "etcd had more keys than this dump holds; dump them without --limit, or load this part"
               + " with --verbatim");
     }

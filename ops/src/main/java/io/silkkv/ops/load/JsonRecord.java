@@ -99,7 +99,7 @@ final class JsonRecord {
         json.skipValue();
       } else if (!compact(json).matches("\"?0\"?|null")) {
         if (leaseTtl == null) {
-          throw new DoubtException(
+          throw new AmbiguousInputException(
               "a key has a lease, whose time the dump does not hold; give such keys a TTL, as with"
                   + " --lease-ttl 60s, or leave them out with --lease-ttl 0");
         }

@@ -26,7 +26,7 @@ final class LineRecords implements RecordSource {
      * @param ended false for a last line without a line end
      */
     @Nullable KeyValue parse(byte[] line, boolean ended)
-        throws UnreadableLineException, DoubtException;
+        throws UnreadableLineException, AmbiguousInputException;
   }
 
   private final InputStream in;

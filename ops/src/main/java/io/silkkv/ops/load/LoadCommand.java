@@ -12,9 +12,9 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.PriorityOption;
 import io.silkkv.ops.base.UserFiles;
-import io.silkkv.ops.ingest.IngestCuts;
 import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.ingest.Presplit;
+import io.silkkv.ops.ingest.SplitKeySampler;
 import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ public final class LoadCommand implements Callable<Integer> {
   private static final int DEADLINE_SECONDS = 60;
   private static final Duration ADMIN_DEADLINE = Duration.ofSeconds(5);
   private static final int IN_FLIGHT_BYTES = 16 << 20;
-  private static final long LOWEST_RATE = 64 << 10;
+  private static final long MIN_RATE = 64 << 10;
 
   private final Console console;
   private final InstantSource clock;
@@ -79,7 +79,7 @@ public final class LoadCommand implements Callable<Integer> {
       names = "--temp-dir",
       paramLabel = "DIR",
       description =
-          "Where --ingest sorts; needs room for all records (default: $TMPDIR, else /tmp).")
+          "Where --ingest sorts; needs space for all records (default: $TMPDIR, else /tmp).")
   private @Nullable Path tempDir;
 
   @Option(
@@ -173,8 +173,8 @@ public final class LoadCommand implements Callable<Integer> {
               new BulkLoader.Options(inFlight, IN_FLIGHT_BYTES, fileOptions.skipUnreadable()),
               start.done(),
               this::reportSkipped);
-      LoadWatch watch =
-          new LoadWatch(
+      LoadMonitor watch =
+          new LoadMonitor(
               console, reader, loader, start, isFile ? file : null, isFile ? Files.size(file) : 0);
       try (watch) {
         totals = loader.run();
@@ -209,25 +209,25 @@ public final class LoadCommand implements Callable<Integer> {
     Ingester.Options options =
         Ingester.Options.DEFAULT
             .withScratch(scratch)
-            .withPatience(cluster.deadline(DEADLINE_SECONDS));
+            .withTimeout(cluster.deadline(DEADLINE_SECONDS));
     try (AdminClient admin = cluster.admin(ADMIN_DEADLINE);
         Ingester ingester = new Ingester(admin, options);
         IngestLoader loader =
             new IngestLoader(
                 ingester,
-                new IngestCuts(admin.map().shards()),
+                new SplitKeySampler(admin.map().shards()),
                 scratch,
                 bytesPerSecond,
                 console.nanoClock())) {
       BulkLoader.Totals totals;
-      IngestWatch sorting =
-          new IngestWatch(console, "sort", size, reader::bytesRead, loader::records);
+      IngestMonitor sorting =
+          new IngestMonitor(console, "sort", size, reader::bytesRead, loader::records);
       try (sorting) {
         totals = loader.sort(file, reader, this::skipOrStop);
       }
-      split(admin, loader.cuts(), options.patience());
-      IngestWatch sending =
-          new IngestWatch(
+      split(admin, loader.cuts(), options.timeout());
+      IngestMonitor sending =
+          new IngestMonitor(
               console,
               "ingest",
               loader.recordBytes(),
@@ -250,10 +250,10 @@ public final class LoadCommand implements Callable<Integer> {
   }
 
   /** The ingest can do without: a shard that is being moved, for example, is split later. */
-  private void split(AdminClient admin, IngestCuts cuts, Duration patience)
+  private void split(AdminClient admin, SplitKeySampler cuts, Duration timeout)
       throws InterruptedException {
     try {
-      new Presplit(admin, console, patience, false).make(cuts.in(admin.map().shards()));
+      new Presplit(admin, console, timeout, false).make(cuts.in(admin.map().shards()));
     } catch (OpsException e) {
       console.err().println("the cluster will split its shards later: " + e.getMessage());
     }
@@ -261,7 +261,7 @@ public final class LoadCommand implements Callable<Integer> {
 
   private long bytesPerSecond() {
     long bytes = rate == null ? Long.MAX_VALUE : ByteSize.parseRate("--rate", rate);
-    if (bytes < LOWEST_RATE) {
+    if (bytes < MIN_RATE) {
       throw new OpsException(
           ExitCode.BAD_INPUT, "--rate is " + rate + ", but must be at least 64KiB");
     }
@@ -280,7 +280,7 @@ public final class LoadCommand implements Callable<Integer> {
               + bad.number()
               + ": "
               + bad.reason()
-              + ". Nothing was loaded. Mend it, or pass over such lines with --on-error skip");
+              + ". Nothing was loaded. Fix it, or pass over such lines with --on-error skip");
     }
     reportSkipped(bad);
   }

@@ -123,8 +123,8 @@ final class LoadFileOptions {
   }
 
   /**
-   * The same for a pipe. One that is small is first checked as by {@link #verify}; only so much is
-   * held back.
+   * A reader for a pipe. A small one is first checked as by {@link #verify}; only so much is held
+   * back.
    */
   LoadReader openPipe(Path file, Console console) throws IOException {
     Dialect dialect = dialect(file);
@@ -140,7 +140,7 @@ final class LoadFileOptions {
   }
 
   /**
-   * Reads a file to its end, so that nothing is stored of one that is doubtful, cut short or
+   * Reads a file to its end, so that nothing is stored of one that is ambiguous, cut short or
    * damaged. Gzip, for one, unpacks to wrong records long before its checksum comes.
    */
   void verify(Path file) throws IOException {
@@ -163,7 +163,7 @@ final class LoadFileOptions {
                   + bad.number()
                   + " is "
                   + bad.reason()
-                  + "; mend it, or pass over it with --on-error skip");
+                  + "; fix it, or pass over it with --on-error skip");
         }
       }
     }

@@ -35,7 +35,7 @@ public final class LoadReader implements Closeable {
 
   /**
    * @param in closed with this reader
-   * @param notes told of repeated keys, and of line ends that are converted
+   * @param notes notified of repeated keys, and of line ends that are converted
    * @throws IOException also for a file of a kind that cannot be loaded
    */
   public LoadReader(InputStream in, Dialect dialect, Consumer<String> notes) throws IOException {
@@ -72,14 +72,14 @@ public final class LoadReader implements Closeable {
   }
 
   /** Refuses a file that does not begin like a table of text. */
-  private ScanLikeness checkTable() throws IOException {
-    ScanLikeness likeness = ScanLikeness.of(text, dialect);
+  private ScanHeuristics checkTable() throws IOException {
+    ScanHeuristics likeness = ScanHeuristics.of(text, dialect);
     if (!likeness.plain() && !dialect.meaning().verbatim() && text.head().contains("\0")) {
       throw new IOException(
           "it holds NUL bytes, so it is no TSV, CSV or JSON; export its data as one of these, name"
               + " the --encoding of UTF-16, or store such bytes with --verbatim");
     }
-    TopRows.checkTitle(text, dialect, likeness);
+    HeaderHeuristics.checkTitle(text, dialect, likeness);
     return likeness;
   }
 
@@ -87,7 +87,8 @@ public final class LoadReader implements Closeable {
     LoadFormat found = LoadFormat.ofContent(text);
     boolean isTable =
         !dialect.columns().equals(Dialect.Columns.UNCHOSEN)
-            || (dialect.header() == Dialect.Header.LIKELY && TopRows.beginsWithUsualHeader(text));
+            || (dialect.header() == Dialect.Header.LIKELY
+                && HeaderHeuristics.beginsWithUsualHeader(text));
     return found == LoadFormat.TSV && isTable ? LoadFormat.CSV : found;
   }
 
@@ -106,7 +107,7 @@ public final class LoadReader implements Closeable {
       return entry(dialect.fields() == Dialect.Fields.HEX ? record.fromHex() : record);
     } catch (UnreadableLineException e) {
       return new LoadLine.Unreadable(source.line(), String.valueOf(e.getMessage()));
-    } catch (DoubtException e) {
+    } catch (AmbiguousInputException e) {
       throw new IOException("line " + source.line() + ": " + e.getMessage(), e);
     }
   }

@@ -7,20 +7,20 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The lines of one file of {@link TsvText}, and what is doubtful about them. Not thread-safe. */
+/** The lines of one file of {@link TsvText}, and what is ambiguous about them. Not thread-safe. */
 final class TsvLines implements LineRecords.Parser {
   /** A longer file was not typed, and a program ends its last line. */
   private static final int TYPED_BYTES_MAX = 4_000;
 
   private final Dialect dialect;
-  private final ScanLikeness likeness;
+  private final ScanHeuristics likeness;
   private boolean atHeader;
   private boolean atTop = true;
   private byte @Nullable [] header;
   private long bytes;
   private int shortestValue;
 
-  TsvLines(Dialect dialect, ScanLikeness likeness) {
+  TsvLines(Dialect dialect, ScanHeuristics likeness) {
     this.dialect = dialect;
     this.likeness = likeness;
     this.atHeader = dialect.header() == Dialect.Header.PRESENT;
@@ -28,7 +28,7 @@ final class TsvLines implements LineRecords.Parser {
 
   @Override
   public @Nullable KeyValue parse(byte[] saved, boolean ended)
-      throws UnreadableLineException, DoubtException {
+      throws UnreadableLineException, AmbiguousInputException {
     boolean verbatim = dialect.meaning().verbatim();
     byte[] line = verbatim ? saved : withoutPadding(saved);
     if (atHeader) {
@@ -44,16 +44,16 @@ final class TsvLines implements LineRecords.Parser {
     boolean first = atTop;
     atTop = false;
     if (first && mayHaveHeader()) {
-      TopRows.checkHeader(List.of(new String(line, UTF_8).split("\t", 3)), likeness);
+      HeaderHeuristics.checkHeader(List.of(new String(line, UTF_8).split("\t", 3)), likeness);
     }
     if (!verbatim && tab > 0) {
-      checkWhole(line.length, line.length - tab - 1, first, ended);
+      checkComplete(line.length, line.length - tab - 1, first, ended);
       checkFields(line, tab);
     }
     KeyValue record = TsvText.parse(line, dialect.fields() == Dialect.Fields.USUAL);
     boolean lateHeader = mayHaveHeader() && !likeness.sorted() && record.looksLikeHeader();
     if (!verbatim && (lateHeader || Arrays.equals(line, header))) {
-      throw TopRows.repeatedHeader();
+      throw HeaderHeuristics.repeatedHeader();
     }
     return record;
   }
@@ -74,39 +74,39 @@ final class TsvLines implements LineRecords.Parser {
   }
 
   /** Editors leave the last line open too, so in a small file only a short value is suspect. */
-  private void checkWhole(int lineBytes, int valueBytes, boolean first, boolean ended)
-      throws DoubtException {
+  private void checkComplete(int lineBytes, int valueBytes, boolean first, boolean ended)
+      throws AmbiguousInputException {
     bytes += lineBytes + 1;
     if (!ended
         && likeness.plain()
         && likeness.sorted()
         && (bytes > TYPED_BYTES_MAX || valueBytes < shortestValue)) {
-      throw new DoubtException(
+      throw new AmbiguousInputException(
           "it has no line end, as in a dump that is cut short; copy the file again, or if it is"
               + " whole, end the line or give --verbatim");
     }
     shortestValue = first ? valueBytes : Math.min(shortestValue, valueBytes);
   }
 
-  private void checkFields(byte[] line, int tab) throws DoubtException {
+  private void checkFields(byte[] line, int tab) throws AmbiguousInputException {
     byte[] value = Arrays.copyOfRange(line, tab + 1, line.length);
     if (TsvText.isQuoted(Arrays.copyOf(line, tab))
         || (likeness.plain() ? TsvText.isQuotedForCause(value) : TsvText.isQuoted(value))) {
-      throw new DoubtException(
+      throw new AmbiguousInputException(
           "a field is in quotes; remove a spreadsheet's quotes with --format csv, or store them"
               + " with --verbatim");
     }
     if (TsvText.indexOf(value, '\t') >= 0) {
-      throw new DoubtException(
+      throw new AmbiguousInputException(
           "it has more than two columns; choose two with --key-column and --value-column, or store"
               + " further TABs in the value with --verbatim");
     }
     if (!dialect.meaning().keepCr() && TsvText.indexOf(line, '\r') >= 0) {
-      throw new DoubtException(
+      throw new AmbiguousInputException(
           "it holds a CR; save the file with one kind of line end, or store it with --keep-cr");
     }
     if (!likeness.binary() && !ByteText.isUtf8(line)) {
-      throw DoubtException.notUtf8();
+      throw AmbiguousInputException.notUtf8();
     }
   }
 }

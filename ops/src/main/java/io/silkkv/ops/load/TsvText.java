@@ -84,7 +84,9 @@ public final class TsvText {
     boolean misleads =
         PlainText.isReserved(keyText)
             || isQuoted(keyText)
-            || (top && TopRows.misleads(new String(keyText, UTF_8), new String(valueText, UTF_8)));
+            || (top
+                && HeaderHeuristics.misleads(
+                    new String(keyText, UTF_8), new String(valueText, UTF_8)));
     out.write(misleads ? spelledOut(key) : keyText);
     out.write('\t');
     out.write(isQuotedForCause(valueText) ? spelledOut(value) : valueText);

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The right to make a class archive in the background. It is a link to the process id of its
+ * The lock on making a class archive in the background. It is a link to the process id of its
  * holder, so a killed holder blocks nobody, and the launcher can take it away.
  */
 final class ArchiveLock implements AutoCloseable {

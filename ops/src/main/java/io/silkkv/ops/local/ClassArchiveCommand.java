@@ -65,7 +65,7 @@ public final class ClassArchiveCommand implements Callable<Integer> {
   private boolean once;
 
   @Option(names = "--give-way", description = "Stops for any node or build.", hidden = true)
-  private boolean giveWay;
+  private boolean yields;
 
   /**
    * What a user's {@code kv} has loaded, by its kind: with it, only the archive of commands is
@@ -100,7 +100,7 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     if ((ifMissing && Files.exists(file)) || (once && !isFirstAttempt(file))) {
       return ExitCode.OK;
     }
-    if (giveWay) {
+    if (yields) {
       makeWhileIdle(home, launcher);
     } else {
       make(home, launcher);
@@ -180,7 +180,7 @@ public final class ClassArchiveCommand implements Callable<Integer> {
   private void make(Path home, Launcher launcher) throws IOException, InterruptedException {
     var commands = new CommandArchive(launcher, named("commands").orElseThrow());
     Path root = Files.createTempDirectory("silkkv-archive-");
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> abandon(root), "abandon-trial"));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> abandon(root), "abandon-training"));
     try {
       List<NodeArchive> archives = new ArrayList<>();
       archives.add(
@@ -205,9 +205,9 @@ public final class ClassArchiveCommand implements Callable<Integer> {
 
   /** For a signal, as from the launcher when a real node starts. */
   private void abandon(Path root) {
-    List<ProcessHandle> trial = ProcessHandle.current().descendants().toList();
-    trial.forEach(ProcessHandle::destroyForcibly);
-    trial.forEach(process -> process.onExit().join());
+    List<ProcessHandle> children = ProcessHandle.current().descendants().toList();
+    children.forEach(ProcessHandle::destroyForcibly);
+    children.forEach(process -> process.onExit().join());
     try {
       remove(root);
     } catch (IOException | UncheckedIOException e) {
@@ -215,7 +215,7 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     }
   }
 
-  /** After a signal, the trial and the shutdown hook both get here. */
+  /** After a signal, the training run and the shutdown hook both get here. */
   private static synchronized void remove(Path root) throws IOException {
     LocalCluster.deleteTree(root);
   }
@@ -241,15 +241,16 @@ public final class ClassArchiveCommand implements Callable<Integer> {
             ClusterWish.exactly(NODES, FreePorts.from(firstPort(), PORTS), 1),
             commands.launcher(),
             console.nanoClock())) {
-      // The first two nodes take turns at leading.
+      // The first two nodes alternate as leaders.
       for (int i = 0; i < archives.size(); i++) {
         cluster.nodes().get(i).setEnvironment(environment(archives.get(i)));
       }
       step(1, "starting three nodes");
-      // The archive is for a node that skips its warm-up too, and must not learn from a trial.
+      // The archive is for a node that skips its warm-up too, and must not learn from a warm-up
+      // cluster.
       cluster.start(List.of("node.warm-up-millis=0"), LIMIT);
       step(2, "writing, reading and moving shards");
-      Rehearsal.play(cluster, LIMIT);
+      TrainingWorkload.run(cluster, LIMIT);
       Map<String, Path> lists = new TreeMap<>();
       for (String words : List.of("put kv 1", "get kv", "scan --limit=1")) {
         List<String> line = new ArrayList<>(List.of(words.split(" ", -1)));

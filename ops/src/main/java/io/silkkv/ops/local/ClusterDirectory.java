@@ -166,7 +166,7 @@ public final class ClusterDirectory implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
-          "cannot use " + file + ": " + e.getMessage() + ". Mend it, or name another --dir",
+          "cannot use " + file + ": " + e.getMessage() + ". Fix it, or name another --dir",
           e);
     }
   }

@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 
 /**
- * What a local cluster is. All but the number of groups and TLS is fixed when it is created.
+ * The shape of a local cluster. All but the number of groups and TLS is fixed when it is created.
  *
  * @param clusterId identity of the cluster
  * @param nodes number of node processes, 1 to 9
@@ -44,7 +44,7 @@ public record ClusterSpec(
       throw new IllegalArgumentException(
           "base port "
               + basePort
-              + " does not leave room for "
+              + " leaves too few ports for "
               + Plural.of(nodes, "node")
               + ": choose 1024 to "
               + (PORT_MAX - nodes * PORTS_PER_NODE));
@@ -102,7 +102,7 @@ public record ClusterSpec(
     return loopback(nodeId, 1);
   }
 
-  /** host:port of the HTTP end points. */
+  /** host:port of the HTTP endpoints. */
   public String httpAddress(String nodeId) {
     return loopback(nodeId, 2);
   }

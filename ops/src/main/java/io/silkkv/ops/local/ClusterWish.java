@@ -11,8 +11,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a user asked for. A field that is null was not asked for: a new cluster takes the default,
- * an existing one stays as it is. A field that was asked for must agree with an existing cluster.
+ * The options that a user has given for a local cluster. A field that is null was not asked for: a
+ * new cluster takes the default, an existing one stays as it is. A field that was asked for must
+ * agree with an existing cluster.
  *
  * @param groups changes an existing cluster
  * @param tls secures an existing cluster too; false leaves it as it is

@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Numbered puts at a steady rate, whose values follow from their keys, and which of them were
- * acknowledged. A latency counts from when its put was due, so a pause shows whole.
+ * acknowledged. A latency counts from when its put was due, so a pause shows in full.
  */
 final class DemoWrites {
   static final String PREFIX = "demo/";
   static final int VALUE_BYTES = 256;
 
   private static final long SECOND = 1_000_000_000;
-  private static final int MOST_PER_SECOND = 2_000;
-  private static final int MOST_IN_FLIGHT = 8_192;
+  private static final int MAX_PER_SECOND = 2_000;
+  private static final int MAX_IN_FLIGHT = 8_192;
 
   /** Nodes that have just started run interpreted code, and a low rate would leave it so. */
   private static final long WARM_UP_NANOS = 10 * SECOND;
@@ -31,7 +31,7 @@ final class DemoWrites {
   private static final int WARM_UP_IN_FLIGHT = 8;
 
   /** Lone puts measure the machine for so long. */
-  private static final long TRIAL_NANOS = 2 * SECOND;
+  private static final long CALIBRATION_NANOS = 2 * SECOND;
 
   /** What became of the puts; {@code acknowledged} holds their numbers. */
   record Outcome(int issued, BitSet acknowledged, @Nullable Throwable firstFailure) {}
@@ -39,7 +39,7 @@ final class DemoWrites {
   private final BiFunction<byte[], byte[], CompletableFuture<?>> put;
   private final LongSupplier nanoClock;
   private final Recorder latencies = new Recorder(3);
-  private final Semaphore room = new Semaphore(MOST_IN_FLIGHT);
+  private final Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
 
   @GuardedBy("this")
   private final BitSet acknowledged = new BitSet();
@@ -59,14 +59,14 @@ final class DemoWrites {
   }
 
   /**
-   * Puts a second that this machine carries with room to spare: half of what one writer reaches,
-   * rounded down to tens.
+   * Puts a second that this machine carries with capacity to spare: half of what one writer
+   * reaches, rounded down to tens.
    */
   int findRate() {
     long unused = putsPerSecond(WARM_UP_IN_FLIGHT, WARM_UP_NANOS);
-    long half = putsPerSecond(1, TRIAL_NANOS) / 2;
+    long half = putsPerSecond(1, CALIBRATION_NANOS) / 2;
     latencies.reset();
-    return (int) Math.max(10, Math.min(MOST_PER_SECOND, half / 10 * 10));
+    return (int) Math.max(10, Math.min(MAX_PER_SECOND, half / 10 * 10));
   }
 
   private long putsPerSecond(int inFlight, long nanos) {
@@ -100,7 +100,7 @@ final class DemoWrites {
         sent++;
       }
     }
-    room.acquireUninterruptibly(MOST_IN_FLIGHT);
+    permits.acquireUninterruptibly(MAX_IN_FLIGHT);
     synchronized (this) {
       return new Outcome(issued, acknowledged, firstFailure);
     }
@@ -108,7 +108,7 @@ final class DemoWrites {
 
   /** The result never fails. */
   private CompletableFuture<?> issue(long due) {
-    room.acquireUninterruptibly();
+    permits.acquireUninterruptibly();
     int number = issued++;
     return put.apply((PREFIX + number).getBytes(StandardCharsets.UTF_8), value(number))
         .whenComplete((version, failure) -> answered(number, due, failure))
@@ -146,6 +146,6 @@ final class DemoWrites {
     } else if (firstFailure == null) {
       firstFailure = failure;
     }
-    room.release();
+    permits.release();
   }
 }

@@ -10,7 +10,7 @@ import java.net.ServerSocket;
 
 /**
  * Finds ports for clusters that nobody has to find again. Another process may take a port between
- * the look and the use; then the node says so and the command can be run again.
+ * the check and the use; then the node says so and the command can be run again.
  */
 public final class FreePorts {
   private static final int STEP = 100;

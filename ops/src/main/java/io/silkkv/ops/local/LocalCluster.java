@@ -72,8 +72,8 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * The same, but refuses ports that are in use. It checks them before it stores a new cluster, so
-   * that the next attempt may choose others.
+   * Opens the cluster, but refuses ports that are in use. It checks them before it stores a new
+   * cluster, so that the next attempt may choose others.
    */
   public static LocalCluster open(
       Path root, ClusterWish wanted, Launcher launcher, LongSupplier nanoClock, IntPredicate isFree)
@@ -159,7 +159,7 @@ public final class LocalCluster implements AutoCloseable {
     start(settings, timeout, node -> {});
   }
 
-  /** As {@link #start(List, Duration)}, and tells of each node before it waits for it. */
+  /** As {@link #start(List, Duration)}, and reports each node before it waits for it. */
   public void start(List<String> settings, Duration timeout, Consumer<NodeProcess> awaited)
       throws IOException, InterruptedException {
     long deadline = nanoClock.getAsLong() + timeout.toNanos();

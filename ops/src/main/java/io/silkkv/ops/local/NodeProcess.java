@@ -38,7 +38,7 @@ public final class NodeProcess {
    * A terminal sends Ctrl-C to all processes in front of it; whoever started the nodes ends them as
    * it sees fit.
    */
-  private static final List<String> DEAF_TO_CTRL_C =
+  private static final List<String> IGNORE_SIGINT =
       List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "sh");
 
   private final String id;
@@ -102,7 +102,7 @@ public final class NodeProcess {
     }
     Files.deleteIfExists(outFile());
     ProcessBuilder command = launcher.command(arguments);
-    command.command().addAll(0, DEAF_TO_CTRL_C);
+    command.command().addAll(0, IGNORE_SIGINT);
     command.environment().putAll(environment);
     process =
         command

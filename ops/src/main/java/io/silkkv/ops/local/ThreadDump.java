@@ -25,7 +25,7 @@ public final class ThreadDump {
   }
 
   /**
-   * Waits until a dump that was asked for is whole.
+   * Waits until a dump that was asked for is complete.
    *
    * @return the newest dump in the output; what there is of it when it takes over ten seconds, as
    *     in a process that is frozen

@@ -122,13 +122,13 @@ public final class UpCommand implements Callable<Integer> {
     Path accountHome = Path.of(System.getProperty("user.home", ""));
     Path root =
         dir == null ? ClusterDirectory.defaultRoot(console.environment(), accountHome) : dir;
-    ClusterWish wish =
+    ClusterWish request =
         new ClusterWish(nodes, basePort, shards, splitAt, groups, UUID::randomUUID, tls);
     long started = console.nanoClock().getAsLong();
     try (LocalCluster cluster =
         LocalCluster.open(
             root,
-            wish,
+            request,
             Launcher.ofThisProcess(),
             console.nanoClock(),
             port -> FreePorts.allFree(port, 1))) {

@@ -16,7 +16,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Empties a node, or takes an emptied one out of the cluster. */
+/**
+ * {@code silkkv drain}: moves leaderships and replicas off a node, or takes an emptied one out of
+ * the cluster.
+ */
 @Command(
     name = "drain",
     description = {

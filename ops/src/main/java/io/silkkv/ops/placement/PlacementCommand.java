@@ -22,7 +22,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What the cluster does with its shards by itself. */
+/** {@code silkkv placement}: shows and steers automatic placement. */
 @Command(
     name = "placement",
     description = "Shows and steers automatic splits, merges, moves and repairs.",
@@ -34,7 +34,7 @@ public final class PlacementCommand implements Runnable {
 
   private PlacementCommand() {}
 
-  /** The group with its commands. */
+  /** The command with its subcommands. */
   public static CommandLine commandLine(Console console) {
     return new CommandLine(new PlacementCommand())
         .addSubcommand(new Explain(console))
@@ -71,7 +71,7 @@ public final class PlacementCommand implements Runnable {
     }
   }
 
-  /** Shows it. */
+  /** Shows the coordinator's plan. */
   @Command(
       name = "explain",
       description = "Shows what is being moved and why, what stays as it is and why, and alarms.",
@@ -99,7 +99,7 @@ public final class PlacementCommand implements Runnable {
     }
   }
 
-  /** Stops it. */
+  /** Pauses automatic placement. */
   @Command(
       name = "pause",
       description =
@@ -117,7 +117,7 @@ public final class PlacementCommand implements Runnable {
     }
   }
 
-  /** Starts it again. */
+  /** Resumes automatic placement. */
   @Command(name = "resume", description = "Ends a pause.", mixinStandardHelpOptions = true)
   private static final class Resume extends Call {
     Resume(Console console) {
@@ -131,7 +131,7 @@ public final class PlacementCommand implements Runnable {
     }
   }
 
-  /** Gives it what an operator placed. */
+  /** Releases manual placements. */
   @Command(
       name = "release",
       description = "Lets the cluster move, regroup and merge shards that were placed by hand.",

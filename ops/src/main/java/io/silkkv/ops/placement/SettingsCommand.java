@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** The settings that the cluster stores. */
+/** {@code silkkv settings}: shows and changes the settings that the cluster stores. */
 @Command(
     name = "settings",
     description = {

@@ -26,7 +26,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Which keys a shard has, which group and nodes hold it, and which node leads it. */
+/** {@code silkkv shard}: shows and changes the shards' ranges, groups, replicas and leaders. */
 @Command(
     name = "shard",
     description = "Shows and changes shards: their ranges, replicas and groups.",
@@ -36,7 +36,7 @@ public final class ShardCommand implements Runnable {
 
   private ShardCommand() {}
 
-  /** The group with its commands. */
+  /** The command with its subcommands. */
   public static CommandLine commandLine(Console console) {
     return new CommandLine(new ShardCommand())
         .addSubcommand(new ListShards(console))
@@ -61,7 +61,7 @@ public final class ShardCommand implements Runnable {
     return shard -> shard.shardId() == shardId;
   }
 
-  /** Shows them. */
+  /** Lists the shards. */
   @Command(
       name = "list",
       description = "Shows the shards: key ranges, leaders, replicas, groups and pending changes.",
@@ -154,7 +154,7 @@ public final class ShardCommand implements Runnable {
     }
   }
 
-  /** Adds one. */
+  /** Adds a replica. */
   @Command(
       name = "add-replica",
       description = "Adds a replica of a shard on a node; it votes once it has caught up.",
@@ -178,7 +178,7 @@ public final class ShardCommand implements Runnable {
     }
   }
 
-  /** Removes one. */
+  /** Removes a replica. */
   @Command(
       name = "remove-replica",
       description = "Removes the replica of a shard from a node, with its files.",
@@ -202,7 +202,7 @@ public final class ShardCommand implements Runnable {
     }
   }
 
-  /** Moves one. */
+  /** Moves a replica. */
   @Command(
       name = "replace-replica",
       description = "Moves a replica of a shard to another node.",
@@ -229,7 +229,7 @@ public final class ShardCommand implements Runnable {
     }
   }
 
-  /** Withdraws what is pending. */
+  /** Withdraws the pending changes of a shard's replicas. */
   @Command(
       name = "cancel",
       description = "Withdraws the pending changes of a shard's replicas.",
@@ -259,7 +259,7 @@ public final class ShardCommand implements Runnable {
     }
   }
 
-  /** Makes two of one. */
+  /** Splits a shard. */
   @Command(
       name = "split",
       description = "Splits a shard: the keys from one on become a shard of their own.",
@@ -317,7 +317,7 @@ public final class ShardCommand implements Runnable {
     }
   }
 
-  /** Makes one of two. */
+  /** Merges two shards. */
   @Command(
       name = "merge",
       description = "Merges two adjacent shards on the same nodes into one with a new number.",
@@ -347,7 +347,7 @@ public final class ShardCommand implements Runnable {
     }
   }
 
-  /** Moves one to another group. */
+  /** Hands a shard over to another group. */
   @Command(
       name = "handover",
       description =
@@ -399,7 +399,7 @@ public final class ShardCommand implements Runnable {
     }
   }
 
-  /** Moves the lead. */
+  /** Transfers a leadership. */
   @Command(
       name = "transfer-leader",
       description = "Makes another replica lead a shard, and with it all shards of its group.",

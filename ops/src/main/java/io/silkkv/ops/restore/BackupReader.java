@@ -12,7 +12,7 @@ import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.ingest.KeyRange;
-import io.silkkv.ops.ingest.Scratch;
+import io.silkkv.ops.ingest.ScratchDirectory;
 import io.silkkv.router.FeatureLevel;
 import io.silkkv.v1.ImageVotes;
 import io.silkkv.v1.RestorePoint;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackupReader implements AutoCloseable {
   private final Catalog catalog;
-  private final Source source;
+  private final RestoreSource source;
   private final Backup backup;
   private final KeyRange scope;
   private final Path scratch;
@@ -43,11 +43,11 @@ public final class BackupReader implements AutoCloseable {
 
   /** Null until a shard that is read has undecided writes. */
   @GuardedBy("this")
-  private @Nullable Ballot ballot;
+  private @Nullable Ballot tally;
 
   /** Null until a point is read. */
   @GuardedBy("this")
-  private @Nullable Changes changes;
+  private @Nullable SortedChanges changes;
 
   /** Takes keys in order. The arrays are its own. */
   @FunctionalInterface
@@ -60,7 +60,7 @@ public final class BackupReader implements AutoCloseable {
 
   /** Of a whole backup. It keeps nothing between its reads, and so need not be closed. */
   public BackupReader(Catalog catalog, Backup backup, Path scratch) {
-    this(catalog, Source.of(backup), KeyRange.ALL, scratch);
+    this(catalog, RestoreSource.of(backup), KeyRange.ALL, scratch);
   }
 
   /**
@@ -68,7 +68,7 @@ public final class BackupReader implements AutoCloseable {
    * @param scratch gets new directories for the tables that it is reading, and for a point's
    *     changes
    */
-  public BackupReader(Catalog catalog, Source source, KeyRange scope, Path scratch) {
+  public BackupReader(Catalog catalog, RestoreSource source, KeyRange scope, Path scratch) {
     if (source.featureLevel() > FeatureLevel.CURRENT) {
       throw new OpsException(
           ExitCode.BAD_INPUT, source + " is of a newer release; restore it with that");
@@ -80,7 +80,7 @@ public final class BackupReader implements AutoCloseable {
     this.scratch = scratch;
   }
 
-  public Source source() {
+  public RestoreSource source() {
     return source;
   }
 
@@ -97,7 +97,7 @@ public final class BackupReader implements AutoCloseable {
   public synchronized void prepare() throws IOException {
     RestorePoint point = source.point();
     if (point != null && changes == null) {
-      Changes loaded = new Changes(source, scope, scratch);
+      SortedChanges loaded = new SortedChanges(source, scope, scratch);
       try {
         loaded.load(catalog.archive(), point, fetched::addAndGet);
       } catch (IOException | RuntimeException e) {
@@ -108,7 +108,7 @@ public final class BackupReader implements AutoCloseable {
     }
   }
 
-  private synchronized @Nullable Changes changes() throws IOException {
+  private synchronized @Nullable SortedChanges changes() throws IOException {
     prepare();
     return changes;
   }
@@ -125,7 +125,7 @@ public final class BackupReader implements AutoCloseable {
   }
 
   /**
-   * The same of a range, without TTLs.
+   * Reads the keys of a range, without TTLs.
    *
    * @param end exclusive; empty for none
    */
@@ -135,7 +135,7 @@ public final class BackupReader implements AutoCloseable {
   }
 
   void read(KeyRange range, KeySink sink) throws IOException, InterruptedException {
-    try (Scratch downloads = Scratch.inUsersDirectory(scratch)) {
+    try (ScratchDirectory downloads = ScratchDirectory.inUsersDirectory(scratch)) {
       for (Backup.Shard shard : backup.shards()) {
         KeyRange keys = partOf(shard).common(range);
         if (!keys.isEmpty()) {
@@ -150,11 +150,11 @@ public final class BackupReader implements AutoCloseable {
   private void readShard(Backup.Shard shard, Slice from, Slice to, Path downloads, KeySink sink)
       throws IOException, InterruptedException {
     StoredImage image = new StoredImage(shard);
-    Changes.Scan tables =
+    SortedChanges.Scan tables =
         next ->
             new ImageReader(downloads)
                 .scan(image, shard.sequence(), from, to, new Living(shard.clockMillis(), next));
-    Changes later = changes();
+    SortedChanges later = changes();
     if (later != null) {
       later.apply(shard, from, to, tables, sink);
       return;
@@ -192,19 +192,19 @@ public final class BackupReader implements AutoCloseable {
     ImageVotes votes = image.votes(downloads);
     return votes.getVotesList().stream().allMatch(vote -> vote.getWritesCount() == 0)
         ? List.of()
-        : ballot(downloads).committed(votes);
+        : tally(downloads).committed(votes);
   }
 
   /** A range needs the votes of all shards too: other parts of its transactions lie there. */
-  private synchronized Ballot ballot(Path downloads) throws IOException {
-    if (ballot == null) {
+  private synchronized Ballot tally(Path downloads) throws IOException {
+    if (tally == null) {
       Ballot counted = new Ballot();
       for (Backup.Shard shard : backup.shards()) {
         counted.count(new StoredImage(shard).votes(downloads));
       }
-      ballot = counted;
+      tally = counted;
     }
-    return ballot;
+    return tally;
   }
 
   /** Bytes downloaded so far. */

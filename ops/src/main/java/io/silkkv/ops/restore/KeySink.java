@@ -3,7 +3,7 @@ package io.silkkv.ops.restore;
 import io.silkkv.engine.api.Slice;
 import java.io.IOException;
 
-/** Takes the keys of a {@link Source} in order. The slices are valid during the call. */
+/** Takes the keys of a {@link RestoreSource} in order. The slices are valid during the call. */
 @FunctionalInterface
 interface KeySink {
   /** In place of a TTL. */

@@ -19,7 +19,7 @@ final class LiveKeys implements AutoCloseable {
   private @Nullable KvEntry ahead;
 
   /**
-   * @param others told of each key that the cluster has and that is not asked for
+   * @param others notified of each key that the cluster has and that is not asked for
    */
   LiveKeys(KvClient client, ScanOptions keys, Consumer<KvEntry> others) {
     this.scan = client.scan(keys.pageBytes(PAGE_BYTES));

@@ -33,15 +33,15 @@ public final class Restore {
   private final KvClient client;
   private final Ingester.Options options;
   private final Supplier<Duration> age;
-  private final Lanes lanes;
+  private final RestoreWorkers workers;
   private final Limits limits;
-  private final List<Leftovers> leftovers;
+  private final List<ResumeCheck> leftovers;
   private final LongAdder keys = new LongAdder();
   private final LongAdder expired = new LongAdder();
   private final AtomicReference<Ingester.Totals> restored =
       new AtomicReference<>(Ingester.Totals.NONE);
 
-  /** Written before the lanes begin. */
+  /** Written before the workers begin. */
   private boolean allRaised;
 
   /**
@@ -54,7 +54,7 @@ public final class Restore {
   public record Difference(long common, long missing, long newer) {}
 
   /**
-   * Refuses a missing right, before anything is asked or changed.
+   * Refuses a missing permission, before anything is asked or changed.
    *
    * @param options carry the floor for versions
    * @param age how much of each TTL has passed since the backup; asked for each key, since a
@@ -66,17 +66,17 @@ public final class Restore {
       KvClient client,
       Ingester.Options options,
       Supplier<Duration> age,
-      Lanes lanes)
+      RestoreWorkers workers)
       throws IOException {
     this.reader = reader;
     this.cluster = new IngestClient(admin);
     this.client = client;
     this.options = options;
     this.age = age;
-    this.lanes = lanes;
+    this.workers = workers;
     this.leftovers =
         reader.parts().stream()
-            .map(part -> new Leftovers(part, millis -> leftNow(millis) == EXPIRED))
+            .map(part -> new ResumeCheck(part, millis -> leftNow(millis) == EXPIRED))
             .toList();
     try (Ingester probe = new Ingester(cluster, options)) {
       this.limits = probe.limits();
@@ -91,7 +91,7 @@ public final class Restore {
    */
   public boolean checkUnused() throws IOException, InterruptedException {
     reader.prepare();
-    lanes.run(
+    workers.run(
         leftovers,
         part -> {
           part.check(client, reader);
@@ -99,7 +99,7 @@ public final class Restore {
           keys.add(part.restored().records());
           expired.add(part.expired());
         });
-    return leftovers.stream().allMatch(Leftovers::isNothing);
+    return leftovers.stream().allMatch(ResumeCheck::isNothing);
   }
 
   /**
@@ -120,8 +120,8 @@ public final class Restore {
 
   /** Fills each shard from where {@link #checkUnused} has found its first key missing. */
   public void fill() throws IOException, InterruptedException {
-    lanes.run(
-        leftovers.stream().map(Leftovers::rest).filter(rest -> !rest.isEmpty()).toList(),
+    workers.run(
+        leftovers.stream().map(ResumeCheck::rest).filter(rest -> !rest.isEmpty()).toList(),
         this::fillPart);
   }
 
@@ -130,7 +130,7 @@ public final class Restore {
     if (!allRaised) {
       raiseVersions(part);
     }
-    Batches batches = new Batches(client.async(), false);
+    BatchWriter batches = new BatchWriter(client.async(), false);
     try (Ingester ingester = new Ingester(cluster, options)) {
       reader.read(
           part,
@@ -149,12 +149,12 @@ public final class Restore {
   /**
    * Reads all that is to be restored, and so checks every object that it needs. Changes nothing.
    */
-  public Difference compare(Renaming names) throws IOException, InterruptedException {
+  public Difference compare(PrefixRewrite names) throws IOException, InterruptedException {
     reader.prepare();
     LongAdder common = new LongAdder();
     LongAdder missing = new LongAdder();
     LongAdder newer = new LongAdder();
-    lanes.run(
+    workers.run(
         reader.parts(),
         part -> {
           try (var live =
@@ -186,12 +186,13 @@ public final class Restore {
   }
 
   /** Makes a live range equal to the backup's, table by table. */
-  public void replace(Renaming names) throws IOException, InterruptedException {
-    lanes.run(reader.parts(), part -> replacePart(part, names));
+  public void replace(PrefixRewrite names) throws IOException, InterruptedException {
+    workers.run(reader.parts(), part -> replacePart(part, names));
   }
 
   /** Keys with a TTL are read again, and put once the tables have cleared their ranges. */
-  private void replacePart(KeyRange part, Renaming names) throws IOException, InterruptedException {
+  private void replacePart(KeyRange part, PrefixRewrite names)
+      throws IOException, InterruptedException {
     KeyRange target = names.apply(part);
     AtomicReference<@Nullable KeyRange> expiring = new AtomicReference<>();
     try (Ingester ingester =
@@ -212,7 +213,7 @@ public final class Restore {
     }
     KeyRange again = expiring.get();
     if (again != null) {
-      Batches batches = new Batches(client.async(), false);
+      BatchWriter batches = new BatchWriter(client.async(), false);
       KeySink puts = names.before(living(batches::add));
       reader.read(
           again,
@@ -226,11 +227,11 @@ public final class Restore {
   }
 
   /** Puts the keys that a live range lacks. A key that a client writes meanwhile stays too. */
-  public void addMissing(Renaming names) throws IOException, InterruptedException {
-    lanes.run(
+  public void addMissing(PrefixRewrite names) throws IOException, InterruptedException {
+    workers.run(
         reader.parts(),
         part -> {
-          Batches batches = new Batches(client.async(), true);
+          BatchWriter batches = new BatchWriter(client.async(), true);
           KeySink puts = living(batches::add);
           try (var live =
               new LiveKeys(client, LiveKeys.in(names.apply(part)).keysOnly(), other -> {})) {

@@ -1,11 +1,11 @@
 package io.silkkv.ops.restore;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.ops.backup.catalog.BackupHistory;
 import io.silkkv.ops.backup.catalog.Catalog;
-import io.silkkv.ops.backup.catalog.History;
-import io.silkkv.ops.backup.catalog.Hold;
+import io.silkkv.ops.backup.catalog.PointListing;
 import io.silkkv.ops.backup.catalog.PointName;
-import io.silkkv.ops.backup.catalog.Points;
+import io.silkkv.ops.backup.catalog.PruneGuard;
 import io.silkkv.ops.backup.catalog.Timeline;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -33,12 +33,12 @@ public final class Selection implements AutoCloseable {
   private static final Instant LAST_TIME = Instant.parse("2200-01-01T00:00:00Z");
 
   private final Catalog catalog;
-  private final History history;
-  private final Points points;
+  private final BackupHistory history;
+  private final PointListing points;
   private final Timeline timeline;
   private final @Nullable PointName point;
-  private final Source source;
-  private final Hold hold;
+  private final RestoreSource source;
+  private final PruneGuard hold;
 
   /**
    * What a user asks for: a backup, the last point up to a time, or else the newest state.
@@ -46,19 +46,19 @@ public final class Selection implements AutoCloseable {
    * @param backupId null if the destination must have only one cluster
    * @param isExact whether that backup itself is meant, and not only its cluster
    */
-  public record Wish(@Nullable String backupId, boolean isExact, @Nullable Instant time) {}
+  public record Request(@Nullable String backupId, boolean isExact, @Nullable Instant time) {}
 
-  private Selection(Catalog catalog, Wish wish, Consumer<String> notices) {
-    String named = wish.backupId();
+  private Selection(Catalog catalog, Request request, Consumer<String> notices) {
+    String named = request.backupId();
     List<String> ids = catalog.select(named == null ? List.of() : List.of(named));
     this.catalog = catalog;
     this.history = catalog.history();
     this.points = catalog.archive().points();
     this.timeline = new Timeline(catalog, history, points);
-    Instant time = wish.time();
+    Instant time = request.time();
     PointName chosen = null;
     String id = ids.get(0);
-    if (!wish.isExact()) {
+    if (!request.isExact()) {
       history.unreadable().values().forEach(notices);
       String cluster = named == null ? null : catalog.read(named).foundingId();
       if (time != null) {
@@ -71,9 +71,10 @@ public final class Selection implements AutoCloseable {
       }
     }
     this.point = chosen;
-    this.hold = Hold.toRead(catalog, id, notices);
+    this.hold = PruneGuard.toRead(catalog, id, notices);
     try {
-      this.source = chosen == null ? Source.of(catalog.read(id)) : Source.of(catalog, chosen);
+      this.source =
+          chosen == null ? RestoreSource.of(catalog.read(id)) : RestoreSource.of(catalog, chosen);
     } catch (RuntimeException e) {
       hold.close();
       throw e;
@@ -81,15 +82,15 @@ public final class Selection implements AutoCloseable {
   }
 
   /**
-   * @param notices told of unreadable backups, and of trouble with the hold
+   * @param notices notified of unreadable backups, and of trouble with the hold
    */
-  public static Selection of(Catalog catalog, Wish wish, Consumer<String> notices) {
+  public static Selection of(Catalog catalog, Request request, Consumer<String> notices) {
     Set<String> told = new HashSet<>();
     for (int attempt = 1; ; attempt++) {
       try {
         return new Selection(
             catalog,
-            wish,
+            request,
             notice -> {
               if (told.add(notice)) {
                 notices.accept(notice);
@@ -131,7 +132,7 @@ public final class Selection implements AutoCloseable {
         .id();
   }
 
-  public Source source() {
+  public RestoreSource source() {
     return source;
   }
 

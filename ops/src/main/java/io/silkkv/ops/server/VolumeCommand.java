@@ -25,7 +25,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What the volume of a node carries: the budget of its I/O scheduler. */
+/**
+ * {@code silkkv volume}: measures a volume for the I/O scheduler's budget, or gives a lost one up.
+ */
 @Command(
     name = "volume",
     description = "Measures a volume of a stopped node, or gives one up.",
@@ -35,7 +37,7 @@ public final class VolumeCommand implements Runnable {
 
   private VolumeCommand() {}
 
-  /** The group with its commands. */
+  /** The command with its subcommands. */
   public static CommandLine commandLine(Console console) {
     return new CommandLine(new VolumeCommand())
         .addSubcommand(new Probe(console))
@@ -110,7 +112,7 @@ public final class VolumeCommand implements Runnable {
       },
       mixinStandardHelpOptions = true)
   private static final class Probe implements Callable<Integer> {
-    private static final int MOST_MILLIS = 60_000;
+    private static final int MAX_MILLIS = 60_000;
 
     private final Console console;
 
@@ -139,9 +141,9 @@ public final class VolumeCommand implements Runnable {
       if (!Files.isDirectory(root)) {
         throw new OpsException(ExitCode.BAD_INPUT, root + " is not a directory");
       }
-      if (millis < 1 || millis > MOST_MILLIS) {
+      if (millis < 1 || millis > MAX_MILLIS) {
         throw new OpsException(
-            ExitCode.BAD_INPUT, "--millis is " + millis + ", but must be 1 to " + MOST_MILLIS);
+            ExitCode.BAD_INPUT, "--millis is " + millis + ", but must be 1 to " + MAX_MILLIS);
       }
       VolumeFacts found;
       try {

@@ -43,7 +43,7 @@ public final class ChangeWaits {
         map.shards().stream()
             .filter(shard -> !ShardText.operations(map, shard).isEmpty())
             .map(shard -> "shard " + shard.shardId() + " waits for " + of(shard));
-    return Stream.concat(groups, shards).limit(StatusText.MOST_SHARDS).toList();
+    return Stream.concat(groups, shards).limit(StatusText.MAX_SHARDS).toList();
   }
 
   /** Of the first of some shards that has a pending change; else only a missing coordinator. */
@@ -76,7 +76,7 @@ public final class ChangeWaits {
                 group.withdrawing()
                     ? Optional.of(byLeader(group, "stop the change"))
                     : Optional.empty())
-        .or(() -> first(group.learners(), learner -> newcomer(group, learner.nodeId())))
+        .or(() -> first(group.learners(), learner -> newReplica(group, learner.nodeId())))
         .or(() -> majority(group, group.staying()))
         .orElseGet(() -> hasVoters(group) ? recorded(group) : byLeader(group, "change the voters"));
   }
@@ -105,12 +105,12 @@ public final class ChangeWaits {
         : Optional.empty();
   }
 
-  private Optional<String> newcomer(Group group, String nodeId) {
+  private Optional<String> newReplica(Group group, String nodeId) {
     if (node(nodeId) == null) {
       return Optional.of(nodeId + " to answer");
     }
     GroupStatus member = status.members(group.number()).get(nodeId);
-    return room(nodeId)
+    return freeSpace(nodeId)
         .or(() -> informed(nodeId))
         .or(
             () -> {
@@ -169,7 +169,7 @@ public final class ChangeWaits {
   private String merge(Group group, Merge merge) {
     return handover(merge.left())
         .or(() -> handover(merge.right()))
-        .or(() -> first(group.replicas(), replica -> room(replica.nodeId())))
+        .or(() -> first(group.replicas(), replica -> freeSpace(replica.nodeId())))
         .orElseGet(() -> made(group, merge.newShardId()));
   }
 
@@ -192,10 +192,10 @@ public final class ChangeWaits {
         + (unreached.isEmpty() ? " to record it in the shard map" : " to reach " + unreached);
   }
 
-  private Optional<String> room(String nodeId) {
+  private Optional<String> freeSpace(String nodeId) {
     NodeStatus node = node(nodeId);
     return node != null && node.getDisk().getFull()
-        ? Optional.of("room on the full disk of " + nodeId)
+        ? Optional.of("free space on the full disk of " + nodeId)
         : Optional.empty();
   }
 

@@ -157,7 +157,7 @@ public final class ClusterStatus {
     return lag(member.getNumber(), member.getCommittedIndex(), member.getAppliedIndex());
   }
 
-  /** The same for a shard, in the group that has it on that node: a handover may be under way. */
+  /** The lag of a shard, in the group that has it on that node: a handover may be under way. */
   long lag(ReplicaStatus replica) {
     return lag(replica.getGroup(), replica.getCommittedIndex(), replica.getAppliedIndex());
   }

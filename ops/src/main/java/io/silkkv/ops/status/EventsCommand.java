@@ -2,9 +2,9 @@ package io.silkkv.ops.status;
 
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.AuthFailures;
 import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.admin.FailedCalls;
-import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What happened to the replicas of a cluster. */
+/** {@code silkkv events}: lists the recent events of all nodes. */
 @Command(
     name = "events",
     description =
@@ -72,7 +72,7 @@ public final class EventsCommand implements Callable<Integer> {
         try {
           admin.events(node).forEach(event -> all.add(new At(node.nodeId(), event)));
         } catch (StatusRuntimeException e) {
-          Optional<OpsException> refusal = Refusals.of(e);
+          Optional<OpsException> refusal = AuthFailures.of(e);
           code = refusal.isPresent() ? ExitCode.DENIED : ExitCode.UNAVAILABLE;
           console
               .err()

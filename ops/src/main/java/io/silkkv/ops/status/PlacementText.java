@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** The coordinator's report as tables and lists. */
 public final class PlacementText {
-  private static final int MOST_RECENT = 10;
+  private static final int MAX_RECENT = 10;
 
   private PlacementText() {}
 
@@ -45,7 +45,7 @@ public final class PlacementText {
                     + "\n",
             steps(
                 "last steps",
-                recent.subList(Math.max(0, recent.size() - MOST_RECENT), recent.size())),
+                recent.subList(Math.max(0, recent.size() - MAX_RECENT), recent.size())),
             list(
                 "settings",
                 new TreeMap<>(report.getSettingsMap())
@@ -63,7 +63,7 @@ public final class PlacementText {
     }
     report.getNotesList().stream()
         .filter(PlacementNote::getImportant)
-        .limit(StatusText.MOST_SHARDS)
+        .limit(StatusText.MAX_SHARDS)
         .forEach(note -> lines.add(note.getText()));
     return lines;
   }

@@ -13,9 +13,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** How all commands word shards, groups and what is pending in them. */
+/** Formats shards, groups and their pending operations for all commands. */
 public final class ShardText {
-  private static final int MOST_IDS = 10;
+  private static final int MAX_IDS = 10;
 
   private ShardText() {}
 
@@ -75,10 +75,10 @@ public final class ShardText {
     return key == null || key.isEmpty() ? "-" : KeyText.format(key);
   }
 
-  /** A list that fits a line: the first {@value #MOST_IDS} ids, and how many follow. */
+  /** A list that fits a line: the first {@value #MAX_IDS} ids, and how many follow. */
   public static String ids(List<Long> ids) {
-    return ids.size() <= MOST_IDS
+    return ids.size() <= MAX_IDS
         ? ids.toString()
-        : ids.subList(0, MOST_IDS) + " (+" + (ids.size() - MOST_IDS) + " more)";
+        : ids.subList(0, MAX_IDS) + " (+" + (ids.size() - MAX_IDS) + " more)";
   }
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Nodes, groups and shards of a running cluster. */
+/** {@code silkkv status}: shows the nodes, groups and shards of a running cluster. */
 @Command(
     name = "status",
     description =
@@ -29,11 +29,11 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
   private static final int DEADLINE_SECONDS = 3;
-  private static final double LEAST_INTERVAL_SECONDS = 0.1;
-  private static final double MOST_INTERVAL_SECONDS = 3600;
+  private static final double MIN_INTERVAL_SECONDS = 0.1;
+  private static final double MAX_INTERVAL_SECONDS = 3600;
 
   /**
-   * Between the two looks of --spare: a follower that keeps up has then applied all of the first.
+   * Between the two samples of --spare: a follower that keeps up has then applied all of the first.
    */
   private static final long CATCH_UP_MILLIS = 1_000;
 
@@ -48,7 +48,7 @@ public final class StatusCommand implements Callable<Integer> {
       names = "--all",
       description =
           "List every shard. Without it, a cluster of more than "
-              + StatusText.MOST_SHARDS
+              + StatusText.MAX_SHARDS
               + " lists only those that are changing or damaged.")
   private boolean all;
 
@@ -138,32 +138,32 @@ public final class StatusCommand implements Callable<Integer> {
     ClusterStatus earlier = new ClusterStatus(map, admin.statuses(map));
     pause(CATCH_UP_MILLIS);
     map = admin.map().shards();
-    Sparing sparing = new Sparing(earlier, new ClusterStatus(map, admin.statuses(map)), node);
+    StopCheck sparing = new StopCheck(earlier, new ClusterStatus(map, admin.statuses(map)), node);
     List<String> obstacles = sparing.obstacles();
     console.out().println(id + (obstacles.isEmpty() ? " may stop now" : " cannot be spared now"));
     (obstacles.isEmpty() ? sparing.outages() : obstacles).forEach(console.out()::println);
     return obstacles.isEmpty() ? ExitCode.OK : ExitCode.UNAVAILABLE;
   }
 
-  /** The first look has nothing to compare with, so rates begin with the second. */
+  /** The first sample has nothing to compare with, so rates begin with the second. */
   private int watch(AdminClient admin) throws InterruptedException {
     if (json) {
       throw new OpsException(
           ExitCode.BAD_INPUT, "--watch has no JSON form; take '--json' again and again");
     }
-    if (!(interval >= LEAST_INTERVAL_SECONDS && interval <= MOST_INTERVAL_SECONDS)) {
+    if (!(interval >= MIN_INTERVAL_SECONDS && interval <= MAX_INTERVAL_SECONDS)) {
       throw new OpsException(
           ExitCode.BAD_INPUT, "--interval is " + interval + ", but must be 0.1 to 3600 seconds");
     }
-    StatusWatch looks = new StatusWatch();
+    StatusWatch samples = new StatusWatch();
     ClusterMap map = admin.map();
-    for (long look = 0; count <= 0 || look <= count; look++) {
-      String text = looks.look(admin.statuses(map.shards()), console.nanoClock().getAsLong());
+    for (long i = 0; count <= 0 || i <= count; i++) {
+      String text = samples.sample(admin.statuses(map.shards()), console.nanoClock().getAsLong());
       if (console.interactive()) {
         // To the upper left, and clear what is below: no flicker.
         text = "\033[H\033[J" + text;
       }
-      if (look > 0) {
+      if (i > 0) {
         console.out().print(text);
         console.out().flush();
       }

@@ -21,12 +21,7 @@ import java.util.function.Function;
 public final class StatusJson {
   private StatusJson() {}
 
-  /** The document, indented. */
-  public static String of(ClusterStatus status) {
-    return of(status, List.of());
-  }
-
-  /** The same, with the lines of {@link PlacementText#attention}. */
+  /** The indented document, with the lines of {@link PlacementText#attention}. */
   public static String of(ClusterStatus status, List<String> placement) {
     return of(status, placement, KeyText::format);
   }

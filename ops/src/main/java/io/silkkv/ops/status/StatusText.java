@@ -28,12 +28,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A cluster's state as tables and notes. With more than {@value #MOST_SHARDS} data shards the text
+ * A cluster's state as tables and notes. With more than {@value #MAX_SHARDS} data shards the text
  * is brief: it names only shards that need attention, and at most so many.
  */
 public final class StatusText {
   /** Data shards that fit a screen. */
-  public static final int MOST_SHARDS = 32;
+  public static final int MAX_SHARDS = 32;
 
   private final ClusterStatus status;
   private final ShardMap map;
@@ -42,19 +42,15 @@ public final class StatusText {
   private StatusText(ClusterStatus status, boolean allShards) {
     this.status = status;
     this.map = status.map();
-    this.brief = !allShards && map.shards().size() > MOST_SHARDS;
+    this.brief = !allShards && map.shards().size() > MAX_SHARDS;
   }
 
   /**
-   * The text, with a line break at its end.
+   * The text, with a line break at its end. The lines of {@link PlacementText#attention} come first
+   * among the notes.
    *
    * @param allShards never to be brief
    */
-  public static String of(ClusterStatus status, boolean allShards) {
-    return of(status, allShards, List.of());
-  }
-
-  /** The same, with the lines of {@link PlacementText#attention} first among the notes. */
   public static String of(ClusterStatus status, boolean allShards, List<String> placement) {
     return new StatusText(status, allShards).text(placement);
   }
@@ -62,7 +58,7 @@ public final class StatusText {
   private String text(List<String> placement) {
     List<Shard> wanted =
         brief ? map.all().stream().filter(this::needsAttention).toList() : map.all();
-    List<Shard> shown = brief ? wanted.stream().limit(MOST_SHARDS).toList() : wanted;
+    List<Shard> shown = brief ? wanted.stream().limit(MAX_SHARDS).toList() : wanted;
     String notes =
         Stream.of(
                 placement,

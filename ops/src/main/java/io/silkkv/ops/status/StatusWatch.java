@@ -19,8 +19,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes' I/O schedulers and request queues do, from look to look: rates are what happened
- * since the one before. Remembers the last {@value #HISTORY} of them. For one thread.
+ * What the nodes' I/O schedulers and request queues do, from sample to sample: rates are what
+ * happened since the one before. Remembers the last {@value #HISTORY} of them. For one thread.
  */
 final class StatusWatch {
   private static final int HISTORY = 40;
@@ -63,13 +63,13 @@ final class StatusWatch {
   }
 
   /**
-   * One look.
+   * Takes one sample.
    *
    * @param statuses what the nodes say now
    * @param nanos when, by a clock that never goes back
    * @return a block of text for each node
    */
-  String look(Map<NodeInfo, StatusOrFailure> statuses, long nanos) {
+  String sample(Map<NodeInfo, StatusOrFailure> statuses, long nanos) {
     StringBuilder text = new StringBuilder();
     statuses.forEach(
         (info, answer) -> {
@@ -159,8 +159,7 @@ final class StatusWatch {
         shown.add(name);
       }
     }
-    Table table =
-        new Table("  CLASS", "READ", "WRITTEN", "WAITING", "WAITS/S", "EACH", "LAST LOOKS");
+    Table table = new Table("  CLASS", "READ", "WRITTEN", "WAITING", "WAITS/S", "EACH", "RECENT");
     for (String name : shown) {
       IoTraffic from = before.getOrDefault(name, IoTraffic.getDefaultInstance());
       IoTraffic to = after.getOrDefault(name, IoTraffic.getDefaultInstance());
@@ -244,7 +243,7 @@ final class StatusWatch {
     return seconds > 0 ? Math.max(0, after - before) / seconds : 0;
   }
 
-  /** A column for each look, as high as its part of the largest rate of the node. */
+  /** A column for each sample, as high as its part of the largest rate of the node. */
   private static String bars(Iterable<Double> rates, double most) {
     StringBuilder bars = new StringBuilder();
     for (double rate : rates) {

@@ -66,19 +66,19 @@ public final class TimeText {
    * @param clock has the zone of a time that names none
    * @throws UnclearTimeException for what is not exactly one time
    */
-  public static Moment parse(String text, Clock clock) {
+  public static ParsedTime parse(String text, Clock clock) {
     if (text.matches(".*\\d ?M( (?i:ago))?\\s*")) {
       throw new UnclearTimeException(Units.MONTHS_OR_MINUTES);
     }
     // ISO 8601 allows a comma before a fraction.
     String plain = text.strip().toLowerCase(Locale.ROOT).replace(',', '.');
     if (plain.equals("now")) {
-      return Moment.exactly(clock.instant());
+      return ParsedTime.exactly(clock.instant());
     }
     Matcher unix = UNIX_TIME.matcher(plain);
     if (unix.matches()) {
       String nanos = Objects.requireNonNullElse(unix.group(2), unix.group(3)) + "000000000";
-      return Moment.exactly(
+      return ParsedTime.exactly(
           Instant.ofEpochSecond(Long.parseLong(unix.group(1)), Long.parseLong(nanos, 0, 9, 10)));
     }
     Matcher ago = AGO.matcher(plain);
@@ -87,7 +87,7 @@ public final class TimeText {
       if (millis < 0 || millis > clock.millis()) {
         throw UnclearTimeException.noTime();
       }
-      return Moment.exactly(clock.instant().minusMillis(millis));
+      return ParsedTime.exactly(clock.instant().minusMillis(millis));
     }
     if (MAYBE_RANGE.matcher(plain).matches()) {
       throw new UnclearTimeException(
@@ -111,7 +111,7 @@ public final class TimeText {
     return Units.duration(brief, TimeUnit.MILLISECONDS).orElse(-1);
   }
 
-  private static Moment onCalendar(String text, Clock clock) {
+  private static ParsedTime onCalendar(String text, Clock clock) {
     TemporalAccessor parsed = ISO.parse(text.replaceFirst("^(today|yesterday)( (?=\\d+:)|$)", ""));
     ZoneId offset = parsed.query(TemporalQueries.offset());
     ZoneId region = parsed.query(TemporalQueries.zoneId());
@@ -128,12 +128,12 @@ public final class TimeText {
       }
       Instant start = day.atStartOfDay(zone).toInstant();
       Instant end = day.plusDays(1).atStartOfDay(zone).toInstant();
-      return new Moment(start, Duration.between(start, end), true, null);
+      return new ParsedTime(start, Duration.between(start, end), true, null);
     }
     LocalDateTime latest = LocalDateTime.ofInstant(clock.instant().plus(AHEAD), zone);
     LocalDate lastDay = latest.toLocalDate().minusDays(time.isAfter(latest.toLocalTime()) ? 1 : 0);
     boolean seconds = text.matches(".*\\d:\\d\\d:\\d.*");
-    return new Moment(
+    return new ParsedTime(
         instant(Objects.requireNonNullElse(day, lastDay).atTime(time), zone),
         seconds ? Duration.ZERO : Duration.ofMinutes(1),
         day != null,

@@ -38,7 +38,7 @@ final class Bundle {
   /** Read at a time, so that nodes need not merge intervals. */
   private static final Duration PART = Duration.ofHours(1);
 
-  private static final int MOST_ITEMS = 2_000;
+  private static final int MAX_ITEMS = 2_000;
 
   private final ZipOutputStream zip;
 
@@ -102,7 +102,7 @@ final class Bundle {
       }
     }
     var wanted =
-        GetRecordingRequest.newBuilder().setMostIntervals(MOST_ITEMS).setMostSlowCalls(MOST_ITEMS);
+        GetRecordingRequest.newBuilder().setMostIntervals(MAX_ITEMS).setMostSlowCalls(MAX_ITEMS);
     for (long from = report.getFromMillis(); from < end; from += PART.toMillis()) {
       Map<String, Recording> part =
           inquiry.read(from, Math.min(end, from + PART.toMillis()), wanted);

@@ -6,8 +6,8 @@ import io.silkkv.node.cluster.Recordings;
 import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.node.diagnosis.Members;
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.AuthFailures;
 import io.silkkv.ops.admin.FailedCalls;
-import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -96,7 +96,7 @@ final class RecordingOptions {
     }
     for (Throwable failure : inquiry.failures().values()) {
       if (failure instanceof StatusRuntimeException refusal) {
-        Refusals.check(refusal);
+        AuthFailures.check(refusal);
       }
     }
     throw new OpsException(ExitCode.UNAVAILABLE, String.join("; ", inquiry.notes()));

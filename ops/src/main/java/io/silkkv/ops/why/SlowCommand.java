@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The slow calls that the nodes have recorded. */
+/** {@code silkkv slow}: lists the slow calls that the nodes have recorded. */
 @Command(
     name = "slow",
     description =
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
             + " most.",
     mixinStandardHelpOptions = true)
 public final class SlowCommand implements Callable<Integer> {
-  private static final int MOST_CALLS = 2_000;
+  private static final int MAX_CALLS = 2_000;
 
   private final Console console;
   private final Clock clock;
@@ -46,9 +46,9 @@ public final class SlowCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     TimeRange range = past.range(clock);
-    if (limit < 1 || limit > MOST_CALLS) {
+    if (limit < 1 || limit > MAX_CALLS) {
       throw new OpsException(
-          ExitCode.BAD_INPUT, "--limit is " + limit + ", but must be from 1 to " + MOST_CALLS);
+          ExitCode.BAD_INPUT, "--limit is " + limit + ", but must be from 1 to " + MAX_CALLS);
     }
     try (AdminClient admin = cluster.admin(RecordingOptions.DEADLINE_SECONDS)) {
       ShardMap map = admin.map().shards();

@@ -2,7 +2,7 @@ package io.silkkv.ops.why;
 
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.time.Moment;
+import io.silkkv.ops.time.ParsedTime;
 import io.silkkv.ops.time.TimeText;
 import io.silkkv.ops.time.UnclearTimeException;
 import java.time.Clock;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stretch of the past, from the options that name one.
+ * A time range of the past, from the options that name one.
  *
  * @param moment what was asked about, within it; null if all of it was
  */
@@ -27,7 +27,7 @@ public record TimeRange(long fromMillis, long toMillis, @Nullable Instant moment
   private static final Duration MARGIN = TimeText.AHEAD;
 
   /** Nodes delete their recording after about so long, however small it is. */
-  private static final Duration LONGEST = Duration.ofDays(45);
+  private static final Duration MAX_LENGTH = Duration.ofDays(45);
 
   /** A longer range over midnight is more likely one whose ends were swapped. */
   private static final Duration NIGHT = Duration.ofHours(16);
@@ -56,13 +56,13 @@ public record TimeRange(long fromMillis, long toMillis, @Nullable Instant moment
    */
   public static TimeRange last(String text, Clock clock) {
     long millis = TimeText.millis(text);
-    if (millis <= 0 || millis > LONGEST.toMillis()) {
+    if (millis <= 0 || millis > MAX_LENGTH.toMillis()) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
           "--last is '"
               + text
               + "', but must be a duration with its unit, such as 15m, 1h30m or 2d, of at most "
-              + LONGEST.toDays()
+              + MAX_LENGTH.toDays()
               + "d");
     }
     long now = clock.millis();
@@ -112,14 +112,14 @@ public record TimeRange(long fromMillis, long toMillis, @Nullable Instant moment
 
   private static void check(String option, String text, Clock clock) {
     try {
-      Moment unused = TimeText.parse(text, clock);
+      ParsedTime unused = TimeText.parse(text, clock);
     } catch (UnclearTimeException e) {
       throw e.of(option, text);
     }
   }
 
   private static TimeRange momentOrRange(String text, Clock clock) {
-    Moment moment;
+    ParsedTime moment;
     try {
       moment = TimeText.parse(text, clock);
     } catch (UnclearTimeException noMoment) {
@@ -150,8 +150,8 @@ public record TimeRange(long fromMillis, long toMillis, @Nullable Instant moment
             .findFirst()
             .orElse(local.getZone());
     Clock clock = local.withZone(zone);
-    Moment from = TimeText.parse(first, clock);
-    Moment to = TimeText.parse(second, clock);
+    ParsedTime from = TimeText.parse(first, clock);
+    ParsedTime to = TimeText.parse(second, clock);
     if (!to.dated()) {
       to = latestBefore(second, from.start().atZone(zone).plusDays(1));
     }
@@ -169,9 +169,11 @@ public record TimeRange(long fromMillis, long toMillis, @Nullable Instant moment
       throw new UnclearTimeException(
           "does not end after it begins; put the earlier time first, or give both their dates");
     }
-    if (length.compareTo(LONGEST) > 0) {
+    if (length.compareTo(MAX_LENGTH) > 0) {
       throw new UnclearTimeException(
-          "is longer than nodes keep a recording; ask for at most " + LONGEST.toDays() + " days");
+          "is longer than nodes keep a recording; ask for at most "
+              + MAX_LENGTH.toDays()
+              + " days");
     }
     return past(from.start(), end, null, clock);
   }
@@ -182,7 +184,7 @@ public record TimeRange(long fromMillis, long toMillis, @Nullable Instant moment
         && EITHER_HALF.matcher(end).find();
   }
 
-  private static Moment latestBefore(String timeOfDay, ZonedDateTime limit) {
+  private static ParsedTime latestBefore(String timeOfDay, ZonedDateTime limit) {
     return TimeText.parse(
         timeOfDay,
         Clock.fixed(limit.toInstant().minus(TimeText.AHEAD).minusNanos(1), limit.getZone()));

@@ -20,12 +20,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Why calls were slow. */
+/** {@code silkkv why}: explains why calls were slow. */
 @Command(
     name = "why",
     description =
         "Lists outages and the periods in which calls were slow, each with its cause, the nodes, and"
-            + " the figures that show it. Nodes keep at least a day.",
+            + " the statistics that show it. Nodes keep at least a day.",
     mixinStandardHelpOptions = true)
 public final class WhyCommand implements Callable<Integer> {
   private final Console console;

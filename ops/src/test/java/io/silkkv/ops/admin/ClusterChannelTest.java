@@ -81,10 +81,10 @@ class ClusterChannelTest {
 
   private Server server;
 
-  private static ShardMap map(int cluster, int founding) {
+  private static ShardMap map(int cluster, int incarnation) {
     List<NodeInfo> nodes = List.of(new NodeInfo("n1", "kv1:1", "kv1:2", "kv1:3"));
     return ShardMap.initial(new UUID(cluster, 0), nodes, List.of())
-        .foundedAs(new UUID(founding, 0));
+        .foundedAs(new UUID(incarnation, 0));
   }
 
   @AfterEach

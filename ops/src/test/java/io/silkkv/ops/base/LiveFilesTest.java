@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LiveFilesTest {
   private static final int FILES = 200;
-  private static final int LOOKS = 500;
+  private static final int LISTINGS = 500;
 
   @TempDir private Path root;
 
@@ -24,7 +24,7 @@ class LiveFilesTest {
     AtomicBoolean ended = new AtomicBoolean();
     CompletableFuture<Void> busy = CompletableFuture.runAsync(() -> comeAndGo(ended));
     try {
-      for (int i = 0; i < LOOKS; i++) {
+      for (int i = 0; i < LISTINGS; i++) {
         assertThat(LiveFiles.sizes(root)).containsEntry(kept, 3L);
       }
     } finally {

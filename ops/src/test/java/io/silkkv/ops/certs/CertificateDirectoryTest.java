@@ -54,7 +54,8 @@ class CertificateDirectoryTest {
     X509Certificate issued = Pem.certificates(certs.certificate(gateway)).get(0);
     assertThat(Holder.values())
         .filteredOn(
-            holder -> Authority.hasIssued(Pem.certificates(certs.ca(holder)).get(0), issued))
+            holder ->
+                CertificateAuthority.hasIssued(Pem.certificates(certs.ca(holder)).get(0), issued))
         .containsExactly(Holder.GATEWAY);
     assertThat(issued.getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.1");
   }

@@ -58,8 +58,9 @@ class PodCertificatesTest {
     X509Certificate node = certificate("silkkv-node", "tls.crt");
     assertThat(Subject.of(Holder.NODE, node).hosts())
         .contains("*.silkkv-nodes.shop.svc", "silkkv.shop.svc");
-    assertThat(Authority.hasIssued(certificate("silkkv-node", "ca.crt"), node)).isTrue();
-    assertThat(Authority.hasIssued(certificate("silkkv-root", "ca.crt"), node)).isFalse();
+    assertThat(CertificateAuthority.hasIssued(certificate("silkkv-node", "ca.crt"), node)).isTrue();
+    assertThat(CertificateAuthority.hasIssued(certificate("silkkv-root", "ca.crt"), node))
+        .isFalse();
   }
 
   @Test
@@ -70,7 +71,7 @@ class PodCertificatesTest {
 
     assertThat(provide()).containsExactly("silkkv-node", "silkkv-client-ca", "silkkv-root");
     assertThat(
-            Authority.hasIssued(
+            CertificateAuthority.hasIssued(
                 certificate("silkkv-node-ca", "tls.crt"), certificate("silkkv-node", "tls.crt")))
         .isTrue();
   }
@@ -96,7 +97,7 @@ class PodCertificatesTest {
 
   private boolean hasSigned(String secret, X509Certificate certificate) {
     try {
-      return Authority.hasIssued(certificate(secret, "ca.crt"), certificate);
+      return CertificateAuthority.hasIssued(certificate(secret, "ca.crt"), certificate);
     } catch (IOException e) {
       throw new AssertionError(e);
     }

@@ -257,7 +257,7 @@ class HelmChartIT {
   }
 
   @Test
-  void theRightsToOneNamespaceCanBeEnough() throws Exception {
+  void thePermissionsInOneNamespaceCanBeEnough() throws Exception {
     Rendered chart = render(ALL + ",clusterWide=false");
 
     assertThat(chart.objects().keySet()).noneMatch(key -> key.matches(CLUSTER_WIDE));

@@ -24,21 +24,21 @@ class TableUploadTest {
   private final ByteArrayOutputStream received = new ByteArrayOutputStream();
   private int calls;
   private int unanswered;
-  private int mostUnanswered;
+  private int maxUnanswered;
 
   @TempDir Path dir;
 
   @Test
   void theWindowOfTheNodeIsFilled() throws Exception {
     upload(WINDOW_BYTES, -1);
-    assertThat(mostUnanswered).isEqualTo(8);
+    assertThat(maxUnanswered).isEqualTo(8);
     assertThat(calls).as("no chunk twice").isEqualTo(21);
   }
 
   @Test
   void aNodeWithoutAWindowGetsOneChunkAtATime() throws Exception {
     upload(0, -1);
-    assertThat(mostUnanswered).isOne();
+    assertThat(maxUnanswered).isOne();
   }
 
   @ParameterizedTest
@@ -77,7 +77,7 @@ class TableUploadTest {
             .setReceivedBytes(received.size())
             .setStaged(received.size() == table.length)
             .build();
-    mostUnanswered = Math.max(mostUnanswered, ++unanswered);
+    maxUnanswered = Math.max(maxUnanswered, ++unanswered);
     // A long round trip: it arrives only when the sender waits for it.
     return new CompletableFuture<>() {
       @Override

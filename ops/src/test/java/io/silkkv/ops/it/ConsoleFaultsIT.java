@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Faults of a real cluster, as its console shows them in Chromium and as a client has measured
- * them. The tests share the cluster, from its founding to the loss of its quorum.
+ * them. The tests share the cluster, from its first start to the loss of its quorum.
  */
 @Tag("system")
 @Needs(Tool.CHROMIUM)
@@ -61,8 +61,8 @@ class ConsoleFaultsIT {
     browser = new Browser();
     browser.resize(1440, 1500);
     browser.prefer("light");
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1).withTls();
-    cluster = TestCluster.start(dir, wish, TestCluster.launcher(), List.of());
+    ClusterWish request = ClusterWish.exactly(3, TestPorts.inARow(30), 1).withTls();
+    cluster = TestCluster.start(dir, request, TestCluster.launcher(), List.of());
     tab = new ConsoleTab(browser, cluster);
     adminToken = token("ada", "admin");
   }
@@ -131,7 +131,7 @@ class ConsoleFaultsIT {
     try (SteadyCalls calls = SteadyCalls.puts(cluster, follower, key)) {
       calls.awaitServed(10);
       long before = now();
-      // The lead may have moved to that node or from the other meanwhile.
+      // The leadership may have moved to that node or from the other meanwhile.
       do {
         String leader = leader(shard);
         if (leader.equals(follower)) {

@@ -47,10 +47,10 @@ class ConsolePicture {
   void take(@TempDir Path dir) throws Exception {
     List<String> splitAt =
         IntStream.range(1, SHARDS).mapToObj(shard -> user(shard * USERS / SHARDS)).toList();
-    ClusterWish wish = new ClusterWish(3, TestPorts.inARow(30), null, splitAt, UUID::randomUUID);
+    ClusterWish request = new ClusterWish(3, TestPorts.inARow(30), null, splitAt, UUID::randomUUID);
     try (Browser browser = new Browser();
         LocalCluster cluster =
-            LocalCluster.open(dir, wish, TestCluster.launcher(), System::nanoTime);
+            LocalCluster.open(dir, request, TestCluster.launcher(), System::nanoTime);
         KvClient client = KvClient.builder().endpoints(cluster.spec().endpoints()).build()) {
       // Tests run their nodes without the optimizing compiler.
       cluster.nodes().forEach(node -> node.setEnvironment(Map.of("SILKKV_JAVA_OPTS", "")));

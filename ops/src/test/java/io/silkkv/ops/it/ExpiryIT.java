@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lifetimes, counters and counts on real nodes. */
+/** TTLs, counters and counts on real nodes. */
 @Tag("soak")
 class ExpiryIT {
   private static final Duration HOUR = Duration.ofHours(1);
@@ -57,7 +57,7 @@ class ExpiryIT {
   }
 
   @Test
-  void aLifetimeRunsOnThroughFailoverSplitMergeAndRestore() throws Exception {
+  void aTtlRunsOnThroughFailoverSplitMergeAndRestore() throws Exception {
     try (TestCluster cluster = cluster(3, 1)) {
       KvClient client = cluster.client();
       long start = System.nanoTime();

@@ -15,7 +15,7 @@ import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.store.ObjectStore;
 import io.silkkv.ops.ingest.KeyRange;
 import io.silkkv.ops.restore.BackupReader;
-import io.silkkv.ops.restore.Source;
+import io.silkkv.ops.restore.RestoreSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -217,7 +217,8 @@ class FollowFaultsIT {
 
   private Map<String, Long> read(Catalog catalog, PointName point) throws Exception {
     Map<String, Long> state = new HashMap<>();
-    try (var reader = new BackupReader(catalog, Source.of(catalog, point), KeyRange.ALL, dir)) {
+    try (var reader =
+        new BackupReader(catalog, RestoreSource.of(catalog, point), KeyRange.ALL, dir)) {
       reader.read(
           (key, value, left) ->
               state.put(new String(key, UTF_8), Long.valueOf(new String(value, UTF_8))));

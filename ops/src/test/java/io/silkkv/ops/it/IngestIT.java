@@ -50,10 +50,10 @@ class IngestIT {
 
   @BeforeAll
   static void start(@TempDir Path home) throws Exception {
-    ClusterWish wish = ClusterWish.exactly(1, TestPorts.inARow(10), 3);
+    ClusterWish wanted = ClusterWish.exactly(1, TestPorts.inARow(10), 3);
     cluster =
         TestCluster.inThisJvm(
-            home, wish, "io.policy=none", "node.shutdown-millis=1", "limits.value-bytes=1KiB");
+            home, wanted, "io.policy=none", "node.shutdown-millis=1", "limits.value-bytes=1KiB");
   }
 
   @AfterAll

@@ -105,7 +105,7 @@ class IngestKillIT {
 
   private void ingestRound(TestCluster cluster) {
     int round = rounds.get();
-    Ingester.Options options = Ingester.Options.DEFAULT.withScratch(dir).withPatience(LIMIT);
+    Ingester.Options options = Ingester.Options.DEFAULT.withScratch(dir).withTimeout(LIMIT);
     try (Ingester ingester =
         TestCluster.within(LIMIT)
             .until(() -> new Ingester(cluster.admin(), options), opened -> true)) {

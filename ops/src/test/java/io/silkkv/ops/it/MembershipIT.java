@@ -78,11 +78,12 @@ class MembershipIT {
   }
 
   /**
-   * Waits until no shard changes and a shard's members are as wished. That nothing changes would
+   * Waits until no shard changes and a shard's members are as wanted. That nothing changes would
    * not do alone: the node that is asked for the map may not have heard of the change yet.
    */
-  private void awaitMembers(Predicate<Shard> wished) {
-    within(LIMIT).until(() -> map().all().stream().allMatch(s -> !s.changing() && wished.test(s)));
+  private void awaitMembers(Predicate<Shard> expected) {
+    within(LIMIT)
+        .until(() -> map().all().stream().allMatch(s -> !s.changing() && expected.test(s)));
   }
 
   private static void awaitCalls(SteadyLoad load, long more) {

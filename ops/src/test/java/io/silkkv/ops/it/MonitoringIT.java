@@ -69,9 +69,9 @@ class MonitoringIT {
     }
   }
 
-  /** Something of everything, so that no figure stays without a value. */
+  /** Something of everything, so that no metric stays without a value. */
   private static void work() {
-    // The figures of calls begin with a node's first one. Clients call leaders only, and the
+    // The statistics of calls begin with a node's first one. Clients call leaders only, and the
     // cluster may move those at any time.
     cluster.admin().map().shards().shards().forEach(shard -> cluster.lead("n1", shard.shardId()));
     byte[] value = new byte[VALUE_BYTES];
@@ -88,7 +88,7 @@ class MonitoringIT {
     }
   }
 
-  /** Waits, and works meanwhile: some figures come with events. */
+  /** Waits, and works meanwhile: some statistics come with events. */
   private static void eventually(ThrowingRunnable assertion) {
     TestCluster.within(LIMIT)
         .untilAsserted(

@@ -51,7 +51,7 @@ final class OrderLoad implements AutoCloseable {
     return String.format(Locale.ROOT, "order/%09d/%s", order, part);
   }
 
-  /** Random, so that it takes as much room on disk. */
+  /** Random, so that it takes as much space on disk. */
   static byte[] item(String key) {
     byte[] value = new byte[ITEM_BYTES];
     new SplittableRandom(key.hashCode()).nextBytes(value);

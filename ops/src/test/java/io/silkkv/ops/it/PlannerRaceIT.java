@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 class PlannerRaceIT {
   @Test
   void aScriptGetsWhatItAsksForWhateverThePlannerHasBegun(@TempDir Path dir) throws Exception {
-    ClusterWish wish = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    ClusterWish request = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster =
         TestCluster.inThisJvm(
-            dir, wish, "raft.keep-log-entries=1", "raft.transfer-rate=256KiB/s")) {
+            dir, request, "raft.keep-log-entries=1", "raft.transfer-rate=256KiB/s")) {
       // Seconds' worth of copying, so that the script meets the planner's steps.
       byte[] value = new byte[1 << 20];
       new SplittableRandom(1).nextBytes(value);

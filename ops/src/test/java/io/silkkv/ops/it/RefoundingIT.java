@@ -52,9 +52,9 @@ class RefoundingIT {
 
   @Test
   void theMajorityGoesOnAndTheOldNodeKeepsItsData() throws Exception {
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    ClusterWish request = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
     try (TestCluster cluster =
-            TestCluster.inThisJvm(dir.resolve("cluster"), wish, "cluster.bootstrap=true");
+            TestCluster.inThisJvm(dir.resolve("cluster"), request, "cluster.bootstrap=true");
         RespServer gateway = gateway(cluster)) {
       cluster.client().put("balance", "old");
       TestCluster.within(START_LIMIT).until(() -> gateway.isReady().join());
@@ -85,7 +85,7 @@ class RefoundingIT {
     Files.move(dir.resolve("n3"), third);
   }
 
-  /** At first each founding has one node, and neither may give up. */
+  /** At first each incarnation has one node, and neither may give up. */
   private static void meetOneByOne(TestCluster cluster) throws Exception {
     Together.forEach(MAJORITY, cluster.embedded()::stop);
     cluster.embedded().launch("n3");

@@ -145,10 +145,10 @@ class RespIT {
 
   @Test
   void benchmarksFinishAndAScanFindsTheirKeysInAllShards() throws Exception {
-    String figures =
+    String statistics =
         shell("redis-benchmark --csv -n 2000 -r 1000 -t ping,set,get,incr,hset,mset -p " + plain);
 
-    assertThat(figures)
+    assertThat(statistics)
         .doesNotContainIgnoringCase("error")
         .doesNotContain("WARNING")
         .contains("PING_INLINE", "PING_MBULK", "\"SET", "\"GET", "INCR", "HSET", "MSET");
@@ -166,7 +166,7 @@ class RespIT {
   }
 
   @Test
-  void aTokenGivesTheRightsOfItsUser() throws Exception {
+  void aTokenGivesThePermissionsOfItsUser() throws Exception {
     for (String line :
         List.of(
             "role add carts",

@@ -33,8 +33,8 @@ class RestoreIT {
     return cluster(dir, ClusterWish.exactly(nodes, TestPorts.inARow(10 * nodes), shards));
   }
 
-  private static TestCluster cluster(Path dir, ClusterWish wish) throws Exception {
-    TestCluster cluster = TestCluster.inThisJvm(dir, wish);
+  private static TestCluster cluster(Path dir, ClusterWish request) throws Exception {
+    TestCluster cluster = TestCluster.inThisJvm(dir, request);
     return cluster;
   }
 

@@ -2,9 +2,9 @@ package io.silkkv.ops.it;
 
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.backup.store.ObjectStore;
-import io.silkkv.ops.backup.store.Retries;
 import io.silkkv.ops.backup.store.S3Location;
 import io.silkkv.ops.backup.store.S3Store;
+import io.silkkv.ops.backup.store.StoreRetries;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -120,7 +120,7 @@ final class S3Server implements AutoCloseable {
         environment(),
         dir,
         System::nanoTime,
-        new Retries(Retries.USUAL_PATIENCE, System::nanoTime, notice -> {}));
+        new StoreRetries(StoreRetries.DEFAULT_TIMEOUT, System::nanoTime, notice -> {}));
   }
 
   @Override

@@ -43,7 +43,7 @@ final class SampleData {
     }
     SampleIntents.LEVEL_SEVEN.write(dir, build);
     SampleLevelEight.write(dir, build);
-    SampleFounding.write(dir, build);
+    SampleIncarnation.write(dir, build);
   }
 
   static void write(TestCluster cluster) {

@@ -24,10 +24,10 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * What feature level 4 stores beyond {@link SampleData}: shared groups, a merge, a handover,
- * lifetimes, counters, watch history, users, an ingested table, two volumes and a backup. What a
- * command writes itself comes from the build's own command. Stored directories were written with
- * it, so what it writes must not change.
+ * What feature level 4 stores beyond {@link SampleData}: shared groups, a merge, a handover, TTLs,
+ * counters, watch history, users, an ingested table, two volumes and a backup. What a command
+ * writes itself comes from the build's own command. Stored directories were written with it, so
+ * what it writes must not change.
  */
 final class SampleFeatures {
   private static final Duration CENTURY = Duration.ofDays(36_500);
@@ -50,11 +50,11 @@ final class SampleFeatures {
   }
 
   /** A cluster for {@link #write}. */
-  static TestCluster start(Path root, ClusterWish wish, Launcher build) throws Exception {
+  static TestCluster start(Path root, ClusterWish request, Launcher build) throws Exception {
     for (String node : List.of("n1", "n2", "n3")) {
       Files.createDirectories(SecondVolume.of(root, node));
     }
-    return TestCluster.start(root, wish, build, List.of("cluster.groups=1"));
+    return TestCluster.start(root, request, build, List.of("cluster.groups=1"));
   }
 
   Path backups() {

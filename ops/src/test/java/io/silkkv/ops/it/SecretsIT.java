@@ -71,11 +71,11 @@ class SecretsIT {
 
   @Test
   void onlyAnAdminWhoAsksSeesAWholeKey(@TempDir Path dir) throws Exception {
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    ClusterWish request = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
     Path bundle = dir.resolve("why.zip");
     try (TestCluster cluster =
         TestCluster.inThisJvm(
-            dir.resolve("cluster"), wish, "io.probe-millis=0", "requests.slow-millis=1")) {
+            dir.resolve("cluster"), request, "io.probe-millis=0", "requests.slow-millis=1")) {
       TestCluster.within(TestCluster.START_LIMIT)
           .until(
               () -> {

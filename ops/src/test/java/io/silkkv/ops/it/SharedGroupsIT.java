@@ -36,11 +36,11 @@ class SharedGroupsIT {
 
   @Test
   void operationsSurviveWritesAndARestartAndLeaveNoOrphan(@TempDir Path dir) throws Exception {
-    ClusterWish wish = ClusterWish.exactly(4, TestPorts.inARow(40), 8);
+    ClusterWish request = ClusterWish.exactly(4, TestPorts.inARow(40), 8);
     try (TestCluster cluster =
         TestCluster.inThisJvm(
             dir,
-            wish,
+            request,
             "placement.automatic=false",
             "cluster.groups=1",
             "io.probe-millis=0",

@@ -115,13 +115,13 @@ class StoredDataIT {
   }
 
   @Test
-  void aKilledNodeKeepsItsFoundingIdAndItsTermAfterALoss() throws Exception {
+  void aKilledNodeKeepsItsIncarnationIdAndItsTermAfterALoss() throws Exception {
     Release.SEVENTH.unpackCluster(dir);
-    SampleFounding.assertWhole(dir);
+    SampleIncarnation.assertWhole(dir);
   }
 
   @Test
-  void aStoredUsersTokenHasItsRightsAndNoMore() throws Exception {
+  void aStoredUsersTokenHasItsPermissionsAndNoMore() throws Exception {
     Release.SECOND.unpackCluster(dir);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER.withTls())) {
       Map<String, String> trust = Map.of("SILKKV_CACERT", cluster.credentials().ca().toString());

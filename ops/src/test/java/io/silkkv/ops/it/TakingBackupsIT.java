@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 class TakingBackupsIT {
   private static final long SHARD = TestCluster.DATA_SHARD;
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final Map<String, String> written = new TreeMap<>();
   private final List<String> notes = new ArrayList<>();
@@ -89,7 +89,7 @@ class TakingBackupsIT {
   void theNodesOutvoteAWrongClock() throws Exception {
     for (int days : new int[] {-400, 400}) {
       InstantSource wrong = InstantSource.offset(InstantSource.system(), Duration.ofDays(days));
-      Instant taken = take(PATIENCE, wrong).backup().taken();
+      Instant taken = take(TIMEOUT, wrong).backup().taken();
       assertThat(Duration.between(taken, InstantSource.system().instant()).abs())
           .isLessThan(Duration.ofHours(1));
     }
@@ -103,10 +103,10 @@ class TakingBackupsIT {
     new Random(1).nextBytes(large);
     put("a-large", HexFormat.of().formatHex(large));
     put("z", "old");
-    BackupRun.Result full = take(PATIENCE);
+    BackupRun.Result full = take(TIMEOUT);
     Map<String, String> before = new TreeMap<>(written);
     put("z", "new");
-    BackupRun.Result next = take(PATIENCE);
+    BackupRun.Result next = take(TIMEOUT);
 
     assertThat(content(full.backup())).isEqualTo(before);
     assertThat(content(next.backup())).isEqualTo(written);
@@ -119,7 +119,7 @@ class TakingBackupsIT {
 
   @Test
   void aDamagedTableIsTakenFromAnotherReplica() throws Exception {
-    String source = source(take(PATIENCE));
+    String source = source(take(TIMEOUT));
     put("a-damaged", "value");
     cluster.awaitCaughtUp(source, SHARD);
     cluster.admin().flush(cluster.local().spec().address(source));
@@ -130,12 +130,12 @@ class TakingBackupsIT {
       Files.write(newest, new byte[] {-1, -1, -1, -1}, StandardOpenOption.WRITE);
     }
 
-    assertThat(content(take(PATIENCE).backup())).isEqualTo(written);
+    assertThat(content(take(TIMEOUT).backup())).isEqualTo(written);
   }
 
   @Test
   void writesGoOnWhenTheCallerIsGone() {
-    TestCluster.within(PATIENCE)
+    TestCluster.within(TIMEOUT)
         .untilAsserted(
             () -> {
               String cut = UUID.randomUUID().toString();
@@ -148,7 +148,7 @@ class TakingBackupsIT {
 
   @Test
   void anImageHasTheVotesOfATransactionThatIsUndecided() {
-    TestCluster.within(PATIENCE)
+    TestCluster.within(TIMEOUT)
         .untilAsserted(
             () -> {
               String cut = UUID.randomUUID().toString();
@@ -218,7 +218,7 @@ class TakingBackupsIT {
   void aLeaderOfALaterTermConfirmsNoHold() {
     String cut = UUID.randomUUID().toString();
     String leader =
-        TestCluster.within(PATIENCE)
+        TestCluster.within(TIMEOUT)
             .until(
                 () -> {
                   String now = cluster.leader(SHARD);
@@ -242,7 +242,7 @@ class TakingBackupsIT {
     var pin = PinCutRequest.newBuilder().setCutId(cut).setClusterId(clusterId()).addShards(shard);
     assertThat(node.pin(pin.build()).getBehindList()).containsExactly(3L);
     pin.setShards(0, shard.setIndex(-1));
-    TestCluster.within(PATIENCE).until(() -> node.pin(pin.build()).getBehindCount() == 0);
+    TestCluster.within(TIMEOUT).until(() -> node.pin(pin.build()).getBehindCount() == 0);
     node.export(ExportImageRequest.newBuilder().setCutId(cut).setShardId(3).build());
     var read = ReadImageFileRequest.newBuilder().setCutId(cut).setShardId(3);
 
@@ -267,10 +267,10 @@ class TakingBackupsIT {
   @Test
   @Order(Integer.MAX_VALUE)
   void aMajorityIsEnough() throws Exception {
-    String source = source(take(PATIENCE));
+    String source = source(take(TIMEOUT));
     cluster.embedded().stop(source);
     put("a-without", source);
-    BackupRun.Result next = take(PATIENCE);
+    BackupRun.Result next = take(TIMEOUT);
     assertThat(content(next.backup())).isEqualTo(written);
 
     cluster.embedded().stop(source(next));
@@ -285,13 +285,12 @@ class TakingBackupsIT {
     written.put(key, value);
   }
 
-  private BackupRun.Result take(Duration patience) throws InterruptedException {
-    return take(patience, InstantSource.system());
+  private BackupRun.Result take(Duration timeout) throws InterruptedException {
+    return take(timeout, InstantSource.system());
   }
 
-  private BackupRun.Result take(Duration patience, InstantSource clock)
-      throws InterruptedException {
-    var options = new BackupRun.Options(patience, Long.MAX_VALUE);
+  private BackupRun.Result take(Duration timeout, InstantSource clock) throws InterruptedException {
+    var options = new BackupRun.Options(timeout, Long.MAX_VALUE);
     return new BackupRun(cluster.admin(), options, System::nanoTime, clock, notes::add)
         .into(catalog);
   }

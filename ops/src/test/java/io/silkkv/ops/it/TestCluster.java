@@ -103,13 +103,13 @@ final class TestCluster implements AutoCloseable {
 
   static TestCluster start(Path dir, int nodes, int shards, List<String> settings)
       throws IOException, InterruptedException {
-    ClusterWish wish = ClusterWish.exactly(nodes, TestPorts.inARow(10 * nodes), shards);
-    return start(dir, wish, launcher(), settings);
+    ClusterWish request = ClusterWish.exactly(nodes, TestPorts.inARow(10 * nodes), shards);
+    return start(dir, request, launcher(), settings);
   }
 
-  static TestCluster start(Path dir, ClusterWish wish, Launcher build, List<String> settings)
+  static TestCluster start(Path dir, ClusterWish request, Launcher build, List<String> settings)
       throws IOException, InterruptedException {
-    LocalCluster cluster = LocalCluster.open(dir, wish, build, System::nanoTime);
+    LocalCluster cluster = LocalCluster.open(dir, request, build, System::nanoTime);
     TestCluster started = new TestCluster(cluster, settings);
     try {
       cluster
@@ -125,14 +125,14 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** For nodes whose disks or ports are prepared first; {@link #restartAll} starts them. */
-  static TestCluster notStarted(Path dir, ClusterWish wish, List<String> settings)
+  static TestCluster notStarted(Path dir, ClusterWish request, List<String> settings)
       throws IOException {
-    return new TestCluster(LocalCluster.open(dir, wish, launcher(), System::nanoTime), settings);
+    return new TestCluster(LocalCluster.open(dir, request, launcher(), System::nanoTime), settings);
   }
 
   /** For tests in which no process must die: the nodes share this JVM's loaded classes. */
-  static TestCluster inThisJvm(Path dir, ClusterWish wish, String... settings) throws Exception {
-    LocalCluster cluster = LocalCluster.open(dir, wish, LAUNCHER, System::nanoTime);
+  static TestCluster inThisJvm(Path dir, ClusterWish request, String... settings) throws Exception {
+    LocalCluster cluster = LocalCluster.open(dir, request, LAUNCHER, System::nanoTime);
     TestCluster started = new TestCluster(cluster, List.of(settings));
     try {
       started.embedded.start(cluster.spec().nodeIds());

@@ -129,7 +129,7 @@ class TlsIT {
   }
 
   @Test
-  void aCertificateAndATokenEachGiveTheRightsOfTheirUser() throws Exception {
+  void aCertificateAndATokenEachGiveThePermissionsOfTheirUser() throws Exception {
     succeeds(certs.credentials(ALICE).fileVariables(), "kv put city/paris 48.85");
     assertThat(succeeds(Map.of(), "kv get city/paris --cacert ./ca.crt --token-file ./token"))
         .isEqualTo("48.85\n");

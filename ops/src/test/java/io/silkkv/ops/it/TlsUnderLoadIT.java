@@ -42,9 +42,10 @@ class TlsUnderLoadIT {
 
   @Test
   void certificatesAndCasAreReplaced() throws Exception {
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 2).withTls();
+    ClusterWish wanted = ClusterWish.exactly(3, TestPorts.inARow(30), 2).withTls();
     try (TestCluster cluster =
-            TestCluster.start(dir, wish, TestCluster.launcher(), List.of("tls.reload-millis=200"));
+            TestCluster.start(
+                dir, wanted, TestCluster.launcher(), List.of("tls.reload-millis=200"));
         SteadyLoad load = load(cluster, cluster.credentials())) {
       CertificateDirectory certs = cluster.local().directory().certificates();
       Credentials root = cluster.credentials();

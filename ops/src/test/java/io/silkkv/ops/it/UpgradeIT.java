@@ -43,9 +43,9 @@ class UpgradeIT {
 
   @Test
   void transactionsAndALockOfItsSdkGoOnThroughARollingUpgrade() throws Exception {
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    ClusterWish request = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
     try (TestCluster cluster =
-        SampleFeatures.start(dir.resolve("cluster"), wish, install(LATEST.launcher()))) {
+        SampleFeatures.start(dir.resolve("cluster"), request, install(LATEST.launcher()))) {
       awaitFeatures(cluster);
       SampleRecording recording = new SampleRecording(cluster);
       recording.writeSlowCall();
@@ -195,9 +195,9 @@ class UpgradeIT {
   }
 
   private TestCluster oldCluster(Release release, List<String> settings) throws Exception {
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    ClusterWish request = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
     TestCluster cluster =
-        TestCluster.start(dir.resolve("cluster"), wish, install(release.launcher()), settings);
+        TestCluster.start(dir.resolve("cluster"), request, install(release.launcher()), settings);
     awaitFeatures(cluster);
     return cluster;
   }

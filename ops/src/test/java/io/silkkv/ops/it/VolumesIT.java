@@ -31,10 +31,10 @@ class VolumesIT {
     Path b = Files.createDirectory(dir.resolve("b"));
     Path c = Files.createDirectory(dir.resolve("c"));
     String three = "node.data-dirs=" + b + "," + c;
-    ClusterWish wish = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    ClusterWish request = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster started =
         TestCluster.inThisJvm(
-            dir.resolve("cluster"), wish, "io.policy=none", "node.shutdown-millis=1")) {
+            dir.resolve("cluster"), request, "io.policy=none", "node.shutdown-millis=1")) {
       cluster = started;
       Path data = cluster.local().directory().dataDirectory("n1");
       writeTables(2);

@@ -19,7 +19,7 @@ class WarmUpIT {
   private static final List<String> WARM = List.of("node.warm-up-millis=80s");
 
   @Test
-  void aNodeRehearsesUnlessAQuorumWaitsAndLeavesNothingBehind(@TempDir Path dir) throws Exception {
+  void aNodeWarmsUpUnlessAQuorumWaitsAndLeavesNothingBehind(@TempDir Path dir) throws Exception {
     try (TestCluster cluster = TestCluster.start(dir, 1, List.of())) {
       cluster.client().put("key", "value");
       NodeProcess node = cluster.node("n1");
@@ -35,15 +35,15 @@ class WarmUpIT {
 
       node.kill();
       cluster.node("n2").kill();
-      long rehearsals = rehearsals(node);
+      long warmUps = warmUps(node);
       cluster.local().restart("n1", WARM, TestCluster.START_LIMIT);
-      assertThat(rehearsals(node)).isEqualTo(rehearsals);
+      assertThat(warmUps(node)).isEqualTo(warmUps);
 
       node.kill();
       cluster.node("n3").kill();
       node.start(WARM);
       cluster.local().restart("n3", WARM, TestCluster.START_LIMIT);
-      assertThat(rehearsals(node)).isEqualTo(rehearsals);
+      assertThat(warmUps(node)).isEqualTo(warmUps);
 
       try (KvScan all = cluster.client().scan(ScanOptions.all())) {
         assertThat(all.next().valueText()).isEqualTo("value");
@@ -52,7 +52,7 @@ class WarmUpIT {
     }
   }
 
-  private static long rehearsals(NodeProcess node) throws IOException {
+  private static long warmUps(NodeProcess node) throws IOException {
     return Files.readAllLines(node.logFile()).stream()
         .filter(l -> l.contains("warming up"))
         .count();

@@ -25,9 +25,9 @@ class WatchAfterLossIT {
   @Test
   void aTokenFromBeforeAnAcceptedLossIsRefusedAndALaterOneWorks(@TempDir Path dir)
       throws Exception {
-    ClusterWish wish = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    ClusterWish request = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster =
-        TestCluster.inThisJvm(dir.resolve("cluster"), wish, "io.probe-millis=0")) {
+        TestCluster.inThisJvm(dir.resolve("cluster"), request, "io.probe-millis=0")) {
       KvClient client = cluster.client();
       WatchToken before = token(client);
       cluster.embedded().stop("n1");

@@ -32,13 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("system")
 class WatchIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   @Test
   void everyKindOfChangeReachesTheClientAndTheShell(@TempDir Path dir) throws Exception {
-    ClusterWish wish = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    ClusterWish request = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster =
-        TestCluster.inThisJvm(dir.resolve("cluster"), wish, "io.probe-millis=0")) {
+        TestCluster.inThisJvm(dir.resolve("cluster"), request, "io.probe-millis=0")) {
       KvClient client = cluster.client();
       client.put("w/old", "0");
       WatchToken start;
@@ -96,7 +96,7 @@ class WatchIT {
               assertThat(client.get("large")).isPresent();
               event.changes().forEach(change -> seen.add(change.version()));
             });
-    TestCluster.within(PATIENCE).until(() -> seen.size() >= written.size() || end.isDone());
+    TestCluster.within(TIMEOUT).until(() -> seen.size() >= written.size() || end.isDone());
     watch.close();
     end.join();
     assertThat(seen).isEqualTo(written);
@@ -139,13 +139,13 @@ class WatchIT {
         }
       }
 
-      TestCluster.within(PATIENCE).until(() -> listening.isDone() || seen.equals(written));
+      TestCluster.within(TIMEOUT).until(() -> listening.isDone() || seen.equals(written));
       assertThat(listening).isNotDone();
       // The new replica has none of the older history, and this client knows only its node.
       try (KvClient other =
               KvClient.builder()
                   .endpoints(List.of(cluster.local().spec().address("n4")))
-                  .deadline(PATIENCE)
+                  .deadline(TIMEOUT)
                   .build();
           KvWatch back = other.watch(WatchOptions.prefix("").after(WatchToken.parse(away)))) {
         Map<String, List<Long>> late = new TreeMap<>();
@@ -162,7 +162,7 @@ class WatchIT {
       for (String key : List.of("1", "4", "6", "9", "x", "z")) {
         written
             .computeIfAbsent(key, first -> new ArrayList<>())
-            .add(client.withDeadline(PATIENCE).put(key, "value"));
+            .add(client.withDeadline(TIMEOUT).put(key, "value"));
       }
     }
   }
@@ -186,13 +186,13 @@ class WatchIT {
   }
 
   private static WatchEvent next(KvWatch watch) {
-    return watch.poll(PATIENCE).orElseThrow();
+    return watch.poll(TIMEOUT).orElseThrow();
   }
 
   /** A cluster refuses operations during an election. */
   private static void carryOut(AdminClient admin, ThrowingRunnable operation) {
-    TestCluster.within(PATIENCE).untilAsserted(operation);
-    TestCluster.within(PATIENCE)
+    TestCluster.within(TIMEOUT).untilAsserted(operation);
+    TestCluster.within(TIMEOUT)
         .until(
             () -> admin.map().shards(),
             map -> map.shards().stream().allMatch(shard -> map.atRest(shard.shardId())));

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 class WipedNodeIT {
   @Test
   void itIsANewPeerOrItsShardMapTellsItWhatItHad(@TempDir Path dir) throws Exception {
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
-    try (TestCluster cluster = TestCluster.inThisJvm(dir, wish, "cluster.bootstrap=true")) {
+    ClusterWish request = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    try (TestCluster cluster = TestCluster.inThisJvm(dir, request, "cluster.bootstrap=true")) {
       cluster.client().put("key", "acknowledged");
       replaceDisk(cluster, "n3");
 

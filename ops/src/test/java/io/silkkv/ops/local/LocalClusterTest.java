@@ -43,11 +43,11 @@ class LocalClusterTest {
         """);
   }
 
-  private LocalCluster open(ClusterWish wish, Launcher launcher) throws IOException {
-    return LocalCluster.open(dir.resolve("cluster"), wish, launcher, System::nanoTime);
+  private LocalCluster open(ClusterWish request, Launcher launcher) throws IOException {
+    return LocalCluster.open(dir.resolve("cluster"), request, launcher, System::nanoTime);
   }
 
-  private static ClusterWish wish(Integer nodes, Integer shards, List<String> splitAt) {
+  private static ClusterWish request(Integer nodes, Integer shards, List<String> splitAt) {
     return new ClusterWish(nodes, 17400, shards, splitAt, () -> ID);
   }
 
@@ -61,7 +61,7 @@ class LocalClusterTest {
 
   @Test
   void nodesStartBecomeReadyAndStopCleanly() throws Exception {
-    try (LocalCluster cluster = open(wish(3, 2, null), good())) {
+    try (LocalCluster cluster = open(request(3, 2, null), good())) {
       cluster.start(List.of("a.b=c"), LIMIT);
       assertThat(cluster.nodes()).allMatch(NodeProcess::isAlive);
       Path n2 = cluster.directory().root().resolve("n2");
@@ -94,13 +94,13 @@ class LocalClusterTest {
 
   @Test
   void tooManyShardsLeaveNoClusterBehind() {
-    assertThatThrownBy(() -> open(wish(1, 1001, null), good())).hasMessageContaining("1000");
+    assertThatThrownBy(() -> open(request(1, 1001, null), good())).hasMessageContaining("1000");
     assertThat(dir.resolve("cluster/cluster.yaml")).doesNotExist();
   }
 
   @Test
   void ctrlCInTheTerminalIsForWhoeverStartedTheNodes() throws Exception {
-    try (LocalCluster cluster = open(wish(1, null, null), good())) {
+    try (LocalCluster cluster = open(request(1, null, null), good())) {
       cluster.start(List.of(), LIMIT);
       assertThat(cluster.directory().root().resolve("n1/ctrl-c")).hasContent("trap -- '' SIGINT");
     }
@@ -108,7 +108,7 @@ class LocalClusterTest {
 
   @Test
   void noNodeOutlivesItsCluster() throws Exception {
-    LocalCluster cluster = open(wish(2, null, null), good());
+    LocalCluster cluster = open(request(2, null, null), good());
     cluster.start(List.of(), LIMIT);
     cluster.node("n1").kill();
     cluster.close();
@@ -121,12 +121,12 @@ class LocalClusterTest {
 
   @Test
   void onlyTheFirstCreationMayStartFromEmptyDirectories() throws Exception {
-    try (LocalCluster cluster = open(wish(3, null, null), good())) {
+    try (LocalCluster cluster = open(request(3, null, null), good())) {
       assertThat(cluster.founded()).isFalse();
       cluster.start(List.of(), LIMIT);
       assertThat(cluster.directory().configFile("n1")).content().contains("bootstrap: false");
     }
-    try (LocalCluster again = open(wish(null, null, null), good())) {
+    try (LocalCluster again = open(request(null, null, null), good())) {
       assertThat(again.founded()).isTrue();
       assertThat(again.spec().clusterId()).isEqualTo(ID);
       again.start(List.of(), LIMIT);
@@ -137,7 +137,7 @@ class LocalClusterTest {
   @Test
   void aCreationThatFailedHalfWayIsStillACreation() throws Exception {
     Launcher launcher = launcher("echo 'n is ill' >&2; exit 75");
-    try (LocalCluster cluster = open(wish(3, null, null), launcher)) {
+    try (LocalCluster cluster = open(request(3, null, null), launcher)) {
       assertThatThrownBy(() -> cluster.start(List.of(), LIMIT))
           .isInstanceOfSatisfying(
               OpsException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.IN_USE))
@@ -145,14 +145,14 @@ class LocalClusterTest {
           .hasMessageContaining("n is ill");
       assertThat(cluster.directory().configFile("n1")).content().contains("bootstrap: true");
     }
-    try (LocalCluster again = open(wish(null, null, null), good())) {
+    try (LocalCluster again = open(request(null, null, null), good())) {
       assertThat(again.founded()).isFalse();
     }
   }
 
   @Test
   void aNodeThatIsNotReadyInTimeIsReported() throws Exception {
-    try (LocalCluster cluster = open(wish(1, null, null), launcher("exec sleep 60"))) {
+    try (LocalCluster cluster = open(request(1, null, null), launcher("exec sleep 60"))) {
       assertThatThrownBy(() -> cluster.start(List.of(), Duration.ofMillis(100)))
           .isInstanceOfSatisfying(
               OpsException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.UNAVAILABLE))
@@ -175,7 +175,7 @@ class LocalClusterTest {
         """);
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
     Launcher launcher = launcher("exec '" + java + "' '" + program + "'");
-    try (LocalCluster cluster = open(wish(1, null, null), launcher)) {
+    try (LocalCluster cluster = open(request(1, null, null), launcher)) {
       cluster.start(List.of(), LIMIT);
       assertThat(cluster.node("n1").threads())
           .startsWith("Full thread dump ")
@@ -185,22 +185,22 @@ class LocalClusterTest {
 
   @Test
   void optionsThatContradictTheStoredClusterAreRefused() throws Exception {
-    try (LocalCluster cluster = open(wish(3, null, List.of("it's", "m\\x00")), good())) {
+    try (LocalCluster cluster = open(request(3, null, List.of("it's", "m\\x00")), good())) {
       assertThat(cluster.spec().shards()).isEqualTo(3);
     }
-    assertThatThrownBy(() -> open(wish(5, 4, null), good()))
+    assertThatThrownBy(() -> open(request(5, 4, null), good()))
         .isInstanceOf(OpsException.class)
         .hasMessageContaining("--nodes is 5, but it has 3, --shards is 4, but it has 3");
-    try (LocalCluster same = open(wish(null, null, List.of("it's", "m\\x00")), good())) {
+    try (LocalCluster same = open(request(null, null, List.of("it's", "m\\x00")), good())) {
       assertThat(same.spec().splitAt()).containsExactly("it's", "m\\x00");
     }
   }
 
   @Test
   void aDirectoryIsDrivenByOneProcess() throws Exception {
-    try (LocalCluster cluster = open(wish(3, null, null), good())) {
+    try (LocalCluster cluster = open(request(3, null, null), good())) {
       assertThat(cluster.founded()).isFalse();
-      assertThatThrownBy(() -> open(wish(3, null, null), good()))
+      assertThatThrownBy(() -> open(request(3, null, null), good()))
           .isInstanceOfSatisfying(
               OpsException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.IN_USE))
           .hasMessageContaining("another process runs the cluster in");
@@ -211,7 +211,7 @@ class LocalClusterTest {
   void aClusterThatWasSecuredStaysSo() throws IOException {
     assertThat(configWithGroups(null)).doesNotContain("tls", "access");
     assertThat(dir.resolve("cluster/cluster.yaml")).content().contains("format: 1");
-    open(wish(1, null, null).withTls(), good()).close();
+    open(request(1, null, null).withTls(), good()).close();
     assertThat(configWithGroups(null)).contains("certs/node.n1.crt", "enforce: true");
     assertThat(dir.resolve("cluster/cluster.yaml")).content().contains("format: 2");
   }
@@ -220,27 +220,27 @@ class LocalClusterTest {
   void anUnreadableClusterFileIsNamed() throws Exception {
     Path root = Files.createDirectories(dir.resolve("cluster"));
     Files.writeString(root.resolve("cluster.yaml"), "format: 3\n");
-    assertThatThrownBy(() -> open(wish(3, null, null), good()))
+    assertThatThrownBy(() -> open(request(3, null, null), good()))
         .isInstanceOf(OpsException.class)
         .hasMessageContaining("cannot use " + root.resolve("cluster.yaml"))
         .hasMessageContaining("its format is 3, this release knows 1");
     Files.writeString(root.resolve("cluster.yaml"), "format: " + "[".repeat(20_000));
-    assertThatThrownBy(() -> open(wish(3, null, null), good()))
+    assertThatThrownBy(() -> open(request(3, null, null), good()))
         .isInstanceOf(OpsException.class)
         .hasMessageContaining("nested more than 32 deep");
   }
 
   @Test
   void badShapesAreRefusedWithTheirRange() {
-    assertThatThrownBy(() -> open(wish(0, null, null), good()))
+    assertThatThrownBy(() -> open(request(0, null, null), good()))
         .hasMessageContaining("1 to 9 nodes, not 0");
-    assertThatThrownBy(() -> open(wish(3, 4, List.of("m")), good()))
+    assertThatThrownBy(() -> open(request(3, 4, List.of("m")), good()))
         .hasMessageContaining("1 split key makes 2 shards, not 4");
   }
 
   @Test
   void nodesCanBeKilledPausedAndWiped() throws Exception {
-    try (LocalCluster cluster = open(wish(1, null, null), good())) {
+    try (LocalCluster cluster = open(request(1, null, null), good())) {
       cluster.start(List.of(), LIMIT);
       NodeProcess node = cluster.node("n1");
       node.pause();
@@ -257,8 +257,9 @@ class LocalClusterTest {
   }
 
   private void openWhileTaken(int basePort, int taken) throws IOException {
-    ClusterWish wish = ClusterWish.exactly(3, basePort, 1);
-    LocalCluster.open(dir.resolve("cluster"), wish, good(), () -> 0, port -> port != taken).close();
+    ClusterWish request = ClusterWish.exactly(3, basePort, 1);
+    LocalCluster.open(dir.resolve("cluster"), request, good(), () -> 0, port -> port != taken)
+        .close();
   }
 
   @Test
@@ -278,7 +279,7 @@ class LocalClusterTest {
   void aDirectoryThatCannotBeMadeIsBadInput() throws IOException {
     Files.createFile(dir.resolve("cluster"));
 
-    assertThatThrownBy(() -> open(wish(1, null, null), good()))
+    assertThatThrownBy(() -> open(request(1, null, null), good()))
         .isInstanceOf(OpsException.class)
         .hasMessageContainingAll("cluster: Not a directory", "--dir");
   }
@@ -292,7 +293,7 @@ class LocalClusterTest {
     assertThat(ClusterDirectory.defaultRoot(shell, dir)).isEqualTo(ofShell);
 
     for (Path root : List.of(ofAccount, ofShell)) {
-      LocalCluster.open(root, wish(1, null, null), good(), () -> 0).close();
+      LocalCluster.open(root, request(1, null, null), good(), () -> 0).close();
       assertThat(ClusterDirectory.defaultRoot(shell, dir)).isEqualTo(root);
     }
   }
@@ -306,7 +307,7 @@ class LocalClusterTest {
 
   @Test
   void nodesWarmUpUnlessThatIsSkipped() throws Exception {
-    try (LocalCluster cluster = open(wish(3, null, null), good())) {
+    try (LocalCluster cluster = open(request(3, null, null), good())) {
       Path file = cluster.directory().configFile("n1");
       cluster.directory().writeNodeConfig(cluster.spec(), "n1", true);
       assertThat(file).content().doesNotContain("warm-up-millis");

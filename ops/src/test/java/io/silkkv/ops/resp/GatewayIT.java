@@ -483,7 +483,7 @@ class GatewayIT {
   }
 
   @Test
-  void overTlsATokenGivesTheRightsOfItsUser(@TempDir Path dir) throws Exception {
+  void overTlsATokenGivesThePermissionsOfItsUser(@TempDir Path dir) throws Exception {
     TestAuthority authority = TestAuthority.create(dir, "nodes");
     TestAuthority.Issued own = authority.issue("n1");
     try (OneNode secure =

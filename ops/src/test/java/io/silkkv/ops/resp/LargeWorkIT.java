@@ -206,7 +206,7 @@ class LargeWorkIT {
   }
 
   @Test
-  void aLongTransactionIsPlayedOffTheEventLoop() throws IOException {
+  void aLongTransactionRunsOffTheEventLoop() throws IOException {
     wire.call("incrbyfloat", "float", "1e-4900");
     long before = allocatedOnLoop();
 

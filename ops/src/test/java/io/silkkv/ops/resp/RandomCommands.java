@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /**
- * Commands, right and wrong, on a few keys of one connection, in three databases. Lifetimes are
- * over at once, or differ by half an hour at least, so that time decides no reply.
+ * Commands, right and wrong, on a few keys of one connection, in three databases. TTLs are over at
+ * once, or differ by half an hour at least, so that time decides no reply.
  */
 final class RandomCommands {
   /** A capital letter stands for a random word, and a question mark for half of the time. */
@@ -62,7 +62,7 @@ final class RandomCommands {
   private final RandomGenerator random;
   private final String suffix;
   private final long startSeconds;
-  private long lifetimes;
+  private long ttls;
   private boolean inTransaction;
 
   RandomCommands(RandomGenerator random, int connection, long startSeconds) {
@@ -134,7 +134,7 @@ final class RandomCommands {
     if (random.nextInt(8) == 0) {
       return any(List.of("0", "-5", "x", "9223372036854775808"));
     }
-    long hours = 1 + ++lifetimes * 7919 % 100_003;
+    long hours = 1 + ++ttls * 7919 % 100_003;
     return Long.toString((baseSeconds + hours * HOUR) * unitsPerSecond);
   }
 

@@ -166,7 +166,7 @@ class ScriptsIT {
   }
 
   @Test
-  void aTransactionThatMeetsALimitOfTheGatewayWritesNothing() throws IOException {
+  void aTransactionThatHitsALimitOfTheGatewayWritesNothing() throws IOException {
     String mebibyte = "x".repeat(1 << 20);
     var transaction =
         List.of(

@@ -97,7 +97,7 @@ class BackupReaderTest {
   }
 
   @Test
-  void lifetimesCountByTheClockOfTheImage() throws Exception {
+  void ttlsCountByTheClockOfTheImage() throws Exception {
     var living = put("a", "new").setExpiresAt(CLOCK + 700);
     var expired = put("c", "new").setExpiresAt(CLOCK - 1);
     Backup backup = backup(List.of(vote("t", 2, 0b11, living, expired)), List.of());
@@ -154,7 +154,7 @@ class BackupReaderTest {
       var point = RestorePoint.newBuilder();
       point.addShardsBuilder().getViewBuilder().setSequence(reached[0]);
       point.addShardsBuilder().setStart(bytes("e")).getViewBuilder().setSequence(reached[1]);
-      Source source = archive(base, changes, point);
+      RestoreSource source = archive(base, changes, point);
 
       assertThat(read(source, "", "").toString())
           .as("seed " + seed)
@@ -229,22 +229,23 @@ class BackupReaderTest {
   }
 
   /** A point ten seconds after its base. */
-  private Source archive(Backup base, ChangeSegment.Builder changes, RestorePoint.Builder point) {
+  private RestoreSource archive(
+      Backup base, ChangeSegment.Builder changes, RestorePoint.Builder point) {
     try (ArchiveWriter writer = catalog.archive().begin()) {
       changes.setFromToken(ArchiveTest.token(0)).setToToken(ArchiveTest.token(60));
       point.setChanges(
           writer
               .append(changes.build())
               .apply(SegmentChain.newBuilder().setFromToken(changes.getFromToken()).build()));
-      return new Source(base, point.build(), base.taken().plusSeconds(10));
+      return new RestoreSource(base, point.build(), base.taken().plusSeconds(10));
     }
   }
 
   private List<String> read(Backup backup, String start, String end) throws Exception {
-    return read(Source.of(backup), start, end);
+    return read(RestoreSource.of(backup), start, end);
   }
 
-  private List<String> read(Source source, String start, String end) throws Exception {
+  private List<String> read(RestoreSource source, String start, String end) throws Exception {
     List<String> seen = new ArrayList<>();
     try (var reader = new BackupReader(catalog, source, KeyRange.ALL, dir)) {
       reader.read(

@@ -5,7 +5,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.ingest.KeyRange;
-import io.silkkv.ops.ingest.Scratch;
+import io.silkkv.ops.ingest.ScratchDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -25,19 +25,20 @@ public final class TextImages {
 
   /** The keys with a prefix. */
   public static SortedMap<String, Restored> read(
-      Catalog catalog, Source source, String prefix, Path scratch) throws InterruptedException {
+      Catalog catalog, RestoreSource source, String prefix, Path scratch)
+      throws InterruptedException {
     SortedMap<String, Restored> keys = new TreeMap<>();
     KeyRange scope = KeyRange.ofPrefix(ByteString.copyFromUtf8(prefix));
     KeySink sink = (key, value, left) -> keys.put(text(key), new Restored(text(value), left));
-    try (Changes changes = new Changes(source, scope, scratch);
-        Scratch downloads = Scratch.inUsersDirectory(scratch)) {
+    try (SortedChanges changes = new SortedChanges(source, scope, scratch);
+        ScratchDirectory downloads = ScratchDirectory.inUsersDirectory(scratch)) {
       if (source.point() != null) {
         changes.load(catalog.archive(), source.point(), bytes -> {});
       }
       for (Backup.Shard shard : source.backup().shards()) {
         Path image = downloads.directory().resolve("image");
         catalog.download(shard.files().get(0), image);
-        Changes.Scan scan = into -> scan(image, prefix, into);
+        SortedChanges.Scan scan = into -> scan(image, prefix, into);
         if (source.point() == null) {
           scan.into(sink);
         } else {

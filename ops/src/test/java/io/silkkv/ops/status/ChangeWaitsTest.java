@@ -60,7 +60,7 @@ class ChangeWaitsTest {
 
     pending(Handovers.done(map, map.handovers().get(0), 1, 1));
     nodes.get("n3").getDiskBuilder().setFull(true);
-    assertWaits("room on the full disk of n3");
+    assertWaits("free space on the full disk of n3");
   }
 
   @Test
@@ -76,7 +76,7 @@ class ChangeWaitsTest {
     nodes.get("n4").setShardMapVersion(1);
     assertWaits("n4 to get the current shard map");
     nodes.get("n4").getDiskBuilder().setFull(true);
-    assertWaits("room on the full disk of n4");
+    assertWaits("free space on the full disk of n4");
     nodes.remove("n4");
     assertWaits("n4 to answer");
   }

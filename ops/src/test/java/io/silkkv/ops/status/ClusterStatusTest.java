@@ -76,7 +76,7 @@ class ClusterStatusTest {
   }
 
   private List<String> lines(ShardMap map, boolean all) {
-    return StatusText.of(status(map), all).replaceAll(" +", " ").lines().toList();
+    return StatusText.of(status(map), all, List.of()).replaceAll(" +", " ").lines().toList();
   }
 
   @Test
@@ -94,13 +94,13 @@ class ClusterStatusTest {
     n1.getHealthBuilder().addCutOffFrom("n2");
     n2.getHealthBuilder().setSlow("cpu").setDetail("timers are late");
 
-    assertThat(StatusText.of(status(map), false))
+    assertThat(text(map))
         .contains(
             "ready, slow cpu",
             "ready, cut link",
             "n2 is slow and gives up its leaderships: timers are late",
             "n1 cannot reach n2");
-    assertThat(StatusJson.of(status(map))).contains("timers are late", "cut_off_from");
+    assertThat(json(map)).contains("timers are late", "cut_off_from");
     assertThat(status(map).healthy()).isTrue();
   }
 
@@ -111,7 +111,7 @@ class ClusterStatusTest {
 
     assertThat(status(map).healthy()).isFalse();
     assertThat(lines(map, false)).contains("n2 is not ready: contact: reaches no leader");
-    assertThat(StatusJson.of(status(map))).contains("\"not ready\"", "reaches no leader");
+    assertThat(json(map)).contains("\"not ready\"", "reaches no leader");
   }
 
   @Test
@@ -142,8 +142,8 @@ class ClusterStatusTest {
     ShardMap map = cluster(2, 1);
     n1.setOverloaded(true);
 
-    assertThat(StatusText.of(status(map), false)).containsOnlyOnce("ready, overloaded");
-    assertThat(StatusJson.of(status(map))).containsOnlyOnce("\"overloaded\": true");
+    assertThat(text(map)).containsOnlyOnce("ready, overloaded");
+    assertThat(json(map)).containsOnlyOnce("\"overloaded\": true");
     assertThat(status(map).healthy()).isTrue();
   }
 
@@ -156,13 +156,10 @@ class ClusterStatusTest {
         .filteredOn(line -> line.endsWith(" g2"))
         .map(line -> line.substring(0, line.indexOf(' ')))
         .containsExactly("5", "6", "700");
-    assertThat(StatusText.of(status(map), false))
+    assertThat(text(map))
         .contains("1000 data shards: 1000KiB in memtables", "merges with shard 6", "bad block");
     assertThat(lines(map, true)).filteredOn(line -> line.endsWith(" g2")).hasSize(1000);
-    assertThat(
-            JsonParser.parseString(StatusJson.of(status(map)))
-                .getAsJsonObject()
-                .getAsJsonArray("shards"))
+    assertThat(JsonParser.parseString(json(map)).getAsJsonObject().getAsJsonArray("shards"))
         .hasSize(1001);
   }
 
@@ -204,7 +201,7 @@ class ClusterStatusTest {
         .anyMatch(line -> line.startsWith("g2 2 n1, stalled 1 "))
         .anyMatch(
             line -> line.startsWith("group 2 is stalled: its leader n1") && line.contains("12s"));
-    assertThat(StatusJson.of(status(map))).contains("\"stalled_millis\": 12300");
+    assertThat(json(map)).contains("\"stalled_millis\": 12300");
   }
 
   @Test
@@ -213,18 +210,18 @@ class ClusterStatusTest {
     n2.getGroupsBuilder(1).setApplyLagMillis(12_300);
 
     assertThat(lines(map, false)).anyMatch(line -> line.matches("g2 .* n2:[0-9]+[(]12.3s[)] .*"));
-    assertThat(StatusJson.of(status(map))).containsOnlyOnce("\"lag_seconds\": 12.3");
+    assertThat(json(map)).containsOnlyOnce("\"lag_seconds\": 12.3");
   }
 
   @Test
   void garbageIsSummedByNode() {
     ShardMap map = cluster(2, 1);
-    assertThat(StatusText.of(status(map), false)).doesNotContain("garbage");
+    assertThat(text(map)).doesNotContain("garbage");
 
     n2.getReplicasBuilder(1).setBlobGarbageBytes(1 << 20);
     n2.getReplicasBuilder(2).setBlobGarbageBytes(2 << 20);
 
-    assertThat(StatusText.of(status(map), false)).contains("garbage in blob files: 3.0MiB on n2\n");
+    assertThat(text(map)).contains("garbage in blob files: 3.0MiB on n2\n");
   }
 
   @Test
@@ -233,7 +230,7 @@ class ClusterStatusTest {
     n2.getDiskBuilder().setFull(true).setFreeBytes(1 << 20).setReservedBytes(8 << 20);
 
     assertThat(status(map).healthy()).isFalse();
-    assertThat(StatusText.of(status(map), false))
+    assertThat(text(map))
         .contains("the shards on n2 take only deletes", "1.0MiB free and a reserve of 8.0MiB");
   }
 
@@ -251,10 +248,18 @@ class ClusterStatusTest {
         .contains(
             "last backup 2h4m ago, at 1970-01-01T00:01:00Z",
             "last restore point 40s ago, at 1970-01-01T02:04:20Z");
-    assertThat(StatusJson.of(status(map))).contains("last_restore_point", "\"age_seconds\": 40");
+    assertThat(json(map)).contains("last_restore_point", "\"age_seconds\": 40");
     assertThat(status(map).healthy()).isTrue();
 
     n2.getBackupsBuilder().setVersion(3).setBackupUnixMillis(60_000);
-    assertThat(StatusJson.of(status(map))).contains("last_backup").doesNotContain("last_restore");
+    assertThat(json(map)).contains("last_backup").doesNotContain("last_restore");
+  }
+
+  private String text(ShardMap map) {
+    return StatusText.of(status(map), false, List.of());
+  }
+
+  private String json(ShardMap map) {
+    return StatusJson.of(status(map), List.of());
   }
 }

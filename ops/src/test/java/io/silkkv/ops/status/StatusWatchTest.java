@@ -54,11 +54,11 @@ class StatusWatchTest {
   }
 
   private String look(NodeStatus status, long nanos) {
-    return watch.look(Map.of(N1, new StatusOrFailure(status, "")), nanos);
+    return watch.sample(Map.of(N1, new StatusOrFailure(status, "")), nanos);
   }
 
   @Test
-  void ratesAreWhatHappenedSinceTheLookBefore() {
+  void ratesAreWhatHappenedSinceTheSampleBefore() {
     assertThat(look(status(1_000, 0, 0, 0), 0)).doesNotContain("CLASS");
     String second = look(status(3_000, 100_000_000, 20_000_000, 40), 2 * SECOND);
     assertThat(second)
@@ -80,7 +80,7 @@ class StatusWatchTest {
 
   @Test
   void aNodeThatDoesNotAnswerIsShownWithTheReason() {
-    assertThat(watch.look(Map.of(N1, new StatusOrFailure(null, "connection refused")), 0))
+    assertThat(watch.sample(Map.of(N1, new StatusOrFailure(null, "connection refused")), 0))
         .contains("n1  127.0.0.1:1  connection refused");
   }
 

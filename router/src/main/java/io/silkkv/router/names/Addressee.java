@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * the headers, any other refuses the call, and the caller connects anew.
  */
 public record Addressee(UUID clusterId, String nodeId) {
-  /** Lets a node's call name no founding id, so that a node of any founding answers it. */
+  /** Makes a node's call name no incarnation id, so that a node of any incarnation answers it. */
   public static final CallOptions.Key<Boolean> ANY_FOUNDING =
       CallOptions.Key.createWithDefault("silkkv-any-founding", false);
 
@@ -42,7 +42,7 @@ public record Addressee(UUID clusterId, String nodeId) {
       Metadata.Key.of("silkkv-to-node-bin", Metadata.BINARY_BYTE_MARSHALLER);
   private static final Metadata.Key<String> CLUSTER =
       Metadata.Key.of("silkkv-to-cluster", Metadata.ASCII_STRING_MARSHALLER);
-  private static final Metadata.Key<String> FOUNDING =
+  private static final Metadata.Key<String> INCARNATION =
       Metadata.Key.of("silkkv-to-founding", Metadata.ASCII_STRING_MARSHALLER);
   private static final Metadata.Key<String> RELAY =
       Metadata.Key.of("silkkv-relay", Metadata.ASCII_STRING_MARSHALLER);
@@ -105,7 +105,7 @@ public record Addressee(UUID clusterId, String nodeId) {
     if (cluster != null) {
       headers.put(CLUSTER, cluster.clusterId().toString());
       if (cluster.foundingId() != null) {
-        headers.put(FOUNDING, cluster.foundingId().toString());
+        headers.put(INCARNATION, cluster.foundingId().toString());
       }
     }
     return headers;
@@ -142,16 +142,16 @@ public record Addressee(UUID clusterId, String nodeId) {
   /**
    * For another node's channel to this node.
    *
-   * @param founding gives the caller's founding id, or null while it has none
+   * @param incarnation gives the caller's incarnation id, or null while it has none
    * @param wrongNode gets the reason of each refusal, before the caller does
    */
-  public ClientInterceptor calls(Supplier<@Nullable UUID> founding, Consumer<String> wrongNode) {
+  public ClientInterceptor calls(Supplier<@Nullable UUID> incarnation, Consumer<String> wrongNode) {
     return new ClientInterceptor() {
       @Override
       public <Q, A> ClientCall<Q, A> interceptCall(
           MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         Metadata to = headersOfNode(nodeId);
-        UUID foundingId = options.getOption(ANY_FOUNDING) ? null : founding.get();
+        UUID foundingId = options.getOption(ANY_FOUNDING) ? null : incarnation.get();
         to.merge(headers(new ClusterIdentity(clusterId, foundingId)));
         return new Addressed<>(next.newCall(method, options), to, wrongNode);
       }
@@ -161,7 +161,7 @@ public record Addressee(UUID clusterId, String nodeId) {
   /**
    * For a node's server. Calls that name neither a node nor a cluster pass.
    *
-   * @param cluster the node's own, without a founding id until it has one
+   * @param cluster the node's own, without an incarnation id until it has one
    */
   public static ServerInterceptor guard(String nodeId, Supplier<ClusterIdentity> cluster) {
     return new ServerInterceptor() {
@@ -171,7 +171,7 @@ public record Addressee(UUID clusterId, String nodeId) {
         ClusterIdentity own = cluster.get();
         StatusRuntimeException refusal = checkCluster(own, headers);
         if (refusal == null && own.foundingId() == null) {
-          refusal = checkUnfounded(nodeId, call.getMethodDescriptor(), headers);
+          refusal = checkWithoutIncarnation(nodeId, call.getMethodDescriptor(), headers);
         }
         if (refusal == null && relayTarget(call.getMethodDescriptor(), headers) == null) {
           refusal = checkNode(nodeId, headers);
@@ -191,10 +191,10 @@ public record Addressee(UUID clusterId, String nodeId) {
     if (cluster == null) {
       return null;
     }
-    String founding = headers.get(FOUNDING);
+    String incarnation = headers.get(INCARNATION);
     try {
       String mismatch =
-          ClusterIdentity.parse(founding == null ? cluster : cluster + "/" + founding)
+          ClusterIdentity.parse(incarnation == null ? cluster : cluster + "/" + incarnation)
               .mismatch(own);
       return mismatch == null ? null : wrongCluster(mismatch);
     } catch (IllegalArgumentException malformed) {
@@ -202,13 +202,15 @@ public record Addressee(UUID clusterId, String nodeId) {
     }
   }
 
-  /** A stream would outlast the moment at which the node gets a founding id, perhaps another. */
-  private static @Nullable StatusRuntimeException checkUnfounded(
+  /**
+   * A stream would outlast the moment at which the node gets an incarnation id, perhaps another.
+   */
+  private static @Nullable StatusRuntimeException checkWithoutIncarnation(
       String own, MethodDescriptor<?, ?> method, Metadata headers) {
-    return method.getType().clientSendsOneMessage() || !headers.containsKey(FOUNDING)
+    return method.getType().clientSendsOneMessage() || !headers.containsKey(INCARNATION)
         ? null
         : KvErrors.toStatus(
-            KvErrors.refused(Reason.UNAVAILABLE, "node " + own + " has no founding id yet"));
+            KvErrors.refused(Reason.UNAVAILABLE, "node " + own + " has no incarnation id yet"));
   }
 
   private static @Nullable StatusRuntimeException checkNode(String own, Metadata headers) {

@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * A channel of a client or command, whose calls reach only the cluster of a {@link ClusterPin}.
  *
  * <p>No call is sent over a connection before the node at its other end has said which cluster it
- * belongs to. Nodes of every release answer that question. Each call also names the cluster in its
- * headers, because a proxy may pass the calls of one connection to several nodes. After a mismatch
- * the channel drops the connection, so that the next call resolves the host name again.
+ * belongs to. Nodes of every release answer that identity query. Each call also names the cluster
+ * in its headers, because a proxy may pass the calls of one connection to several nodes. After a
+ * mismatch the channel drops the connection, so that the next call resolves the host name again.
  *
  * <p>Thread-safe.
  */
@@ -46,11 +46,11 @@ public final class ClusterChannel extends ManagedChannel {
       Attributes.Key.create("silkkv-connection");
   private static final Metadata.Key<String> UNSENT =
       Metadata.Key.of("silkkv-unsent", Metadata.ASCII_STRING_MARSHALLER);
-  private static final GetShardMapRequest QUESTION =
+  private static final GetShardMapRequest IDENTITY_QUERY =
       GetShardMapRequest.newBuilder().setIdentityOnly(true).setLeadersByGroup(true).build();
 
-  /** How long the question may take. The calls that wait for it have their own deadlines. */
-  private static final long QUESTION_SECONDS = 30;
+  /** How long the identity query may take. The calls that wait for it have their own deadlines. */
+  private static final long QUERY_SECONDS = 30;
 
   /** Reads that a node also gets while it has no shard map: they tell an operator why. */
   private static final Set<String> BEFORE_FIRST_MAP =
@@ -61,8 +61,8 @@ public final class ClusterChannel extends ManagedChannel {
   private final ManagedChannel channel;
   private final ClusterPin pin;
 
-  /** The context of all questions. gRPC closes no connection while a call waits for one. */
-  private final Context.CancellableContext questions = Context.ROOT.withCancellation();
+  /** The context of all identity queries. gRPC closes no connection while a call waits for one. */
+  private final Context.CancellableContext queries = Context.ROOT.withCancellation();
 
   private ClusterChannel(ManagedChannel channel, ClusterPin pin) {
     this.channel = channel;
@@ -113,13 +113,15 @@ public final class ClusterChannel extends ManagedChannel {
     CallOptions options =
         CallOptions.DEFAULT
             .withCallCredentials(connection)
-            .withDeadlineAfter(QUESTION_SECONDS, TimeUnit.SECONDS);
+            .withDeadlineAfter(QUERY_SECONDS, TimeUnit.SECONDS);
 
     ClientCalls.asyncUnaryCall(
-        channel.newCall(AdminGrpc.getGetShardMapMethod(), options), QUESTION, new Answer(checked));
+        channel.newCall(AdminGrpc.getGetShardMapMethod(), options),
+        IDENTITY_QUERY,
+        new Answer(checked));
   }
 
-  /** Judges a node's answer to the question. */
+  /** Checks a node's answer to the identity query. */
   private final class Answer implements StreamObserver<GetShardMapResponse> {
     private final CompletableFuture<Void> checked;
     private boolean answered;
@@ -157,9 +159,12 @@ public final class ClusterChannel extends ManagedChannel {
     }
   }
 
-  /** One connection. As the credentials of its question, it keeps that off any other connection. */
+  /**
+   * One connection. As the credentials of its identity query, it keeps that off any other
+   * connection.
+   */
   private static final class Connection extends CallCredentials {
-    /** The latest question; null before the first. One that has failed is asked again. */
+    /** The latest identity query; null before the first. One that has failed is asked again. */
     @GuardedBy("this")
     private @Nullable CompletableFuture<Void> checked;
 
@@ -200,7 +205,7 @@ public final class ClusterChannel extends ManagedChannel {
       Connection connection = Objects.requireNonNull(request.getTransportAttrs().get(CONNECTION));
       var unused =
           connection
-              .check(next -> questions.run(() -> ask(connection, next)))
+              .check(next -> queries.run(() -> ask(connection, next)))
               .whenComplete(
                   (same, failure) -> {
                     if (failure == null || passesUnchecked(request, failure)) {
@@ -219,7 +224,7 @@ public final class ClusterChannel extends ManagedChannel {
           && !Addressee.isWrongCluster(Status.trailersFromThrowable(failure));
     }
 
-    /** A call that was held in vain fails as the question did. */
+    /** A call that was held in vain fails as the identity query did. */
     <A> ClientCall.Listener<A> explaining(ClientCall.Listener<A> listener) {
       return new SimpleForwardingClientCallListener<>(listener) {
         @Override
@@ -265,7 +270,7 @@ public final class ClusterChannel extends ManagedChannel {
   @Override
   public ManagedChannel shutdownNow() {
     channel.shutdownNow();
-    questions.close();
+    queries.close();
     return this;
   }
 

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What tells one cluster from all others. The cluster id alone does not: two installations of the
- * same configuration files share it.
+ * A cluster id with its incarnation id. The cluster id alone is not unique: two installations of
+ * the same configuration files share it.
  *
  * @param foundingId see {@link ShardMap#foundingId}; null where it is not known, and then any
  *     matches
@@ -34,7 +34,7 @@ public record ClusterIdentity(UUID clusterId, @Nullable UUID foundingId) {
   }
 
   /**
-   * Reads {@code CLUSTER-ID} or {@code CLUSTER-ID/FOUNDING-ID}.
+   * Reads {@code CLUSTER-ID} or {@code CLUSTER-ID/INCARNATION-ID}.
    *
    * @throws IllegalArgumentException if the text has another form
    */
@@ -44,9 +44,9 @@ public record ClusterIdentity(UUID clusterId, @Nullable UUID foundingId) {
       throw new IllegalArgumentException(
           "'" + text + "' is not a cluster id; give the UUID that 'silkkv status' shows");
     }
-    String founding = ids.group(2);
+    String incarnation = ids.group(2);
     return new ClusterIdentity(
-        UUID.fromString(ids.group(1)), founding == null ? null : UUID.fromString(founding));
+        UUID.fromString(ids.group(1)), incarnation == null ? null : UUID.fromString(incarnation));
   }
 
   /** Why a node of another cluster may not serve a call for this one; null if both are the same. */

@@ -35,7 +35,7 @@ public record ClusterPin(AtomicReference<String> id) {
         + ". Give only the endpoints of one cluster";
   }
 
-  /** Takes what a node says of its cluster. Returns why it is the wrong one, or null. */
+  /** Checks the identity that a node reports. Returns why it is the wrong cluster, or null. */
   @Nullable String admit(ClusterIdentity found) {
     String pinned =
         id.updateAndGet(

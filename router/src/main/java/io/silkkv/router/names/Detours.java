@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Addresses at which this class loader's channels reach nodes, in place of the advertised ones.
- * Only the test kit has any, and calls this class by reflection. Its nodes have a class loader
- * each, and ports of their own at a proxy, which so knows who opens a connection. Thread-safe.
+ * Overrides the addresses at which this class loader's channels reach nodes. Only the test kit sets
+ * any, by reflection. Each of its nodes has its own class loader and its own ports at a proxy,
+ * which thus knows who opens a connection. Thread-safe.
  */
 public final class Detours {
   /** Bounded by the clusters that run. */

@@ -55,7 +55,7 @@ public final class HostAddresses {
   }
 
   /**
-   * Tells the name server's answer. If that fails or is late, it tells the last addresses.
+   * Reports the name server's answer. If that fails or is late, it reports the last addresses.
    *
    * @param blocking runs the look-up
    * @param later runs a task after {@link #PATIENCE_MILLIS}
@@ -68,7 +68,8 @@ public final class HostAddresses {
         submitted = true;
       } finally {
         if (!submitted) {
-          tell(host, List.of(), new UnknownHostException(host + ": no thread for the look-up"));
+          notifyListeners(
+              host, List.of(), new UnknownHostException(host + ": no thread for the look-up"));
         }
       }
     }
@@ -107,11 +108,11 @@ public final class HostAddresses {
     } catch (UnknownHostException e) {
       failure = e;
     } finally {
-      tell(host, found, failure);
+      notifyListeners(host, found, failure);
     }
   }
 
-  private void tell(String host, List<InetAddress> found, UnknownHostException failure) {
+  private void notifyListeners(String host, List<InetAddress> found, UnknownHostException failure) {
     Set<Listener> listeners;
     List<InetAddress> known;
     synchronized (this) {

@@ -149,7 +149,7 @@ public final class NodeResolver extends NameResolverProvider {
               .toList();
       ResolutionResult result =
           ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(groups)).build();
-      tell(
+      publish(
           listener -> {
             preferred.set(order.get(0));
             listener.onResult(result);
@@ -160,10 +160,10 @@ public final class NodeResolver extends NameResolverProvider {
     public void failed(UnknownHostException failure) {
       Status status =
           Status.UNAVAILABLE.withDescription("cannot resolve " + host).withCause(failure);
-      tell(listener -> listener.onError(status));
+      publish(listener -> listener.onError(status));
     }
 
-    private void tell(Consumer<Listener2> news) {
+    private void publish(Consumer<Listener2> news) {
       args.getSynchronizationContext()
           .execute(
               () -> {

@@ -1,4 +1,7 @@
-/** From a node's host name to that node, while name servers fail and IP addresses change hands. */
+/**
+ * Resolves nodes' host names, and keeps calls from the wrong node or cluster when DNS fails or an
+ * IP address is reused.
+ */
 @NullMarked
 package io.silkkv.router.names;
 

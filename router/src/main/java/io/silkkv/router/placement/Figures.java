@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What the nodes said a moment ago.
+ * The planner's input: the statistics that the nodes have just reported.
  *
  * @param nanoTime when, on a monotonic clock
  * @param nodes those that answered, by id
@@ -17,7 +17,7 @@ public record Figures(
     Map<String, NodeFigures> nodes,
     Map<Long, GroupFigures> groups,
     Map<Long, ShardFigures> shards) {
-  /** Keeps its own maps. */
+  /** Copies the maps. */
   public Figures {
     nodes = Map.copyOf(nodes);
     groups = Map.copyOf(groups);

@@ -3,17 +3,18 @@ package io.silkkv.router.placement;
 import java.util.Map;
 
 /**
- * What one round of planning tells the next. Immutable, and no larger than the map. A new
- * coordinator starts with {@link #NONE}, and so has to watch for the full time before it acts.
+ * The state that one round of planning passes to the next. Immutable, and no larger than the map. A
+ * new coordinator starts with {@link #NONE}, and so has to observe for the full time before it
+ * acts.
  */
 public final class Memory {
-  /** Knows nothing. */
+  /** The state before the first round. */
   public static final Memory NONE = new Memory(Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
 
   /** When each condition began to hold without a break. */
   final Map<Condition, Long> since;
 
-  /** When the shards that still rest were last seen moving. */
+  /** When each shard that is in its cooldown was last seen moving. */
   final Map<Long, Long> movedAt;
 
   /** The last report of each node, so that an outage does not change the number of groups. */

@@ -1,7 +1,7 @@
 package io.silkkv.router.placement;
 
 /**
- * Something that is not as it should be, and why the planner does nothing about it now.
+ * A problem, and why the planner does nothing about it now.
  *
  * @param kind what it is about
  * @param id of the shard or group; 0 for the whole cluster

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a cluster does next. Nothing else changes the map unasked, so no two rules fight.
- * They are heard in the order of urgency:
+ * The planner, which decides a cluster's next splits, merges and moves. Nothing else changes the
+ * map automatically, so no two rules fight. They run in the order of urgency:
  *
  * <ol>
  *   <li>leaders leave drained nodes
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>drained nodes are emptied
  *   <li>replicas are spread over zones, and surplus ones removed
  *   <li>large and hot shards are split
- *   <li>nodes that run out of room are relieved, and bytes and load are spread
+ *   <li>replicas leave nodes that are low on disk space, and bytes and load are spread
  *   <li>small, cold shards are merged
  *   <li>shards are regrouped, and leaders spread
  * </ol>
@@ -32,43 +32,44 @@ public final class Placement {
   /**
    * One round.
    *
-   * @param map with the operations that the figures show to be done ended
+   * @param map with the operations that the statistics show to be done ended
    * @param memory from the plan of the last round, or {@link Memory#NONE}
    */
   public static Plan plan(
-      ShardMap map, Figures figures, PlacementSettings settings, Memory memory) {
+      ShardMap map, Figures statistics, PlacementSettings settings, Memory memory) {
     List<Step> steps = new ArrayList<>();
-    Round round = new Round(zoned(map, figures, steps), steps, figures, settings, memory);
-    boolean watched = round.watch.lasted(Condition.Kind.WATCHED, "", 0, settings.window());
+    PlanningRound round =
+        new PlanningRound(zoned(map, statistics, steps), steps, statistics, settings, memory);
+    boolean watched = round.conditions.lasted(Condition.Kind.WATCHED, "", 0, settings.window());
     String halt = halt(round);
-    Leaders leaders = new Leaders(round);
-    Replication replication = new Replication(round);
-    boolean leadersLeave = leaders.evacuate();
+    LeaderRules leaders = new LeaderRules(round);
+    ReplicationRules replication = new ReplicationRules(round);
+    boolean leadersLeave = leaders.evictFromDrained();
     if (halt == null) {
       replication.restore();
     } else {
       round.note(Note.Kind.GENERAL, 0, halt);
     }
     if (!leadersLeave) {
-      Upkeep.drain(round);
+      MaintenanceRules.drain(round);
     }
     if (halt == null) {
       replication.arrange();
     }
-    new Splits(round, halt).plan();
-    Relief relief = new Relief(round);
+    new SplitRules(round, halt).plan();
+    FreeSpaceRules relief = new FreeSpaceRules(round);
     if (halt == null) {
       relief.plan();
     }
     relief.explain(halt);
     if (halt == null) {
-      Merges merges = new Merges(round);
+      MergeRules merges = new MergeRules(round);
       if (watched) {
-        Balance.plan(round, merges.due());
+        BalanceRules.plan(round, merges.due());
       }
       merges.plan();
     }
-    Upkeep.regroup(round);
+    MaintenanceRules.regroup(round);
     if (!leadersLeave) {
       leaders.spread();
     }
@@ -76,10 +77,10 @@ public final class Placement {
   }
 
   /** The map with the zones that the nodes report. */
-  private static ShardMap zoned(ShardMap map, Figures figures, List<Step> steps) {
+  private static ShardMap zoned(ShardMap map, Figures statistics, List<Step> steps) {
     ShardMap next = map;
     for (NodeInfo node : map.nodes()) {
-      NodeFigures said = figures.nodes().get(node.nodeId());
+      NodeFigures said = statistics.nodes().get(node.nodeId());
       if (said != null && !said.zone().equals(node.zone())) {
         next = PlannedChanges.zone(next, node.nodeId(), said.zone());
         steps.add(new Step.Zone(node.nodeId(), said.zone(), "its configuration says so"));
@@ -89,7 +90,7 @@ public final class Placement {
   }
 
   /** Why nothing is placed automatically now; null when it is. */
-  private static @Nullable String halt(Round round) {
+  private static @Nullable String halt(PlanningRound round) {
     boolean outage = raiseAlarm(round);
     if (!round.settings.automatic()) {
       return "automatic placement is off";
@@ -105,10 +106,10 @@ public final class Placement {
    * So many silent nodes are a fault of the network, not of disks, and copying would only add to
    * it. A node that is drained or holds nothing is not missed.
    */
-  private static boolean raiseAlarm(Round round) {
-    Set<String> missed = round.nodes.silentFor(Nodes.GONE);
+  private static boolean raiseAlarm(PlanningRound round) {
+    Set<String> missed = round.nodes.silentFor(TargetNodes.GONE);
     missed.removeIf(id -> round.nodes.drains(id) || round.layout.of(id).shards() == 0);
-    int all = missed.size() + round.figures.nodes().size();
+    int all = missed.size() + round.statistics.nodes().size();
     if (missed.size() < 2 || 3 * missed.size() < all) {
       return false;
     }

@@ -10,9 +10,9 @@ import java.time.Duration;
  * @param splitBytes a larger shard is split
  * @param splitLoad a shard with more calls per second is split; 0 for never
  * @param deadAfter how long a node is silent, or a replica broken, before it is replaced
- * @param window how long a new coordinator watches before it balances, a shard is hot before it is
+ * @param window how long a new coordinator observes before it balances, a shard is hot before it is
  *     split, and the target of a move is silent before that is withdrawn
- * @param rest how long a shard stays after a move
+ * @param rest a shard's cooldown after a move
  * @param mergeAfter how long neighbours are small and cold before they are merged
  * @param leaderCalm how long leaders have stayed where they are before one is moved for balance
  * @param groups the wanted number of data groups; 0 to follow the hardware

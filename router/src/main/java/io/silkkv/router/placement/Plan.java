@@ -9,16 +9,16 @@ import java.util.List;
  * @param next the map with all steps but {@link Step.Lead} applied. It may only replace the map
  *     that was planned on, by compare-and-set
  * @param steps the most urgent first
- * @param notes the first {@link #MOST_NOTES}
+ * @param notes the first {@link #MAX_NOTES}
  * @param alarms what needs a person
  * @param memory for the next round, also when the map could not be written
  */
 public record Plan(
     ShardMap next, List<Step> steps, List<Note> notes, List<String> alarms, Memory memory) {
   /** Further notes are dropped. */
-  public static final int MOST_NOTES = 100;
+  public static final int MAX_NOTES = 100;
 
-  /** Keeps its own lists. */
+  /** Copies the lists. */
   public Plan {
     steps = List.copyOf(steps);
     notes = List.copyOf(notes);

@@ -11,7 +11,7 @@ public enum Rank {
   COLD_AND_STRAINED,
   /** One of its replicas is far behind in applying its log. */
   LAGGING,
-  /** It would not keep a lead: it is silent, not ready, slow, or being emptied. */
+  /** It would not keep a leadership: it is silent, not ready, slow, or being drained. */
   UNFIT;
 
   /**

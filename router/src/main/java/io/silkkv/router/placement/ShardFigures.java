@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The size and load of a shard. The keys may be missing while it is neither too large nor too hot.
  *
- * @param rangeVersion of the epoch that was measured; figures of another range are ignored
+ * @param rangeVersion of the epoch that was measured; statistics of another range are ignored
  * @param bytes of one replica
  * @param load calls per second, smoothed
  * @param keysBySize keys that divide the shard into parts of about equal bytes
@@ -18,7 +18,7 @@ public record ShardFigures(
     double load,
     List<ByteString> keysBySize,
     List<ByteString> keysByLoad) {
-  /** Keeps its own lists. */
+  /** Copies the lists. */
   public ShardFigures {
     keysBySize = List.copyOf(keysBySize);
     keysByLoad = List.copyOf(keysByLoad);

@@ -95,11 +95,14 @@ public sealed interface Step {
     }
   }
 
-  /** The lead of a group, named by one of its shards, moves. The caller asks the leader for it. */
+  /**
+   * The leadership of a group, named by one of its shards, moves. The caller asks the leader for
+   * it.
+   */
   record Lead(long group, long shardId, String from, String to, String reason) implements Step {
     @Override
     public String action() {
-      return "move the lead of group " + group + " from " + from + " to " + to;
+      return "move the leadership of group " + group + " from " + from + " to " + to;
     }
 
     @Override
@@ -108,7 +111,7 @@ public sealed interface Step {
     }
   }
 
-  /** The map takes note of a node's zone. */
+  /** The map records a node's zone. */
   record Zone(String node, String zone, String reason) implements Step {
     @Override
     public String action() {

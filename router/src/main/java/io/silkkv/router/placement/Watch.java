@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The next {@link Memory} while a round writes it. A condition that the round does not name is
- * over. Confined to one call.
+ * Tracks for how long conditions have held, and so builds the next {@link Memory}. A condition that
+ * a round does not name is over. Not thread-safe.
  */
 final class Watch {
   private final Memory before;
@@ -19,18 +19,18 @@ final class Watch {
   private final Map<Long, String> leaders = new HashMap<>();
   private final Map<Long, String> askedToYield = new HashMap<>();
 
-  Watch(Memory before, ShardMap map, Figures figures, Duration rest) {
+  Watch(Memory before, ShardMap map, Figures statistics, Duration rest) {
     this.before = before;
-    this.now = figures.nanoTime();
+    this.now = statistics.nanoTime();
     movedAt = new HashMap<>(before.movedAt);
     movedAt.values().removeIf(time -> now - time >= rest.toNanos());
     processors = new HashMap<>(before.processors);
-    figures.nodes().forEach((nodeId, node) -> processors.put(nodeId, node.processors()));
+    statistics.nodes().forEach((nodeId, node) -> processors.put(nodeId, node.processors()));
     processors.keySet().removeIf(nodeId -> map.findNode(nodeId) == null);
-    figures.groups().forEach((number, group) -> leaders.put(number, group.leader()));
+    statistics.groups().forEach((number, group) -> leaders.put(number, group.leader()));
   }
 
-  /** Takes note that a condition holds, and tells for how long it has. */
+  /** Records that a condition holds, and returns for how long it has. */
   Duration holds(Condition.Kind kind, String node, long id) {
     long start =
         since.computeIfAbsent(
@@ -47,7 +47,7 @@ final class Watch {
     movedAt.put(shardId, now);
   }
 
-  boolean rests(long shardId) {
+  boolean isCoolingDown(long shardId) {
     return movedAt.containsKey(shardId);
   }
 

@@ -1,6 +1,8 @@
 package io.silkkv.router.placement;
 
-/** What shards put on each node that holds them; load in calls per second. */
+/**
+ * The bytes and the load that shards put on each node that holds them. Load is in calls per second.
+ */
 record Weight(long bytes, double load, int shards) {
   static final Weight NONE = new Weight(0, 0, 0);
 

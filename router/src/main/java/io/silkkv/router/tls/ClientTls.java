@@ -31,10 +31,10 @@ public final class ClientTls {
    * @throws CredentialFileException when a file cannot be used
    */
   public static ClientTls load(@Nullable Path ca, @Nullable Path cert, @Nullable Path key) {
-    Reloading<Authority> nodes =
+    Reloading<TrustedCas> nodes =
         ca == null
-            ? new Reloading<>(List.of(), Authority::ofJvm)
-            : new Reloading<>(List.of(ca), () -> Authority.load(ca, ca.toString()));
+            ? new Reloading<>(List.of(), TrustedCas::ofJvm)
+            : new Reloading<>(List.of(ca), () -> TrustedCas.load(ca, ca.toString()));
     if (cert == null && key == null) {
       return new ClientTls((chain, validation) -> nodes.latest().check(chain, validation));
     }
@@ -42,7 +42,8 @@ public final class ClientTls {
       throw new IllegalArgumentException("give both a certificate and its key, or neither");
     }
     var keys = new AdvancedTlsX509KeyManager();
-    var own = new Reloading<>(List.of(cert, key), () -> Identity.load(cert, key).presentWith(keys));
+    var own =
+        new Reloading<>(List.of(cert, key), () -> TlsIdentity.load(cert, key).presentWith(keys));
     return new ClientTls(
         (chain, validation) -> {
           nodes.latest().check(chain, validation);

@@ -6,15 +6,15 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One consistent state of a node's files. */
-record NodeCertificates(Identity own, Authority nodes, @Nullable Authority clients) {
+/** A node's own certificate and its trusted CAs, as loaded and checked together. */
+record NodeCertificates(TlsIdentity own, TrustedCas nodes, @Nullable TrustedCas clients) {
   /** Refuses what other nodes would refuse, so that a bad rotation cannot cut a node off. */
   static NodeCertificates load(NodeTls.Files files, List<String> hosts) {
-    Authority nodes = Authority.load(files.ca(), "tls.ca");
+    TrustedCas nodes = TrustedCas.load(files.ca(), "tls.ca");
     Path clientCa = files.clientCa();
     NodeCertificates loaded =
         new NodeCertificates(
-            Identity.load(files.cert(), files.key()),
+            TlsIdentity.load(files.cert(), files.key()),
             nodes,
             clientCa == null ? null : loadClients(clientCa, nodes));
     try {
@@ -25,8 +25,8 @@ record NodeCertificates(Identity own, Authority nodes, @Nullable Authority clien
     return loaded;
   }
 
-  private static Authority loadClients(Path file, Authority nodes) {
-    Authority clients = Authority.load(file, "tls.client-ca");
+  private static TrustedCas loadClients(Path file, TrustedCas nodes) {
+    TrustedCas clients = TrustedCas.load(file, "tls.client-ca");
     if (clients.anchors().stream().anyMatch(nodes::vouchesFor)
         || nodes.anchors().stream().anyMatch(clients::vouchesFor)) {
       throw new CredentialFileException(
@@ -41,16 +41,16 @@ record NodeCertificates(Identity own, Authority nodes, @Nullable Authority clien
     checkNode(
         own.chain(),
         (jdk, chain) -> {
-          jdk.checkServerTrusted(chain, Authority.ANY_EXCHANGE);
-          jdk.checkClientTrusted(chain, Authority.ANY_EXCHANGE);
+          jdk.checkServerTrusted(chain, TrustedCas.ANY_EXCHANGE);
+          jdk.checkClientTrusted(chain, TrustedCas.ANY_EXCHANGE);
         });
     for (String host : hosts) {
       String unusable = ClientTls.unusable(host);
       if (unusable != null) {
         throw new CertificateException(unusable);
       }
-      if (!Names.covers(own.leaf(), host)) {
-        throw Authority.refusal(
+      if (!CertificateNames.covers(own.leaf(), host)) {
+        throw TrustedCas.refusal(
             own.leaf(),
             "does not name this node; add " + host + " to its subject alternative names");
       }
@@ -67,10 +67,10 @@ record NodeCertificates(Identity own, Authority nodes, @Nullable Authority clien
     return clients == null ? List.of() : clients.anchors();
   }
 
-  void checkNode(List<X509Certificate> chain, Authority.Validation validation)
+  void checkNode(List<X509Certificate> chain, TrustedCas.Validation validation)
       throws CertificateException {
     if (isClient(chain)) {
-      throw Authority.refusal(chain.get(0), "is a client's; a node needs one from tls.ca");
+      throw TrustedCas.refusal(chain.get(0), "is a client's; a node needs one from tls.ca");
     }
     nodes.check(chain, validation);
   }
@@ -81,7 +81,7 @@ record NodeCertificates(Identity own, Authority nodes, @Nullable Authority clien
   }
 
   Peer identify(List<X509Certificate> chain) {
-    String name = Names.commonName(chain.get(0));
+    String name = CertificateNames.commonName(chain.get(0));
     try {
       if (clients != null && (isClient(chain) || !nodes.occursIn(chain))) {
         clients.checkCaller(chain);

@@ -257,7 +257,7 @@ public final class NodeTls {
     }
   }
 
-  /** Tells the listeners. */
+  /** Notifies the listeners. */
   public void refused(Port port, @Nullable Object remote, String reason) {
     Refusal refusal = new Refusal(port, String.valueOf(remote).replaceFirst("^.*/", ""), reason);
     listeners.forEach(listener -> listener.accept(refusal));

@@ -14,11 +14,11 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
-/** Decides on the peer of a handshake, with the CAs of the moment. */
+/** Verifies the peer of a handshake against the current CAs. */
 @FunctionalInterface
 interface PeerCheck extends SslSocketAndEnginePeerVerifier {
   /** Throws to fail the handshake. The validation of a server includes its host name. */
-  void run(List<X509Certificate> chain, Authority.Validation validation)
+  void run(List<X509Certificate> chain, TrustedCas.Validation validation)
       throws CertificateException;
 
   @Override

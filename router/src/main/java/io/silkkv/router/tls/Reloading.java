@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** A value that follows its files. While they are broken, the last good one stays. Thread-safe. */
+/**
+ * A value that is reloaded when its files change. While they are broken, the last good one stays.
+ * Thread-safe.
+ */
 final class Reloading<T> {
   private static final int FILE_BYTES = 1 << 20;
 

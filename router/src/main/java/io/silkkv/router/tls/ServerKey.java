@@ -14,7 +14,7 @@ public final class ServerKey {
    * @throws CredentialFileException when they cannot be used now
    */
   public static KeyManager following(Path cert, Path key) {
-    var identity = new Reloading<>(List.of(cert, key), () -> Identity.load(cert, key));
-    return new CurrentKey(identity::latest);
+    var identity = new Reloading<>(List.of(cert, key), () -> TlsIdentity.load(cert, key));
+    return new ReloadingKeyManager(identity::latest);
   }
 }

@@ -114,10 +114,10 @@ final class Histories {
   }
 
   /** Merges wait an hour, so it is calm only after two without a step. */
-  static void comeToRest(SimulatedCluster cluster, int mostHours) {
+  static void comeToRest(SimulatedCluster cluster, int maxHours) {
     List<Step> last = List.of();
     int calmHours = 0;
-    for (int hour = 0; hour < mostHours && calmHours < 2; hour++) {
+    for (int hour = 0; hour < maxHours && calmHours < 2; hour++) {
       List<Step> steps = cluster.run(HOUR);
       calmHours = steps.isEmpty() ? calmHours + 1 : 0;
       last = steps.isEmpty() ? last : steps;

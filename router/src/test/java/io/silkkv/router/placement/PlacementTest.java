@@ -26,11 +26,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PlacementTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
-  static PlacementSettings settings(boolean automatic, int mostShards) {
-    return settings(automatic, PlacementSettings.DEFAULT.splitLoad(), mostShards);
+  static PlacementSettings settings(boolean automatic, int maxShards) {
+    return settings(automatic, PlacementSettings.DEFAULT.splitLoad(), maxShards);
   }
 
-  private static PlacementSettings settings(boolean automatic, double splitLoad, int mostShards) {
+  private static PlacementSettings settings(boolean automatic, double splitLoad, int maxShards) {
     PlacementSettings usual = PlacementSettings.DEFAULT;
     return new PlacementSettings(
         automatic,
@@ -42,7 +42,7 @@ class PlacementTest {
         usual.mergeAfter(),
         usual.leaderCalm(),
         usual.groups(),
-        mostShards);
+        maxShards);
   }
 
   private static ShardMap atLevel(ShardMap map, int level) {
@@ -53,7 +53,7 @@ class PlacementTest {
     return Duration.ofMinutes(count);
   }
 
-  private static List<Step> withoutLeads(List<Step> steps) {
+  private static List<Step> withoutLeadershipTransfers(List<Step> steps) {
     return steps.stream().filter(step -> !(step instanceof Step.Lead)).toList();
   }
 
@@ -87,7 +87,7 @@ class PlacementTest {
   void aLargeShardIsSplitInTheMiddleUntilAllAreSmallEnough() {
     SimulatedCluster cluster = founded(3, 1, 2_000 * MIB, 1);
 
-    List<Step> steps = withoutLeads(cluster.run(minutes(5)));
+    List<Step> steps = withoutLeadershipTransfers(cluster.run(minutes(5)));
 
     assertThat(steps.get(0))
         .hasToString("split shard 2 at \"t/80\": it has 2.0 GiB, more than 512 MiB");
@@ -131,7 +131,7 @@ class PlacementTest {
   void nothingIsSplitBeforeAnUpgradeIsFinished() {
     SimulatedCluster cluster = founded(3, 1, 600 * MIB, 1);
     cluster.map = atLevel(cluster.map, FeatureLevel.PREVIOUS);
-    assertThat(withoutLeads(cluster.run(minutes(5)))).isEmpty();
+    assertThat(withoutLeadershipTransfers(cluster.run(minutes(5)))).isEmpty();
     assertThat(notes(cluster)).contains("600 MiB and is not split", "finish the upgrade");
 
     cluster.map = atLevel(cluster.map, FeatureLevel.CURRENT);
@@ -143,7 +143,7 @@ class PlacementTest {
   void onANearlyFullDiskAShardIsSplitOnlyIfAHalfCanLeave() {
     SimulatedCluster cluster = founded(3, 1, 600 * MIB, 1);
     cluster.capacities.put("n3", 700 * MIB);
-    assertThat(withoutLeads(cluster.run(minutes(5)))).isEmpty();
+    assertThat(withoutLeadershipTransfers(cluster.run(minutes(5)))).isEmpty();
     assertThat(notes(cluster)).contains("is not split: a disk that holds it is nearly full");
 
     cluster.join("n4", "");
@@ -198,7 +198,7 @@ class PlacementTest {
 
     SimulatedCluster other = founded(3, 1, MIB, 1);
     other.data.heat.add(new Heat(1L << 40, (1L << 40) + 1, 30_000));
-    assertThat(withoutLeads(other.run(minutes(5)))).isEmpty();
+    assertThat(withoutLeadershipTransfers(other.run(minutes(5)))).isEmpty();
     assertThat(notes(other))
         .contains("30,000 calls/s and is not split: most calls are for one key");
   }
@@ -225,9 +225,9 @@ class PlacementTest {
   void aSilentNodeOrABrokenReplicaIsReplacedAfterTheSetTime(boolean silent) {
     SimulatedCluster cluster = founded(4, 2, MIB, 1);
     (silent ? cluster.down : cluster.broken).add("n1");
-    assertThat(withoutLeads(cluster.run(minutes(10)))).isEmpty();
+    assertThat(withoutLeadershipTransfers(cluster.run(minutes(10)))).isEmpty();
 
-    List<Step> steps = withoutLeads(cluster.run(minutes(2)));
+    List<Step> steps = withoutLeadershipTransfers(cluster.run(minutes(2)));
 
     assertThat(steps.get(0).toString())
         .isEqualTo(
@@ -248,7 +248,7 @@ class PlacementTest {
     cluster.run(minutes(1));
     cluster.join("n6", "");
 
-    assertThat(withoutLeads(cluster.run(HOUR))).isEmpty();
+    assertThat(withoutLeadershipTransfers(cluster.run(HOUR))).isEmpty();
     assertThat(cluster.plan.alarms())
         .singleElement()
         .asString()
@@ -280,7 +280,8 @@ class PlacementTest {
   void replicasMoveApartOnceAllNodesHaveZones() {
     SimulatedCluster cluster = founded(5, 4, MIB, 1);
     Map.of("n1", "a", "n2", "a", "n3", "a", "n4", "b").forEach(cluster::join);
-    assertThat(withoutLeads(cluster.run(minutes(5)))).allMatch(step -> step instanceof Step.Zone);
+    assertThat(withoutLeadershipTransfers(cluster.run(minutes(5))))
+        .allMatch(step -> step instanceof Step.Zone);
 
     cluster.join("n5", "c");
     cluster.run(minutes(5));
@@ -298,7 +299,7 @@ class PlacementTest {
       cluster.run(minutes(5));
     }
 
-    assertThat(withoutLeads(cluster.run(HOUR.multipliedBy(2)))).isEmpty();
+    assertThat(withoutLeadershipTransfers(cluster.run(HOUR.multipliedBy(2)))).isEmpty();
     cluster.assertReplicated(5);
 
     cluster.map = Holds.releaseAll(cluster.map);
@@ -329,7 +330,7 @@ class PlacementTest {
         new SimulatedCluster(map.withPolicy(map.policy().withPaused(why.endsWith("paused"))), 1);
     cluster.settings = settings(!why.endsWith("off"), ShardMap.MAX_SHARDS);
     cluster.map.shards().forEach(shard -> cluster.data.resize(shard, 600 * MIB));
-    assertThat(withoutLeads(cluster.run(minutes(20)))).isEmpty();
+    assertThat(withoutLeadershipTransfers(cluster.run(minutes(20)))).isEmpty();
     assertThat(notes(cluster)).contains("600 MiB and is not split: automatic placement " + why);
 
     cluster.map = Membership.drain(cluster.map, "n1", true);
@@ -343,7 +344,7 @@ class PlacementTest {
   void aFullNodeGivesAwayEvenItsOnlyShardAndEmptyOnes(int shards) {
     SimulatedCluster cluster = founded(3, shards, 1, 1);
     cluster.capacities.put("n3", 0L);
-    assertThat(withoutLeads(cluster.run(minutes(2)))).isEmpty();
+    assertThat(withoutLeadershipTransfers(cluster.run(minutes(2)))).isEmpty();
     assertThat(notes(cluster))
         .contains("the disk of n3 is full, so its shards take only deletes", "add a node");
 
@@ -370,11 +371,11 @@ class PlacementTest {
   void aDrainEndsOnceTheFactorIsLoweredEvenWhilePlacementIsPaused() {
     SimulatedCluster cluster = founded(3, 4, MIB, 1);
     cluster.map = Membership.drain(Membership.drain(cluster.map, "n3", true), "n2", true);
-    assertThat(withoutLeads(cluster.run(minutes(2)))).isEmpty();
+    assertThat(withoutLeadershipTransfers(cluster.run(minutes(2)))).isEmpty();
 
     cluster.map = cluster.map.withPolicy(cluster.map.policy().withReplicas(1).withPaused(true));
 
-    assertThat(withoutLeads(cluster.run(minutes(5))).get(0).toString())
+    assertThat(withoutLeadershipTransfers(cluster.run(minutes(5))).get(0).toString())
         .matches("remove the replica of group 1 on n.: n. is being drained");
     assertThat(cluster.map.all()).allMatch(shard -> shard.wanted().equals(Set.of("n1")));
   }

@@ -132,9 +132,9 @@ final class SimulatedCluster {
     clients.run();
     map.groups().stream().filter(Group::changing).forEach(this::changeMembers);
     endShortOperations();
-    Figures figures = figures();
+    Figures statistics = statistics();
     long start = System.nanoTime();
-    plan = Placement.plan(map, figures, settings, memory);
+    plan = Placement.plan(map, statistics, settings, memory);
     planningNanos.add(System.nanoTime() - start);
     plan.steps().forEach(this::check);
     map = plan.next();
@@ -174,9 +174,9 @@ final class SimulatedCluster {
   }
 
   private void checkZones(Replicated what, String from, String to, Step step) {
-    assertThat(zonesOf(Layout.nodesAfter(what, from, to)))
+    assertThat(zonesOf(ProjectedLayout.nodesAfter(what, from, to)))
         .as("zones after %s", step)
-        .isGreaterThanOrEqualTo(zonesOf(Layout.nodesOf(what)));
+        .isGreaterThanOrEqualTo(zonesOf(ProjectedLayout.nodesOf(what)));
   }
 
   long zonesOf(Set<String> nodeIds) {
@@ -246,7 +246,7 @@ final class SimulatedCluster {
     }
   }
 
-  private Figures figures() {
+  private Figures statistics() {
     Map<String, Long> held = capacities.isEmpty() ? Map.of() : bytesByNode();
     Map<String, NodeFigures> nodes = new HashMap<>();
     for (NodeInfo node : map.nodes()) {
@@ -275,7 +275,7 @@ final class SimulatedCluster {
         groups.put(group.number(), elect(group, full));
         for (Shard shard : map.shardsOf(group.number())) {
           if (shard.shardId() != ShardMap.META_SHARD_ID) {
-            shards.put(shard.shardId(), data.figures(shard, settings));
+            shards.put(shard.shardId(), data.statistics(shard, settings));
           }
         }
       }
@@ -318,7 +318,7 @@ final class SimulatedCluster {
   void assertReplicated(int replicas) {
     Set<String> live = live();
     for (Group group : map.groups()) {
-      Set<String> nodes = Layout.nodesOf(group);
+      Set<String> nodes = ProjectedLayout.nodesOf(group);
       assertThat(group.changing()).as("%s is changing", group).isFalse();
       assertThat(nodes).as("%s", group).hasSize(replicas).isSubsetOf(live);
       assertThat(zonesOf(nodes)).as("%s", group).isEqualTo(Math.min(replicas, zonesOf(live)));

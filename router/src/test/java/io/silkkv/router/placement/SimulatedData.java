@@ -110,7 +110,7 @@ final class SimulatedData {
         merge.newShardId(), new Range(left.from(), right.to(), left.bytes() + right.bytes()));
   }
 
-  ShardFigures figures(Shard shard, PlacementSettings settings) {
+  ShardFigures statistics(Shard shard, PlacementSettings settings) {
     Range range = range(shard.shardId());
     double load = load(shard);
     List<ByteString> called = new ArrayList<>();

@@ -100,7 +100,7 @@ class NodeTlsTest {
     assertThat(tls.reload()).isTrue();
     String after = key.chooseServerAlias("EC", null, null);
     assertThat(List.of(before, after))
-        .map(alias -> Names.commonName(key.getCertificateChain(alias)[0]))
+        .map(alias -> CertificateNames.commonName(key.getCertificateChain(alias)[0]))
         .containsExactly("old", "next");
   }
 }

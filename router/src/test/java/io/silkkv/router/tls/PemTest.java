@@ -53,8 +53,8 @@ class PemTest {
             + "subject=Zoë\n"
             + Files.readString(issued.cert());
     Path both = file(text.replace("\n", "\r\n").strip());
-    assertThat(Identity.load(both, both).chain())
-        .map(Names::commonName)
+    assertThat(TlsIdentity.load(both, both).chain())
+        .map(CertificateNames::commonName)
         .containsExactly("leaf", "middle");
   }
 

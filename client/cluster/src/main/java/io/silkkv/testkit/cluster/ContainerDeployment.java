@@ -1,8 +1,8 @@
 package io.silkkv.testkit.cluster;
 
 import io.silkkv.testkit.internal.images.NeededImages;
-import io.silkkv.testkit.internal.network.LinkOrder;
-import io.silkkv.testkit.internal.network.LinkOrder.Kind;
+import io.silkkv.testkit.internal.network.LinkCommand;
+import io.silkkv.testkit.internal.network.LinkCommand.Kind;
 import io.silkkv.testkit.internal.nodes.Blueprint;
 import io.silkkv.testkit.internal.nodes.Deployment;
 import io.silkkv.testkit.internal.nodes.Member;
@@ -61,7 +61,7 @@ final class ContainerDeployment implements Deployment {
       started.awaitReady();
       nodes.forEach(node -> setEnded(node, true));
     }
-    String cluster = Member.founding(members(network));
+    String cluster = Member.bootstrapConfig(members(network));
     for (int index = 0; index < nodes.size(); index++) {
       String node = nodes.get(index);
       var container =
@@ -104,7 +104,7 @@ final class ContainerDeployment implements Deployment {
   /** The relay would wait for an address that nobody has, and hold up all new connections. */
   private void setEnded(String node, boolean ended) {
     if (hasProxy()) {
-      change(List.of(LinkOrder.ofNode(Kind.END, node, ended)));
+      change(List.of(LinkCommand.ofNode(Kind.END, node, ended)));
     }
   }
 
@@ -165,7 +165,7 @@ final class ContainerDeployment implements Deployment {
   }
 
   @Override
-  public String lastWords(String node) {
+  public String diagnostics(String node) {
     return container(node).endOfLog();
   }
 
@@ -208,7 +208,7 @@ final class ContainerDeployment implements Deployment {
       return;
     }
     if (hasProxy()) {
-      change(List.of(LinkOrder.ofNode(Kind.PARTITION, node, partitioned)));
+      change(List.of(LinkCommand.ofNode(Kind.PARTITION, node, partitioned)));
     } else if (partitioned) {
       container(node).leavePeers();
     } else {
@@ -223,7 +223,7 @@ final class ContainerDeployment implements Deployment {
   }
 
   @Override
-  public void change(List<LinkOrder> orders) {
+  public void change(List<LinkCommand> orders) {
     Objects.requireNonNull(relay, "relay").change(orders);
   }
 

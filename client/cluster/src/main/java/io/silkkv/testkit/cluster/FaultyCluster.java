@@ -40,8 +40,8 @@ public abstract class FaultyCluster implements AutoCloseable {
   private record Running(Deployment nodes, @Nullable Certificates tls) {}
 
   /** For a cluster that can have so many nodes. */
-  protected FaultyCluster(int mostNodes) {
-    this.blueprint = new Blueprint(mostNodes);
+  protected FaultyCluster(int maxNodes) {
+    this.blueprint = new Blueprint(maxNodes);
   }
 
   /** For changes before the start. */
@@ -91,7 +91,7 @@ public abstract class FaultyCluster implements AutoCloseable {
     }
   }
 
-  /** The same as {@link #stop}. */
+  /** Calls {@link #stop}. */
   @Override
   public final void close() {
     stop();
@@ -174,22 +174,25 @@ public abstract class FaultyCluster implements AutoCloseable {
    * {@link #links} do not count: a leader whose links were just cut still leads for a moment.
    */
   public final String leader() {
-    List<String> sound = sound("a leader");
-    Function<String, String> metrics = node -> fetch(node, Leaders.ROUTE).orElse("");
+    List<String> healthyNodes = healthyNodes("a leader");
+    Function<String, String> metrics = node -> fetch(node, LeaderMetrics.ROUTE).orElse("");
     return Polls.find(
-        () -> Leaders.ofMostShards(sound.stream().collect(Collectors.toMap(node -> node, metrics))),
+        () ->
+            LeaderMetrics.ofMostShards(
+                healthyNodes.stream().collect(Collectors.toMap(node -> node, metrics))),
         Polls.LIMIT,
-        () -> "none of " + sound + " leads");
+        () -> "none of " + healthyNodes + " leads");
   }
 
   /** The nodes without a fault. */
-  private List<String> sound(String needing) {
-    List<String> sound = nodes().stream().filter(node -> !hosting(node).hasFault(node)).toList();
-    if (sound.size() < Math.min(2, nodes().size())) {
+  private List<String> healthyNodes(String needing) {
+    List<String> healthyNodes =
+        nodes().stream().filter(node -> !hosting(node).hasFault(node)).toList();
+    if (healthyNodes.size() < Math.min(2, nodes().size())) {
       throw new IllegalStateException(
-          needing + " needs a majority, but only " + sound + " has no fault; call heal()");
+          needing + " needs a majority, but only " + healthyNodes + " has no fault; call heal()");
     }
-    return sound;
+    return healthyNodes;
   }
 
   /**
@@ -198,11 +201,11 @@ public abstract class FaultyCluster implements AutoCloseable {
    */
   public final void split(byte[] key) {
     if (key.length > 0) {
-      running().nodes().split(sound("a split"), key);
+      running().nodes().split(healthyNodes("a split"), key);
     }
   }
 
-  /** The same, for a key given as UTF-8. */
+  /** Like {@link #split(byte[])}, for a key given as UTF-8. */
   public final void split(String key) {
     split(key.getBytes(StandardCharsets.UTF_8));
   }
@@ -305,12 +308,13 @@ public abstract class FaultyCluster implements AutoCloseable {
     Polls.until(
         () -> {
           if (!nodes.isRunning(node)) {
-            throw new IllegalStateException("node " + node + " has ended" + nodes.lastWords(node));
+            throw new IllegalStateException(
+                "node " + node + " has ended" + nodes.diagnostics(node));
           }
           return fetch(node, "/readyz").isPresent();
         },
         limit,
-        () -> "node " + node + " is not ready" + nodes.lastWords(node));
+        () -> "node " + node + " is not ready" + nodes.diagnostics(node));
   }
 
   private Optional<String> fetch(String node, String route) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the HTTP routes of nodes. */
 final class HttpRoutes {
-  private static final int PATIENCE_MILLIS = 2_000;
+  private static final int TIMEOUT_MILLIS = 2_000;
 
   private HttpRoutes() {}
 
@@ -29,8 +29,8 @@ final class HttpRoutes {
       if (tls != null) {
         ((HttpsURLConnection) http).setSSLSocketFactory(tls.rootSockets());
       }
-      http.setConnectTimeout(PATIENCE_MILLIS);
-      http.setReadTimeout(PATIENCE_MILLIS);
+      http.setConnectTimeout(TIMEOUT_MILLIS);
+      http.setReadTimeout(TIMEOUT_MILLIS);
       try (InputStream body = http.getInputStream()) {
         return Optional.of(new String(body.readAllBytes(), StandardCharsets.UTF_8));
       }

@@ -1,7 +1,7 @@
 package io.silkkv.testkit.cluster;
 
-import io.silkkv.testkit.internal.network.LinkOrder;
-import io.silkkv.testkit.internal.network.LinkOrder.Kind;
+import io.silkkv.testkit.internal.network.LinkCommand;
+import io.silkkv.testkit.internal.network.LinkCommand.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,18 +13,18 @@ import java.util.function.Consumer;
  * FaultyCluster#heal}. Faults of different kinds add up. Thread-safe.
  */
 public final class Links {
-  private static final Duration LONGEST = Duration.ofDays(1);
+  private static final Duration MAX_DELAY = Duration.ofDays(1);
 
   private final List<String> senders;
   private final List<String> receivers;
   private final boolean bothWays;
-  private final Consumer<List<LinkOrder>> proxy;
+  private final Consumer<List<LinkCommand>> proxy;
 
   Links(
       List<String> senders,
       List<String> receivers,
       boolean bothWays,
-      Consumer<List<LinkOrder>> proxy) {
+      Consumer<List<LinkCommand>> proxy) {
     this.senders = senders;
     this.receivers = receivers;
     this.bothWays = bothWays;
@@ -40,7 +40,7 @@ public final class Links {
    * Makes everything late by this time. In both directions, a round trip takes twice as much more.
    */
   public Links delay(Duration delay) {
-    if (delay.isNegative() || delay.compareTo(LONGEST) > 0) {
+    if (delay.isNegative() || delay.compareTo(MAX_DELAY) > 0) {
       throw new IllegalArgumentException("a delay must be 0 to one day but is " + delay);
     }
     return order(Kind.DELAY, delay.toNanos());
@@ -71,13 +71,13 @@ public final class Links {
   }
 
   private Links order(Kind kind, long amount) {
-    List<LinkOrder> orders = new ArrayList<>();
+    List<LinkCommand> orders = new ArrayList<>();
     for (String from : senders) {
       for (String to : receivers) {
         if (!from.equals(to)) {
-          orders.add(new LinkOrder(kind, from, to, amount));
+          orders.add(new LinkCommand(kind, from, to, amount));
           if (bothWays) {
-            orders.add(new LinkOrder(kind, to, from, amount));
+            orders.add(new LinkCommand(kind, to, from, amount));
           }
         }
       }

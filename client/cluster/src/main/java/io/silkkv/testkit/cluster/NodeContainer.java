@@ -69,7 +69,9 @@ final class NodeContainer extends PeerContainer<NodeContainer> {
     return "/etc/silkkv/" + setting + ".pem";
   }
 
-  /** Runs a command of the launcher with all rights: under TLS, with the node's certificate. */
+  /**
+   * Runs a command of the launcher with all permissions: under TLS, with the node's certificate.
+   */
   void runAsNode(String... arguments) {
     List<String> command = new ArrayList<>(List.of("silkkv"));
     command.addAll(List.of(arguments));

@@ -1,7 +1,7 @@
 package io.silkkv.testkit.cluster;
 
 import com.github.dockerjava.api.model.HealthCheck;
-import io.silkkv.testkit.internal.network.LinkOrder;
+import io.silkkv.testkit.internal.network.LinkCommand;
 import io.silkkv.testkit.internal.network.Relay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,7 +48,7 @@ final class RelayContainer extends PeerContainer<RelayContainer> {
 
   private static List<Integer> publishedPorts(int nodes) {
     return IntStream.concat(
-            IntStream.of(Relay.ORDER_PORT),
+            IntStream.of(Relay.COMMAND_PORT),
             IntStream.range(0, nodes).map(RelayContainer::clientPort))
         .boxed()
         .toList();
@@ -63,7 +63,7 @@ final class RelayContainer extends PeerContainer<RelayContainer> {
     }
   }
 
-  /** Returns when it takes orders. */
+  /** Returns when it accepts commands. */
   void awaitReady() {
     Polls.until(this::answers, Polls.LIMIT, () -> "the proxy does not answer" + endOfLog());
   }
@@ -73,22 +73,22 @@ final class RelayContainer extends PeerContainer<RelayContainer> {
       throw new IllegalStateException("the proxy has ended" + endOfLog());
     }
     try {
-      Relay.send(orderAddress(), List.of());
+      Relay.send(commandAddress(), List.of());
       return true;
     } catch (IOException notYet) {
       return false;
     }
   }
 
-  void change(List<LinkOrder> orders) {
+  void change(List<LinkCommand> orders) {
     try {
-      Relay.send(orderAddress(), orders);
+      Relay.send(commandAddress(), orders);
     } catch (IOException e) {
       throw new UncheckedIOException("the proxy does not answer" + endOfLog(), e);
     }
   }
 
-  private InetSocketAddress orderAddress() {
-    return new InetSocketAddress(host(), publishedPort(Relay.ORDER_PORT));
+  private InetSocketAddress commandAddress() {
+    return new InetSocketAddress(host(), publishedPort(Relay.COMMAND_PORT));
   }
 }

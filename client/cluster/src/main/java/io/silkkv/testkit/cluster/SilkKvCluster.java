@@ -14,14 +14,14 @@ import org.testcontainers.utility.DockerImageName;
  * #terminate} sends SIGTERM, and SIGKILL if the node takes over 30 s.
  */
 public final class SilkKvCluster extends FaultyCluster implements Startable {
-  private static final int MOST_NODES = 100;
+  private static final int MAX_NODES = 100;
 
   /** Each change gives a new one. Written before the start only. */
   private ContainerDeployment.Options options;
 
   /** For an image such as {@code silkkv:latest}. */
   public SilkKvCluster(String image) {
-    super(MOST_NODES);
+    super(MAX_NODES);
     options =
         new ContainerDeployment.Options(DockerImageName.parse(image), (node, box) -> {}, false);
   }
@@ -38,7 +38,7 @@ public final class SilkKvCluster extends FaultyCluster implements Startable {
     return this;
   }
 
-  /** Requires TLS, and enforces users and roles. The user {@code root} has all rights. */
+  /** Requires TLS, and enforces users and roles. The user {@code root} has all permissions. */
   public SilkKvCluster withTls() {
     blueprint().useTls();
     return this;

@@ -64,9 +64,9 @@ public final class Archive {
     this.catalog = catalog;
   }
 
-  public Points points() {
+  public PointListing points() {
     try {
-      return Points.list(catalog.store());
+      return PointListing.list(catalog.store());
     } catch (IOException e) {
       throw catalog.failure("read", e);
     }
@@ -90,8 +90,8 @@ public final class Archive {
   }
 
   /** None of the points has a larger version, and no change that was archived behind them. */
-  public long highestVersion(Points points) {
-    return new Tails(catalog).highestVersion(points);
+  public long highestVersion(PointListing points) {
+    return new TrailingSegments(catalog).highestVersion(points);
   }
 
   /** Empty if it is missing or damaged. */
@@ -127,10 +127,10 @@ public final class Archive {
    */
   public void replay(Backup base, RestorePoint point, ChangeSink sink, LongConsumer progress)
       throws IOException {
-    Sequences from = new Sequences(base);
-    Sequences to = new Sequences(point);
+    RangeSequences from = new RangeSequences(base);
+    RangeSequences to = new RangeSequences(point);
     SegmentChain chain = point.getChanges();
-    check(from.covers(Sequences.ofToken(chain.getFromToken())) && to.covers(from), base);
+    check(from.covers(RangeSequences.ofToken(chain.getFromToken())) && to.covers(from), base);
     List<SegmentId.Listed> segments;
     try {
       segments = StoredSegments.of(catalog, chain).along(chain);
@@ -138,7 +138,7 @@ public final class Archive {
       throw catalog.failure("read", e);
     }
     AtomicReference<String> token = new AtomicReference<>(chain.getFromToken());
-    ReadAhead.ofSegments(catalog.runtime())
+    ParallelFetch.ofSegments(catalog.runtime())
         .forEach(
             segments,
             this::segment,
@@ -153,7 +153,7 @@ public final class Archive {
               }
               progress.accept(listed.bytes());
             });
-    check(Sequences.ofToken(Objects.requireNonNull(token.get())).covers(to), base);
+    check(RangeSequences.ofToken(Objects.requireNonNull(token.get())).covers(to), base);
   }
 
   private static void check(boolean gapless, Backup base) {
@@ -185,7 +185,7 @@ public final class Archive {
 
   /** The chain of a point, and the segments that its run has stored after it. */
   public SegmentChain chainBeyond(PointName name, RestorePoint point) {
-    return new Tails(catalog).chainBeyond(name, point);
+    return new TrailingSegments(catalog).chainBeyond(name, point);
   }
 
   /** Begins a run of a follower. */

@@ -23,7 +23,7 @@ public final class ArchiveWriter implements AutoCloseable {
     boolean begun = false;
     try {
       catalog.establish();
-      var unused = lease.look();
+      var unused = lease.writeAndList();
       begun = true;
     } catch (IOException e) {
       throw catalog.failure("write to", e);

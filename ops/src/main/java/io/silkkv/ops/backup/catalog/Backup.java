@@ -34,7 +34,7 @@ public record Backup(
    * @param sequence of the last write in the backup
    * @param nodeId whose replica was copied
    * @param files an engine directory
-   * @param clockMillis the time by which its keys expire, at the cut; 0 when none had a lifetime
+   * @param clockMillis the time by which its keys expire, at the cut; 0 when none had a TTL
    */
   public record Shard(
       long id,
@@ -44,7 +44,7 @@ public record Backup(
       String nodeId,
       List<File> files,
       long clockMillis) {
-    /** One without lifetimes. */
+    /** One without TTLs. */
     public Shard(
         long id, ByteString start, ByteString end, long sequence, String nodeId, List<File> files) {
       this(id, start, end, sequence, nodeId, files, 0);

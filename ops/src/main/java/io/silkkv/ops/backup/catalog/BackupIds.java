@@ -26,7 +26,7 @@ final class BackupIds {
           .withZone(ZoneOffset.UTC)
           .withResolverStyle(ResolverStyle.LENIENT);
 
-  /** Leaves room for later ids with a year of four digits. */
+  /** Allows for later ids with a year of four digits. */
   private static final Instant LATEST = Instant.parse("9000-01-01T00:00:00Z");
 
   private BackupIds() {}

@@ -25,7 +25,7 @@ import java.util.HexFormat;
 
 /**
  * The key of a key file, which is a Tink keyset in JSON with one AES-256-GCM key. It encrypts only
- * the {@link Secret} of a destination. Thread-safe.
+ * the {@link DataKeys} of a destination. Thread-safe.
  */
 public final class BackupKey {
   private static final int MAX_FILE_BYTES = 64 << 10;

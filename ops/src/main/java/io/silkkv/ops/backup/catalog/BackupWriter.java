@@ -44,7 +44,7 @@ public final class BackupWriter implements AutoCloseable {
   /** Whether the destination has this content, where a restore can read it. Does no I/O. */
   public boolean has(Backup.File file) {
     return uploaded.contains(file.sha256())
-        || before.whole(file).filter(item -> !item.archived()).isPresent();
+        || before.intact(file).filter(item -> !item.archived()).isPresent();
   }
 
   /** Begins to store a file. Its hash must be known, because its encryption depends on its name. */
@@ -74,7 +74,7 @@ public final class BackupWriter implements AutoCloseable {
     }
   }
 
-  /** The same for a backup that restore points will build on. */
+  /** Like {@link #commit}, for a backup that restore points will build on. */
   public void commitAsBase(Backup backup) {
     commit(backup, true);
   }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The backups of a destination. Public methods fail with {@link OpsException}. Thread-safe.
  *
  * <pre>
- * backups/ID.json   a {@link Description}; written last, so a backup is whole or absent
+ * backups/ID.json   a {@link Description}; written last, so a backup is complete or absent
  * files/SHA256      a file of any number of backups; see also {@link TinkEncryption}
  * locks/NAME        a {@link Lease}
  * ID                see {@link BackupIds}
@@ -59,7 +59,7 @@ public final class Catalog implements AutoCloseable {
       String foundingId,
       int shards,
       long bytes,
-      Sequences sequences,
+      RangeSequences sequences,
       Duration spacing) {}
 
   /** Takes over the store of a destination that is not encrypted. */
@@ -120,11 +120,11 @@ public final class Catalog implements AutoCloseable {
   }
 
   /** Reads all descriptions. */
-  public History history() {
+  public BackupHistory history() {
     return historyWithout(List.of());
   }
 
-  History historyWithout(List<String> going) {
+  BackupHistory historyWithout(List<String> going) {
     List<Summary> backups = new ArrayList<>();
     Map<String, String> unreadable = new TreeMap<>();
     for (String id : ids().stream().filter(each -> !going.contains(each)).toList()) {
@@ -138,7 +138,7 @@ public final class Catalog implements AutoCloseable {
                       it.foundingId(),
                       it.shards().size(),
                       it.bytes(),
-                      new Sequences(it),
+                      new RangeSequences(it),
                       it.spacing()))
           .ifPresent(backups::add);
     }
@@ -146,10 +146,10 @@ public final class Catalog implements AutoCloseable {
       // The others were pruned meanwhile.
       unreadable.keySet().retainAll(ids());
     }
-    return new History(backups, unreadable, runtime.clock().instant());
+    return new BackupHistory(backups, unreadable, runtime.clock().instant());
   }
 
-  /** The readable backup with the last id among those of a founding id. */
+  /** The readable backup with the last id among those of an incarnation id. */
   public Optional<Backup> latestOf(String foundingId) {
     return ids().stream()
         .sorted(Comparator.reverseOrder())
@@ -292,7 +292,7 @@ public final class Catalog implements AutoCloseable {
   /**
    * Starts a backup.
    *
-   * @param notices told when it has to wait for a prune
+   * @param notices notified when it has to wait for a prune
    */
   public BackupWriter begin(Consumer<String> notices) {
     establish();

@@ -42,7 +42,7 @@ import java.util.function.Function;
 final class Description {
   private static final int MAX_BYTES = 32 << 20;
 
-  /** Has room for encryption and base64. */
+  /** Allows for encryption and base64. */
   static final int MAX_STORED_BYTES = MAX_BYTES / 2 * 3;
 
   private static final int FIRST_FORMAT = 1;

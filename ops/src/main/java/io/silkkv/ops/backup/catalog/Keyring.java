@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * fail with {@link OpsException}. Thread-safe.
  *
  * <pre>
- * backups/SECRET_KEY.key   a {@link Secret}, wrapped by one {@link BackupKey}; both by their ids
+ * backups/SECRET_KEY.key   a {@link DataKeys}, wrapped by one {@link BackupKey}; both by their ids
  * </pre>
  *
  * They lie beside the descriptions, so that no copy of those lacks them. Two first backups may each
@@ -36,7 +36,7 @@ public final class Keyring {
   private @Nullable List<Entry> entries;
 
   @GuardedBy("this")
-  private List<Secret> secrets = List.of();
+  private List<DataKeys> secrets = List.of();
 
   /** Null while a key is given and the destination has no secret yet. */
   @GuardedBy("this")
@@ -85,12 +85,12 @@ public final class Keyring {
 
   @GuardedBy("this")
   private void unlock(List<Entry> found, BackupKey given) throws IOException {
-    List<Secret> opened = new ArrayList<>();
+    List<DataKeys> opened = new ArrayList<>();
     try {
       for (Entry entry : found) {
         if (entry.keyId().equals(given.id())) {
           try (InputStream in = catalog.store().open(entry.path())) {
-            opened.add(Secret.unwrap(entry.secretId(), in.readNBytes(MAX_OBJECT_BYTES), given));
+            opened.add(DataKeys.unwrap(entry.secretId(), in.readNBytes(MAX_OBJECT_BYTES), given));
           }
         }
       }
@@ -145,7 +145,7 @@ public final class Keyring {
     }
     if (catalog.store().list(Catalog.FILES).isEmpty()) {
       try {
-        store(Secret.generate(), key);
+        store(DataKeys.generate(), key);
       } catch (GeneralSecurityException e) {
         throw new IOException("cannot create its secret", e);
       }
@@ -154,7 +154,7 @@ public final class Keyring {
     var unusedEncryption = encryption();
   }
 
-  private void store(Secret secret, BackupKey wrapper)
+  private void store(DataKeys secret, BackupKey wrapper)
       throws IOException, GeneralSecurityException {
     catalog.store().put(new Entry(secret.id(), wrapper.id()).path(), secret.wrap(wrapper));
   }
@@ -173,7 +173,7 @@ public final class Keyring {
     var unused = current();
     refuseOwn(another.id());
     try {
-      for (Secret secret : secrets) {
+      for (DataKeys secret : secrets) {
         store(secret, another);
       }
     } catch (IOException e) {
@@ -192,7 +192,7 @@ public final class Keyring {
     }
     refuseOwn(keyId);
     try {
-      for (Secret secret : secrets) {
+      for (DataKeys secret : secrets) {
         catalog.store().delete(new Entry(secret.id(), keyId).path());
       }
     } catch (IOException e) {

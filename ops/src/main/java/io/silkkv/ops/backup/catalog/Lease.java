@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a prune from deleting what another command counts on. Each writes its lock and then looks
- * for the other's, so at least one sees the other. The command then waits, or the prune leaves it
- * alone.
+ * A lock in the destination, which keeps a prune from deleting what another command needs. Each
+ * writes its lock and then looks for the other's, so at least one sees the other. The command then
+ * waits, or the prune leaves it alone.
  *
  * <pre>
  * locks/KIND-UUID      on the whole destination
@@ -102,12 +102,12 @@ final class Lease implements AutoCloseable {
     this.renewed = now();
   }
 
-  /** The lock is first written by {@link #look}. */
+  /** The lock is first written by {@link #writeAndList}. */
   static Lease take(ObjectStore store, Kind kind, CommandRuntime runtime) {
     return new Lease(store, kind, "", runtime);
   }
 
-  /** The same on one backup. */
+  /** A lock on one backup, which is first written by {@link #writeAndList}. */
   static Lease take(Catalog catalog, Kind kind, String backupId) {
     return new Lease(catalog.store(), kind, "_" + backupId, catalog.runtime());
   }
@@ -162,7 +162,7 @@ final class Lease implements AutoCloseable {
   }
 
   /** Writes this lock, then reads all. */
-  synchronized Locks look() throws IOException {
+  synchronized Locks writeAndList() throws IOException {
     renew();
     List<ObjectStore.Item> all =
         store.list(LOCKS).stream().filter(lock -> NAME.matcher(lock.name()).matches()).toList();
@@ -185,7 +185,7 @@ final class Lease implements AutoCloseable {
    */
   void awaitNoPrune(String backupId, Consumer<String> notices) throws IOException {
     Kind other = backupId.isEmpty() ? Kind.PRUNE : Kind.DELETE;
-    if (!look().held(other, backupId)) {
+    if (!writeAndList().held(other, backupId)) {
       return;
     }
     notices.accept(
@@ -194,7 +194,7 @@ final class Lease implements AutoCloseable {
             + "; if it was killed, its lock expires within "
             + EXPIRY.toMinutes()
             + " minutes");
-    while (look().held(other, backupId)) {
+    while (writeAndList().held(other, backupId)) {
       try {
         runtime.pause(POLL);
       } catch (InterruptedException e) {

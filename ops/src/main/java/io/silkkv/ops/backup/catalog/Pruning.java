@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes backups with their restore points, then the files and segments that nothing else needs.
- * It spares a backup that another command {@linkplain Hold holds}. It may be killed at any step.
- * Used once, by one thread.
+ * It spares a backup that another command {@linkplain PruneGuard holds}. It may be killed at any
+ * step. Used once, by one thread.
  */
 public final class Pruning {
   private final Catalog catalog;
   private final Consumer<String> notices;
 
   /** Named backups first, then the expired ones, oldest first. Without those that it has spared. */
-  private final Set<String> doomed = new LinkedHashSet<>();
+  private final Set<String> toDelete = new LinkedHashSet<>();
 
   /** How many points each expired backup had before it was found expired. */
   private final Map<String, Long> expired = new HashMap<>();
@@ -44,17 +44,17 @@ public final class Pruning {
   /**
    * Of named backups, and those that a rule does not keep.
    *
-   * @param notices told why backups stay
+   * @param notices notified why backups stay
    */
   public Pruning(
       Catalog catalog, List<String> named, @Nullable Retention keep, Consumer<String> notices) {
     this.catalog = catalog;
     this.notices = notices;
-    doomed.addAll(new TreeSet<>(named));
+    toDelete.addAll(new TreeSet<>(named));
     if (keep != null) {
-      Points before = catalog.archive().points();
+      PointListing before = catalog.archive().points();
       for (String id : keep.expired(catalog, named, notices)) {
-        doomed.add(id);
+        toDelete.add(id);
         expired.put(id, before.countOn(id));
       }
     }
@@ -62,16 +62,16 @@ public final class Pruning {
 
   /** The backups that {@link #run} has deleted, or that {@link #plan} would. */
   public List<String> deleted() {
-    return List.copyOf(doomed);
+    return List.copyOf(toDelete);
   }
 
   /** What {@link #run} would free. */
   public Garbage plan() {
     try {
-      Set<String> runs = Unneeded.runs(catalog);
+      Set<String> runs = GarbageScan.runs(catalog);
       Lease.Locks locks = Lease.peek(catalog);
-      doomed.removeAll(doomed.stream().filter(id -> isHeld(id, locks)).toList());
-      return new Unneeded(catalog, doomed).sweep(runs, locks, path -> {});
+      toDelete.removeAll(toDelete.stream().filter(id -> isHeld(id, locks)).toList());
+      return new GarbageScan(catalog, toDelete).sweep(runs, locks, path -> {});
     } catch (IOException e) {
       throw catalog.failure("read", e);
     }
@@ -82,18 +82,18 @@ public final class Pruning {
     ObjectStore store = catalog.store();
     try {
       // Refuses a wrong key, or what it cannot read, before anything is written.
-      var unused = new Unneeded(catalog, doomed);
+      var unused = new GarbageScan(catalog, toDelete);
       for (String id : deleted()) {
         if (!delete(id)) {
-          doomed.remove(id);
+          toDelete.remove(id);
         }
       }
       // Before the locks: each of these runs then holds its lock, or has published its points.
-      Set<String> runs = Unneeded.runs(catalog);
+      Set<String> runs = GarbageScan.runs(catalog);
       try (Lease lease = Lease.take(store, Lease.Kind.PRUNE, catalog.runtime())) {
         // Locks first: a backup that has ended by now has its description in place.
-        Lease.Locks locks = lease.look();
-        Unneeded unneeded = new Unneeded(catalog, Set.of());
+        Lease.Locks locks = lease.writeAndList();
+        GarbageScan unneeded = new GarbageScan(catalog, Set.of());
         for (PointName point : unneeded.strayPoints()) {
           store.delete(point.path());
         }
@@ -113,7 +113,7 @@ public final class Pruning {
   /** Returns false if it spares the backup. */
   private boolean delete(String id) throws IOException {
     try (Lease lease = Lease.take(catalog, Lease.Kind.DELETE, id)) {
-      if (isHeld(id, lookOrPeek(lease))) {
+      if (isHeld(id, listLocks(lease))) {
         return false;
       }
       List<PointName> points = catalog.archive().pointsOn(id);
@@ -150,9 +150,9 @@ public final class Pruning {
   }
 
   /** A volume may be too full even for an empty file. */
-  private Lease.Locks lookOrPeek(Lease lease) throws IOException {
+  private Lease.Locks listLocks(Lease lease) throws IOException {
     try {
-      return lease.look();
+      return lease.writeAndList();
     } catch (IOException e) {
       if (!UserFiles.reason(e).toLowerCase(Locale.ROOT).contains("no space left")) {
         throw e;

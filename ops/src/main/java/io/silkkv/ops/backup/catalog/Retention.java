@@ -23,20 +23,20 @@ import java.util.function.Predicate;
  *     Bases do not count that come before their {@linkplain Backup#spacing time}, or that a
  *     follower has passed over
  * @param within those that may be younger than this, or have a restore point that may be; see
- *     {@link Ages}
+ *     {@link BackupAges}
  */
 public record Retention(int last, Duration within) {
   /**
    * The ids of the others, oldest first. Backups that go anyway do not count as kept. A complete
    * backup stays until a complete one replaces it.
    *
-   * @param notices told of backups that stay because a clock may be wrong
+   * @param notices notified of backups that stay because a clock may be wrong
    */
   public List<String> expired(Catalog catalog, List<String> going, Consumer<String> notices) {
-    History history = catalog.historyWithout(going);
-    Map<String, Duration> ages = Ages.of(history);
+    BackupHistory history = catalog.historyWithout(going);
+    Map<String, Duration> ages = BackupAges.of(history);
     Predicate<Summary> complete = completeness(catalog);
-    Points points = catalog.archive().points();
+    PointListing points = catalog.archive().points();
     Map<String, Instant> reach = reachOfBases(points);
     Set<String> bases = basesOfLatest(catalog, history, points);
     bases.addAll(neededBases(history, ages, reach));
@@ -76,9 +76,9 @@ public record Retention(int last, Duration within) {
   }
 
   /** For each base that has points, the latest time that they restore. */
-  private static Map<String, Instant> reachOfBases(Points points) {
+  private static Map<String, Instant> reachOfBases(PointListing points) {
     Map<String, Instant> reach = new HashMap<>();
-    for (Strand strand : points.strands()) {
+    for (PointSequence strand : points.strands()) {
       strand.forEach(
           point ->
               reach.merge(
@@ -91,7 +91,7 @@ public record Retention(int last, Duration within) {
    * The bases that came too soon after the last backup that counts, and go together with that. Also
    * those that a follower has passed over: the points of their time hang on an older base.
    */
-  private static Set<String> uncounted(History history, Map<String, Instant> reach) {
+  private static Set<String> uncounted(BackupHistory history, Map<String, Instant> reach) {
     Set<String> uncounted = new HashSet<>();
     Map<String, Instant> counted = new HashMap<>();
     Map<String, Instant> covered = new HashMap<>();
@@ -120,7 +120,7 @@ public record Retention(int last, Duration within) {
 
   /** The bases of the promised times, and those that a follower may go on from. */
   private Set<String> neededBases(
-      History history, Map<String, Duration> ages, Map<String, Instant> reach) {
+      BackupHistory history, Map<String, Duration> ages, Map<String, Instant> reach) {
     Set<String> needed = new HashSet<>();
     for (Summary base : history.backups()) {
       Instant end = reach.get(base.id());
@@ -138,7 +138,7 @@ public record Retention(int last, Duration within) {
               .noneMatch(
                   newer ->
                       reach.containsKey(newer.id())
-                          || newer.taken().isAfter(end.plus(History.CLOCK_TOLERANCE)));
+                          || newer.taken().isAfter(end.plus(BackupHistory.CLOCK_TOLERANCE)));
       if (promised || inUse) {
         needed.add(base.id());
       }
@@ -147,7 +147,8 @@ public record Retention(int last, Duration within) {
   }
 
   /** A cluster's latest point stays until a backup has all its writes, and following has ended. */
-  private static Set<String> basesOfLatest(Catalog catalog, History history, Points points) {
+  private static Set<String> basesOfLatest(
+      Catalog catalog, BackupHistory history, PointListing points) {
     Timeline timeline = new Timeline(catalog, history, points);
     Set<String> bases = new HashSet<>();
     for (String cluster : history.backups().stream().map(Summary::foundingId).distinct().toList()) {
@@ -160,13 +161,13 @@ public record Retention(int last, Duration within) {
   }
 
   private static boolean isOutdated(
-      Catalog catalog, History history, String cluster, PointName latest) {
-    Optional<Sequences> reached = catalog.archive().tryRead(latest).map(Sequences::new);
+      Catalog catalog, BackupHistory history, String cluster, PointName latest) {
+    Optional<RangeSequences> reached = catalog.archive().tryRead(latest).map(RangeSequences::new);
     return history.backups().stream()
         .anyMatch(
             backup ->
                 backup.foundingId().equals(cluster)
-                    && backup.taken().isAfter(latest.reach().plus(History.CLOCK_TOLERANCE))
+                    && backup.taken().isAfter(latest.reach().plus(BackupHistory.CLOCK_TOLERANCE))
                     && reached.map(backup.sequences()::covers).orElse(true));
   }
 

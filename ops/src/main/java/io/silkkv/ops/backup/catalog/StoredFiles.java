@@ -28,12 +28,12 @@ final class StoredFiles {
   }
 
   /** The object of a file, if it has the right size. */
-  Optional<ObjectStore.Item> whole(Backup.File file) {
+  Optional<ObjectStore.Item> intact(Backup.File file) {
     return find(file).filter(item -> item.bytes() == encryption.storedBytes(file.bytes()));
   }
 
   boolean hasAll(Backup backup) {
-    return backup.files().stream().allMatch(file -> whole(file).isPresent());
+    return backup.files().stream().allMatch(file -> intact(file).isPresent());
   }
 
   /** By path, in a map of the caller's own. */

@@ -46,11 +46,11 @@ final class StoredSegments {
   static StoredSegments of(Catalog catalog, SegmentChain chain) {
     StoredSegments stored = new StoredSegments(catalog);
     stored.want(chain);
-    stored.look();
+    stored.load();
     return stored;
   }
 
-  /** Only before {@link #look}. */
+  /** Only before {@link #load}. */
   void want(SegmentChain chain) {
     for (SegmentChain.Stretch stretch : chain.getStretchesList()) {
       Run run = runs.computeIfAbsent(stretch.getRun(), unused -> new Run());
@@ -60,7 +60,7 @@ final class StoredSegments {
     }
   }
 
-  void look() {
+  void load() {
     List<Page> pages = new ArrayList<>();
     List<ObjectStore.Range> ranges = new ArrayList<>();
     runs.forEach(
@@ -76,7 +76,7 @@ final class StoredSegments {
             }
           }
         });
-    new ReadAhead(catalog.runtime())
+    new ParallelFetch(catalog.runtime())
         .forEach(
             pages,
             page -> find(catalog, page.run(), page.first(), page.end()),

@@ -23,23 +23,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Timeline {
   private final Catalog catalog;
-  private final History history;
+  private final BackupHistory history;
   private final List<Catalog.Summary> backups;
-  private final Points points;
+  private final PointListing points;
 
-  /** The founding id of each backup. */
+  /** The incarnation id of each backup. */
   private final Map<String, String> clusters = new HashMap<>();
 
-  private final List<Piece> pieces;
+  private final List<PointRange> pieces;
 
   /** Offers no point whose base is not among the backups. */
-  public Timeline(Catalog catalog, History history, Points points) {
+  public Timeline(Catalog catalog, BackupHistory history, PointListing points) {
     this.catalog = catalog;
     this.history = history;
     this.backups = history.backups();
     this.points = points;
     backups.forEach(backup -> clusters.put(backup.id(), backup.foundingId()));
-    this.pieces = Piece.allOf(points, clusters);
+    this.pieces = PointRange.allOf(points, clusters);
   }
 
   public static Timeline of(Catalog catalog) {
@@ -47,8 +47,8 @@ public final class Timeline {
   }
 
   /** Looks for every object that a point needs, but reads no file and no segment. */
-  public List<Span> spans() {
-    return Span.allOf(catalog, pieces);
+  public List<TimelineSpan> spans() {
+    return TimelineSpan.allOf(catalog, pieces);
   }
 
   /** The last date of a cluster's points. */
@@ -61,9 +61,9 @@ public final class Timeline {
   /** The point with the latest state of a cluster, or a damaged one that may have it. */
   public Optional<PointName> latestOf(String foundingId) {
     List<PointName> ends = points.lastOfRuns(base -> foundingId.equals(clusters.get(base)));
-    AtomicReference<@Nullable Progress> best = new AtomicReference<>();
+    AtomicReference<@Nullable PointPosition> best = new AtomicReference<>();
     List<PointName> unreadable = new ArrayList<>();
-    new ReadAhead(catalog.runtime())
+    new ParallelFetch(catalog.runtime())
         .forEach(
             ends,
             this::progress,
@@ -71,7 +71,7 @@ public final class Timeline {
                 progress.ifPresentOrElse(
                     it -> best.updateAndGet(known -> known == null ? it : known.orLater(it)),
                     () -> unreadable.add(name)));
-    Optional<PointName> latest = Optional.ofNullable(best.get()).map(Progress::name);
+    Optional<PointName> latest = Optional.ofNullable(best.get()).map(PointPosition::name);
     return unreadable.stream()
         .filter(name -> latest.map(it -> looksLater(name, it)).orElse(true))
         .max(PointName.ORDER)
@@ -82,8 +82,8 @@ public final class Timeline {
     return one.taken().isAfter(other.taken()) || PointName.ORDER.compare(one, other) > 0;
   }
 
-  private Optional<Progress> progress(PointName name) {
-    return catalog.archive().tryRead(name).map(point -> Progress.of(name, point, backups));
+  private Optional<PointPosition> progress(PointName name) {
+    return catalog.archive().tryRead(name).map(point -> PointPosition.of(name, point, backups));
   }
 
   /** The point with the latest state of a cluster that has points. */
@@ -91,8 +91,8 @@ public final class Timeline {
     PointName latest = latestOf(cluster).orElseThrow();
     // A point whose base is lost may be later still. Reading that base says what is wrong.
     for (PointName stray : points.lastOfRuns(base -> !clusters.containsKey(base))) {
-      Optional<Progress> known = progress(latest);
-      Optional<Progress> other = progress(stray);
+      Optional<PointPosition> known = progress(latest);
+      Optional<PointPosition> other = progress(stray);
       if (known.isPresent()
           && other.isPresent()
           && known.get().cluster().equals(other.get().cluster())) {
@@ -121,7 +121,7 @@ public final class Timeline {
     Instant taken = point.map(PointName::taken).orElse(backup.taken());
     String lastSeen =
         point
-            .map(it -> progress(it).map(Progress::lastBackupId).orElse(it.base()))
+            .map(it -> progress(it).map(PointPosition::lastBackupId).orElse(it.base()))
             .orElse(backup.id());
     // Reading such a backup says what is wrong.
     Stream.concat(
@@ -147,7 +147,7 @@ public final class Timeline {
       return false;
     }
     boolean datedLater = backup.taken().isAfter(name.taken());
-    Progress point = progress(name).orElse(null);
+    PointPosition point = progress(name).orElse(null);
     if (point == null) {
       return datedLater;
     }
@@ -178,7 +178,7 @@ public final class Timeline {
     for (Catalog.Summary backup : newestBackupsOf(foundingId)) {
       catalog.tryRead(backup.id(), problem -> {}).map(Backup::access).ifPresent(found::add);
     }
-    new ReadAhead(catalog.runtime())
+    new ParallelFetch(catalog.runtime())
         .forEach(
             points.lastOfRuns(base -> foundingId.equals(clusters.get(base))),
             this::lastReadableUpTo,
@@ -213,8 +213,8 @@ public final class Timeline {
    * @param foundingId null if only one cluster may have that time
    */
   public PointName at(Instant time, @Nullable String foundingId) {
-    List<Piece> candidates = requirePoints(foundingId);
-    List<Piece> around =
+    List<PointRange> candidates = requirePoints(foundingId);
+    List<PointRange> around =
         candidates.stream()
             .filter(piece -> piece.covers(time) || endsJustBefore(piece, time))
             .toList();
@@ -226,7 +226,7 @@ public final class Timeline {
     return around.size() == 1 ? around.get(0).lastBy(time) : best(around, time);
   }
 
-  private boolean endsJustBefore(Piece piece, Instant time) {
+  private boolean endsJustBefore(PointRange piece, Instant time) {
     PointName last = piece.last();
     return piece.next() == null
         && time.isAfter(last.taken())
@@ -235,17 +235,18 @@ public final class Timeline {
   }
 
   /**
-   * Of overlapping pieces, the intact and whole ones count. A time that occurred twice gets the
-   * earlier state, which is the safe side of a mistake.
+   * Of overlapping ranges, those count that are intact and not partial. A time that occurred twice
+   * gets the earlier state, which is the safe side of a mistake.
    */
-  private PointName best(List<Piece> around, Instant time) {
-    Intactness intact =
-        new Intactness(catalog, around.stream().map(piece -> List.of(piece.lastBy(time))).toList());
-    List<Piece> usable =
+  private PointName best(List<PointRange> around, Instant time) {
+    PointIntegrity intact =
+        new PointIntegrity(
+            catalog, around.stream().map(piece -> List.of(piece.lastBy(time))).toList());
+    List<PointRange> usable =
         prefer(
             prefer(around, piece -> intact.test(piece.lastBy(time))),
             piece -> !piece.first().partial());
-    List<Progress> later =
+    List<PointPosition> later =
         usable.stream()
             .flatMap(piece -> piece.firstAfter(time).flatMap(this::progress).stream())
             .toList();
@@ -266,14 +267,14 @@ public final class Timeline {
     return passing.isEmpty() ? all : passing;
   }
 
-  private String whyNot(List<Piece> candidates, Instant time, @Nullable String foundingId) {
+  private String whyNot(List<PointRange> candidates, Instant time, @Nullable String foundingId) {
     Optional<Instant> before =
         candidates.stream()
             .map(piece -> piece.last().taken())
             .filter(time::isAfter)
             .max(Comparator.naturalOrder());
     Optional<Instant> after =
-        candidates.stream().map(Piece::from).filter(time::isBefore).findFirst();
+        candidates.stream().map(PointRange::from).filter(time::isBefore).findFirst();
     String where =
         before.isEmpty()
             ? " is before the first restore point, " + after.orElseThrow()
@@ -295,14 +296,14 @@ public final class Timeline {
             .orElse("");
   }
 
-  private List<Piece> piecesOf(@Nullable String foundingId) {
+  private List<PointRange> piecesOf(@Nullable String foundingId) {
     return pieces.stream()
         .filter(piece -> foundingId == null || piece.foundingId().equals(foundingId))
         .toList();
   }
 
-  private List<Piece> requirePoints(@Nullable String foundingId) {
-    List<Piece> found = piecesOf(foundingId);
+  private List<PointRange> requirePoints(@Nullable String foundingId) {
+    List<PointRange> found = piecesOf(foundingId);
     if (found.isEmpty()) {
       throw new OpsException(
           ExitCode.NOT_FOUND,
@@ -311,8 +312,8 @@ public final class Timeline {
     return found;
   }
 
-  private static void requireOneCluster(List<Piece> candidates) {
-    if (candidates.stream().map(Piece::foundingId).distinct().count() > 1) {
+  private static void requireOneCluster(List<PointRange> candidates) {
+    if (candidates.stream().map(PointRange::foundingId).distinct().count() > 1) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
           "there are restore points of several clusters, or of one that was founded again; add --backup ID with any backup of the right one");

@@ -36,11 +36,11 @@ final class TinkEncryption implements Encryption {
    * @param location of the destination, for messages
    * @param secrets at least one
    */
-  TinkEncryption(String location, List<Secret> secrets) throws GeneralSecurityException {
+  TinkEncryption(String location, List<DataKeys> secrets) throws GeneralSecurityException {
     this.location = location;
-    this.secretIds = secrets.stream().map(Secret::id).toList();
+    this.secretIds = secrets.stream().map(DataKeys::id).toList();
     KeysetHandle.Builder all = KeysetHandle.newBuilder();
-    for (Secret secret : secrets) {
+    for (DataKeys secret : secrets) {
       all.addEntry(KeysetHandle.importKey(secret.streams().getPrimary().getKey()).withRandomId());
       names.add(secret.names().getPrimitive(RegistryConfiguration.get(), PrfSet.class));
     }
@@ -68,7 +68,7 @@ final class TinkEncryption implements Encryption {
 
   @Override
   public long storedBytes(long plainBytes) {
-    return Secret.storedBytes(plainBytes);
+    return DataKeys.storedBytes(plainBytes);
   }
 
   @Override

@@ -43,7 +43,7 @@ public final class Verification {
   /** The {@link #problems} of a backup, which it holds meanwhile; empty if a prune came first. */
   @SuppressWarnings("try") // The hold works by being open.
   public Optional<List<String>> problemsUnlessPruned(String id, Consumer<String> notices) {
-    try (Hold hold = Hold.toRead(catalog, id, notices)) {
+    try (PruneGuard hold = PruneGuard.toRead(catalog, id, notices)) {
       return catalog.ids().contains(id) || !catalog.archive().pointsOn(id).isEmpty()
           ? Optional.of(problems(id))
           : Optional.empty();
@@ -92,7 +92,7 @@ public final class Verification {
       }
     }
     StoredSegments segments = new StoredSegments(catalog);
-    new ReadAhead(catalog.runtime())
+    new ParallelFetch(catalog.runtime())
         .forEach(
             points,
             point -> read(point.path(), RestorePoint.parser()),
@@ -100,7 +100,7 @@ public final class Verification {
               read.content().ifPresent(it -> segments.want(it.getChanges()));
               problems.addAll(read.problems());
             });
-    segments.look();
+    segments.load();
     return segments;
   }
 
@@ -112,7 +112,7 @@ public final class Verification {
           .ifPresentOrElse(
               present::add, () -> problems.add(UserFiles.reason(segments.missing(id))));
     }
-    ReadAhead.ofSegments(catalog.runtime())
+    ParallelFetch.ofSegments(catalog.runtime())
         .forEach(
             present,
             segment -> read(segment.path(), ChangeSegment.parser()).problems(),

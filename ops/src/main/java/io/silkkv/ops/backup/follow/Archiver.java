@@ -3,7 +3,7 @@ package io.silkkv.ops.backup.follow;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.backup.catalog.ArchiveWriter;
 import io.silkkv.ops.backup.catalog.Backup;
-import io.silkkv.ops.backup.catalog.Sequences;
+import io.silkkv.ops.backup.catalog.RangeSequences;
 import io.silkkv.v1.ChangeSegment;
 import io.silkkv.v1.SegmentChain;
 import io.silkkv.v1.WatchChange;
@@ -26,14 +26,14 @@ final class Archiver {
   /** What a change takes of the heap beside its key and value. */
   private static final int CHANGE_BYTES = 128;
 
-  /** How often it looks whether a point waits for it. */
+  /** How often it polls whether a point waits for it. */
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final FollowedCluster.Feed watch;
   private final ArchiveWriter writer;
-  private final Dates dates;
+  private final ExtrapolatedClock dates;
   private final LongSupplier nanoTime;
-  private final long longestSegmentNanos;
+  private final long maxSegmentNanos;
 
   /** Since before the present base. */
   @GuardedBy("this")
@@ -55,9 +55,9 @@ final class Archiver {
 
   /** Null while no point waits. */
   @GuardedBy("this")
-  private @Nullable Wish wish;
+  private @Nullable FlushRequest request;
 
-  private record Wish(Sequences sequences, CompletableFuture<Stored> stored) {}
+  private record FlushRequest(RangeSequences sequences, CompletableFuture<Stored> stored) {}
 
   /**
    * @param nextSegment the number of the one that will follow the chain
@@ -66,15 +66,15 @@ final class Archiver {
 
   /**
    * @param chain ends where the watch begins
-   * @param longestSegment changes are stored after this time, even if no point asks for them
+   * @param maxSegment changes are stored after this time, even if no point asks for them
    */
   Archiver(
       FollowedCluster.Feed watch,
       SegmentChain chain,
       ArchiveWriter writer,
-      Dates dates,
+      ExtrapolatedClock dates,
       LongSupplier nanoTime,
-      Duration longestSegment) {
+      Duration maxSegment) {
     this.watch = watch;
     this.chain = chain;
     this.nextChain = chain;
@@ -83,7 +83,7 @@ final class Archiver {
     this.writer = writer;
     this.dates = dates;
     this.nanoTime = nanoTime;
-    this.longestSegmentNanos = longestSegment.toNanos();
+    this.maxSegmentNanos = maxSegment.toNanos();
   }
 
   static SegmentChain emptyChain(String token) {
@@ -112,7 +112,7 @@ final class Archiver {
         bytes += CHANGE_BYTES + stored.getSerializedSize();
       }
       long now = nanoTime.getAsLong();
-      boolean due = bytes >= SEGMENT_BYTES || now - began >= longestSegmentNanos;
+      boolean due = bytes >= SEGMENT_BYTES || now - began >= maxSegmentNanos;
       if (!due && now - looked >= POLL.toNanos()) {
         looked = now;
         due = isAwaited(watch.token());
@@ -138,13 +138,14 @@ final class Archiver {
         : Optional.empty();
   }
 
-  /** A watch tells of an ingest, but does not deliver its keys. Only a later base has them. */
+  /** A watch reports an ingest, but does not deliver its keys. Only a later base has them. */
   static boolean lacksIngest(Backup base, String ingestToken) {
-    return !ingestToken.isEmpty() && !new Sequences(base).covers(Sequences.ofToken(ingestToken));
+    return !ingestToken.isEmpty()
+        && !new RangeSequences(base).covers(RangeSequences.ofToken(ingestToken));
   }
 
   private synchronized boolean isAwaited(String reached) {
-    return wish != null && Sequences.ofToken(reached).covers(wish.sequences());
+    return request != null && RangeSequences.ofToken(reached).covers(request.sequences());
   }
 
   private void store(ChangeSegment segment) {
@@ -156,15 +157,15 @@ final class Archiver {
       chain = append.apply(chain);
       nextChain = append.apply(nextChain);
       segments++;
-      grantWish();
+      completeRequest();
     }
   }
 
   @GuardedBy("this")
-  private void grantWish() {
-    if (wish != null && Sequences.ofToken(chain.getToToken()).covers(wish.sequences())) {
-      wish.stored().complete(new Stored(chain, segments));
-      wish = null;
+  private void completeRequest() {
+    if (request != null && RangeSequences.ofToken(chain.getToToken()).covers(request.sequences())) {
+      request.stored().complete(new Stored(chain, segments));
+      request = null;
     }
   }
 
@@ -173,10 +174,10 @@ final class Archiver {
   }
 
   /** Completes when the stored segments reach a cut. One at a time. */
-  synchronized CompletableFuture<Stored> reaching(Sequences cut) {
+  synchronized CompletableFuture<Stored> reaching(RangeSequences cut) {
     var stored = new CompletableFuture<Stored>();
-    wish = new Wish(cut, stored);
-    grantWish();
+    request = new FlushRequest(cut, stored);
+    completeRequest();
     return stored;
   }
 
@@ -190,7 +191,8 @@ final class Archiver {
    * before that.
    */
   synchronized boolean switchTo(Backup base) {
-    boolean fits = new Sequences(base).covers(Sequences.ofToken(nextChain.getFromToken()));
+    boolean fits =
+        new RangeSequences(base).covers(RangeSequences.ofToken(nextChain.getFromToken()));
     chain = fits ? nextChain : chain;
     return fits;
   }

@@ -2,8 +2,8 @@ package io.silkkv.ops.backup.follow;
 
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.AuthFailures;
 import io.silkkv.ops.admin.FailedCalls;
-import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.ReplicaRef;
@@ -67,7 +67,7 @@ public record Continuity(Set<String> processIds, Set<String> losses) {
       } catch (ExecutionException e) {
 
         if (e.getCause() instanceof StatusRuntimeException refusal) {
-          Refusals.check(refusal);
+          AuthFailures.check(refusal);
           why = ": " + FailedCalls.describe(refusal);
         }
         LOG.debug("{} does not tell its continuity", call.getKey(), e);

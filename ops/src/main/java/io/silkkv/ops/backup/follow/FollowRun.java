@@ -4,7 +4,7 @@ import io.silkkv.ops.backup.catalog.ArchiveWriter;
 import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.PointName;
-import io.silkkv.ops.backup.catalog.Sequences;
+import io.silkkv.ops.backup.catalog.RangeSequences;
 import io.silkkv.ops.backup.take.ClusterClock;
 import io.silkkv.ops.backup.take.PointCutter;
 import io.silkkv.ops.base.CommandRuntime;
@@ -24,29 +24,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the points of one watch. The {@link Archiver} has a thread of its own, and so have
- * {@link Bases}. All else is confined to the caller's thread.
+ * {@link BaseBackups}. All else is confined to the caller's thread.
  */
 final class FollowRun implements AutoCloseable {
   /** It checks that the objects of its points exist, at about so many names for each point. */
   private static final int NAMES_PER_POINT = 1000;
 
-  private static final int MOST_UNCHECKED_POINTS = 60;
+  private static final int MAX_UNCHECKED_POINTS = 60;
 
   /**
    * Beyond the default interval, so that a point usually has one segment; far within the history of
    * the nodes.
    */
-  private static final Duration LONGEST_SEGMENT = Duration.ofSeconds(90);
+  private static final Duration MAX_SEGMENT_TIME = Duration.ofSeconds(90);
 
   private final Follower follower;
   private final Follower.Options options;
   private final Catalog catalog;
   private final FollowedCluster cluster;
   private final CommandRuntime runtime;
-  private final Dates dates;
+  private final ExtrapolatedClock dates;
   private final ArchiveWriter writer;
   private final Archiver archiver;
-  private final Bases bases;
+  private final BaseBackups bases;
 
   private Continuity continuity;
   private @Nullable PointName last;
@@ -73,10 +73,10 @@ final class FollowRun implements AutoCloseable {
     this.cluster = follower.cluster();
     this.runtime = catalog.runtime();
     this.continuity = continuity;
-    this.dates = new Dates(runtime.clock(), runtime::nanoTime);
+    this.dates = new ExtrapolatedClock(runtime.clock(), runtime::nanoTime);
     this.writer = catalog.archive().begin();
-    this.archiver = new Archiver(watch, chain, writer, dates, runtime::nanoTime, LONGEST_SEGMENT);
-    this.bases = new Bases(follower, archiver, dates);
+    this.archiver = new Archiver(watch, chain, writer, dates, runtime::nanoTime, MAX_SEGMENT_TIME);
+    this.bases = new BaseBackups(follower, archiver, dates);
   }
 
   /** Makes its points go on with the series and the base of an earlier one. */
@@ -158,10 +158,10 @@ final class FollowRun implements AutoCloseable {
 
   private Draft draft(Task<?> archiving) throws InterruptedException {
     Instant earliest = dates.earliest();
-    PointCutter.Made cut = cluster.cut(options.longestHold(), dates::now);
+    PointCutter.Made cut = cluster.cut(options.maxHold(), dates::now);
     // A later cut would be further away, so it waits until the watch has caught up or failed.
-    CompletableFuture<Archiver.Stored> stored = archiver.reaching(new Sequences(cut.point()));
-    while (!await(stored, archiving, LONGEST_SEGMENT)) {
+    CompletableFuture<Archiver.Stored> stored = archiver.reaching(new RangeSequences(cut.point()));
+    while (!await(stored, archiving, MAX_SEGMENT_TIME)) {
       follower.listener().note("a restore point still waits for its changes");
       readNodes();
     }
@@ -175,7 +175,7 @@ final class FollowRun implements AutoCloseable {
    * A new backup is also what an operator takes after damage, so it brings the next check forward.
    */
   private void check(Backup base, Draft draft) {
-    if (!new Sequences(draft.cut().point()).covers(new Sequences(base))) {
+    if (!new RangeSequences(draft.cut().point()).covers(new RangeSequences(base))) {
       throw new GapException("the cluster lacks writes of backup " + base.id());
     }
     if (!draft.backupIds().contains(base.id())) {
@@ -190,7 +190,7 @@ final class FollowRun implements AutoCloseable {
           (long) base.files().size() * draft.backupIds().size()
               + chain.getStretchesList().stream().mapToLong(SegmentChain.Stretch::getCount).sum();
       pointsToCheck =
-          Math.min(MOST_UNCHECKED_POINTS, chain.getStretchesCount() + names / NAMES_PER_POINT);
+          Math.min(MAX_UNCHECKED_POINTS, chain.getStretchesCount() + names / NAMES_PER_POINT);
       checkedWith = ids;
     }
   }

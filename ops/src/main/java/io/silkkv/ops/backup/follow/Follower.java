@@ -28,17 +28,17 @@ public record Follower(
    * What a follower promises, and what it may cost.
    *
    * @param interval between points
-   * @param longestHold a point that would hold writes for longer is skipped
+   * @param maxHold a point that would hold writes for longer is skipped
    * @param baseInterval between base backups; bounds the changes that a restore reads
    */
-  public record Options(Duration interval, Duration longestHold, Duration baseInterval) {
+  public record Options(Duration interval, Duration maxHold, Duration baseInterval) {
     /** After a failure. */
     Duration retryPause() {
       return Collections.min(List.of(interval.dividedBy(4), Duration.ofSeconds(15)));
     }
   }
 
-  /** Is told what happens, on any thread. */
+  /** Receives the follower's events, on any thread. */
   public interface Listener {
     void note(String text);
 
@@ -51,7 +51,7 @@ public record Follower(
   }
 
   /**
-   * Lets the cluster expect points. Comes before any look at the destination, so that its refusal
+   * Lets the cluster expect points. Comes before any access to the destination, so that its refusal
    * is not silent either.
    *
    * @throws OpsException when the cluster cannot be reached

@@ -19,14 +19,15 @@ final class ResumingStream extends InputStream {
   private final String name;
   private final long length;
   private final Source source;
-  private final Retries retries;
+  private final StoreRetries retries;
 
   /** Null after it has failed. */
   private @Nullable InputStream connection;
 
   private long offset;
 
-  ResumingStream(String name, InputStream connection, long length, Source source, Retries retries) {
+  ResumingStream(
+      String name, InputStream connection, long length, Source source, StoreRetries retries) {
     this.name = name;
     this.connection = connection;
     this.length = length;

@@ -56,7 +56,8 @@ public final class S3Store implements ObjectStore {
   private static final long MAX_OBJECT_BYTES = 5L << 30;
 
   /**
-   * The SDK's second attempt corrects a signature for a wrong clock. {@link Retries} does the rest.
+   * The SDK's second attempt corrects a signature for a wrong clock. {@link StoreRetries} does the
+   * rest.
    */
   private static final int SDK_ATTEMPTS = 2;
 
@@ -68,7 +69,7 @@ public final class S3Store implements ObjectStore {
       EnumSet.of(ObjectStorageClass.GLACIER, ObjectStorageClass.DEEP_ARCHIVE);
 
   /** These come with the status of a bad request, but the same request may succeed next time. */
-  private static final Pattern PASSING =
+  private static final Pattern TRANSIENT =
       Pattern.compile(
           // An upload has stalled, was cut short, or was changed on its way.
           "RequestTimeout|IncompleteBody|BadDigest|XAmzContentSHA256Mismatch"
@@ -76,7 +77,7 @@ public final class S3Store implements ObjectStore {
 
   private final S3Location location;
   private final Path scratch;
-  private final Retries retries;
+  private final StoreRetries retries;
   private final StallLimit stalls = new StallLimit();
   private final WatchedHttpClient http;
   private final S3Client client;
@@ -91,7 +92,7 @@ public final class S3Store implements ObjectStore {
       Map<String, String> environment,
       Path scratch,
       LongSupplier nanoTime,
-      Retries retries) {
+      StoreRetries retries) {
     this(location, environment, scratch, nanoTime, retries, IDLE_LIMIT);
   }
 
@@ -100,7 +101,7 @@ public final class S3Store implements ObjectStore {
       Map<String, String> environment,
       Path scratch,
       LongSupplier nanoTime,
-      Retries retries,
+      StoreRetries retries,
       Duration idleLimit) {
     this.location = location;
     this.scratch = scratch;
@@ -246,7 +247,7 @@ public final class S3Store implements ObjectStore {
     }
     String code = Objects.toString(answer.awsErrorDetails().errorCode(), "");
     String said = (server() + " answers " + answer.statusCode() + " " + code).strip();
-    if (PASSING.matcher(code).matches()) {
+    if (TRANSIENT.matcher(code).matches()) {
       return new OutageException(said, failure);
     }
     if (code.equals("InvalidObjectState")) {

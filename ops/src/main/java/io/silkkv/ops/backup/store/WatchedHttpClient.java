@@ -27,7 +27,7 @@ final class WatchedHttpClient implements SdkHttpClient {
   /** The largest send buffer that Linux gives a socket by default. */
   private static final long BUFFERED_BYTES = 4 << 20;
 
-  private static final int MOST_DOUBLINGS = 2;
+  private static final int MAX_DOUBLINGS = 2;
 
   private final Duration idleLimit;
   private final LongSupplier nanoTime;
@@ -41,7 +41,7 @@ final class WatchedHttpClient implements SdkHttpClient {
     this.nanoTime = nanoTime;
     this.stalls = stalls;
     this.plain = client(idleLimit);
-    this.uploads = client(idleLimit.multipliedBy(2L << MOST_DOUBLINGS));
+    this.uploads = client(idleLimit.multipliedBy(2L << MAX_DOUBLINGS));
   }
 
   private SdkHttpClient client(Duration readTimeout) {
@@ -99,7 +99,7 @@ final class WatchedHttpClient implements SdkHttpClient {
             () -> limit().toNanos() - (nanoTime.getAsLong() - movedNanos),
             this::abort);
       } catch (TimeoutException e) {
-        doublings.accumulateAndGet(Math.min(doubled + 1, MOST_DOUBLINGS), Math::max);
+        doublings.accumulateAndGet(Math.min(doubled + 1, MAX_DOUBLINGS), Math::max);
         // Not for the SDK to repeat, so that the user hears of it at once.
         throw NonRetryableException.create(
             "an upload made no progress for " + limit().toSeconds() + " s", e);

@@ -28,12 +28,12 @@ public final class BackupRun {
   /**
    * Limits of a backup.
    *
-   * @param patience how long it tries for each cut
+   * @param timeout how long it tries for each cut
    * @param bytesPerSecond copied from all nodes together, at most
    */
-  public record Options(Duration patience, long bytesPerSecond) {}
+  public record Options(Duration timeout, long bytesPerSecond) {}
 
-  /** Is told what happens, on the thread that takes the backup. */
+  /** Receives notes and progress, on the thread that takes the backup. */
   public interface Watcher {
     /** Why it takes longer. */
     void note(String text);
@@ -71,7 +71,7 @@ public final class BackupRun {
     return into(catalog, BackupWriter::commit);
   }
 
-  /** The same for a caller that has its own way to commit it, as the base of restore points. */
+  /** Takes one backup, which the caller commits in its own way, as the base of restore points. */
   public Result into(Catalog catalog, BiConsumer<BackupWriter, Backup> commit)
       throws InterruptedException {
     ShardMap map = admin.map().shards();
@@ -83,8 +83,8 @@ public final class BackupRun {
       var rate = new RateLimit(options.bytesPerSecond(), nanoTime);
       long copied = 0;
       for (int cuts = 1; ; cuts++) {
-        Cutter.Made made = cutter.cut(options.patience());
-        Copy copy = new Copy(made.cut(), sources, writer, rate);
+        Cutter.Made made = cutter.cut(options.timeout());
+        CutCopier copy = new CutCopier(made.cut(), sources, writer, rate);
         try (Cut cut = made.cut()) {
           List<Backup.Shard> shards = copy.run(watcher);
           int level = cut.map().featureLevel();

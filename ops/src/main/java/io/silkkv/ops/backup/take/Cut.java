@@ -24,7 +24,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One attempt to pin all shards of a map, and then the pins. For one thread. */
+/**
+ * One attempt at a consistent cut, which pins all shards of a map at one moment. It then owns the
+ * pins. For one thread.
+ */
 final class Cut implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Cut.class);
 
@@ -74,7 +77,7 @@ final class Cut implements AutoCloseable {
   }
 
   /**
-   * The same, for a caller that takes times.
+   * Makes the cut, and calls back at the moments that a caller may time.
    *
    * @param held runs at the moment of the cut: it has all writes that were acknowledged by then,
    *     and none that begin later

@@ -4,8 +4,8 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.silkkv.ops.admin.AuthFailures;
 import io.silkkv.ops.admin.FailedCalls;
-import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.v1.BackupGrpc;
 import io.silkkv.v1.DescribeCutRequest;
@@ -88,7 +88,7 @@ final class CutNode {
         } catch (ExecutionException e) {
           Status status = Status.fromThrowable(e);
           if (e.getCause() instanceof StatusRuntimeException refusal) {
-            Refusals.check(refusal);
+            AuthFailures.check(refusal);
             status = status.withDescription(FailedCalls.describe(refusal));
           }
           if (status.getCode() != Status.Code.UNAVAILABLE || attempt == attempts) {
@@ -102,7 +102,7 @@ final class CutNode {
       }
     }
 
-    /** The same, but a broken connection does not cost the cut. */
+    /** Like {@link #await}, but a broken connection does not cost the cut. */
     @CanIgnoreReturnValue
     R awaitWithRetries() throws InterruptedException {
       return await(ATTEMPTS);

@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Tries until a cut is consistent. For one thread. */
+/** Makes the {@link Cut} of a backup, and retries until one is consistent. For one thread. */
 final class Cutter {
   private static final long FIRST_LEASE_MILLIS = 500;
-  private static final long LONGEST_LEASE_MILLIS = 4_000;
+  private static final long MAX_LEASE_MILLIS = 4_000;
 
   private final AdminClient admin;
   private final Sources sources;
@@ -50,8 +50,8 @@ final class Cutter {
     this.notes = notes;
   }
 
-  /** Throws an {@link OpsException} when there is no cut within the patience. */
-  Made cut(Duration patience) throws InterruptedException {
+  /** Throws an {@link OpsException} when there is no cut within the timeout. */
+  Made cut(Duration timeout) throws InterruptedException {
     long began = nanoTime.getAsLong();
     long leaseMillis = FIRST_LEASE_MILLIS;
     Set<String> told = new HashSet<>();
@@ -60,7 +60,7 @@ final class Cutter {
         return attempt(Duration.ofMillis(leaseMillis));
       } catch (Setback e) {
         String why = String.valueOf(e.getMessage());
-        if (nanoTime.getAsLong() - began >= patience.toNanos()) {
+        if (nanoTime.getAsLong() - began >= timeout.toNanos()) {
           throw new OpsException(
               ExitCode.UNAVAILABLE, "no backup was taken: " + why + "; see 'silkkv status'", e);
         }
@@ -73,7 +73,7 @@ final class Cutter {
           throw new InterruptedException();
         }
         if (e.kind() == Setback.Kind.SLOW) {
-          leaseMillis = Math.min(2 * leaseMillis, LONGEST_LEASE_MILLIS);
+          leaseMillis = Math.min(2 * leaseMillis, MAX_LEASE_MILLIS);
         }
       }
     }
@@ -83,8 +83,8 @@ final class Cutter {
     ClusterMap cluster = retriable(admin::map);
     Duration wait = lease.dividedBy(2);
     // Opens connections, loads classes and finds dead or lagging nodes while no write waits.
-    try (Cut rehearsal = new Cut(UUID.randomUUID(), admin::channel, cluster, sources)) {
-      rehearsal.make(Duration.ZERO, wait);
+    try (Cut dryRun = new Cut(UUID.randomUUID(), admin::channel, cluster, sources)) {
+      dryRun.make(Duration.ZERO, wait);
     }
     ByteString access = retriable(new AccessClient(admin)::export);
     Cut cut = new Cut(UUID.randomUUID(), admin::channel, cluster, sources);
@@ -94,7 +94,7 @@ final class Cutter {
         throw new Setback(Setback.Kind.SLOW, "the cut took more than " + lease.toMillis() + " ms");
       }
       Duration held = Duration.ofNanos(nanoTime.getAsLong() - began);
-      // After the cut, so that a restore never overrates the age of a lifetime.
+      // After the cut, so that a restore never overrates the age of a TTL.
       ClusterClock time = ClusterClock.read(admin, cluster.shards(), clock);
       time.warning().ifPresent(notes);
       return new Made(cut, access, time.latest(), held);

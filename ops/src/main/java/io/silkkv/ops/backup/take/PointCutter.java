@@ -25,11 +25,11 @@ import java.util.function.LongSupplier;
  * Makes the cuts of restore points. Unlike a backup's, such a cut flushes nothing, and never gets a
  * longer lease: the next point is near.
  *
- * @param longestHold how long writes may wait
+ * @param maxHold how long writes may wait
  */
 public record PointCutter(
-    AdminClient admin, Duration longestHold, LongSupplier nanoTime, InstantSource clock) {
-  private static final int REHEARSALS = 2;
+    AdminClient admin, Duration maxHold, LongSupplier nanoTime, InstantSource clock) {
+  private static final int DRY_RUNS = 2;
 
   /**
    * A consistent cut.
@@ -49,10 +49,10 @@ public record PointCutter(
     ByteString access = new AccessClient(admin).export();
     ClusterMap cluster = admin.map();
     try {
-      rehearse(cluster);
+      dryRun(cluster);
       try (Cut cut = newCut(cluster)) {
         Times times = new Times();
-        if (!cut.make(longestHold, longestHold.dividedBy(2), times::held, times::done)) {
+        if (!cut.make(maxHold, maxHold.dividedBy(2), times::held, times::done)) {
           throw tooSlow();
         }
         RestorePoint point =
@@ -69,8 +69,8 @@ public record PointCutter(
   }
 
   /** Finds a dead or slow leader while no write waits. A first round may only have been cold. */
-  private void rehearse(ClusterMap cluster) throws InterruptedException {
-    for (int round = 0; round < REHEARSALS; round++) {
+  private void dryRun(ClusterMap cluster) throws InterruptedException {
+    for (int round = 0; round < DRY_RUNS; round++) {
       if (isQuick(cluster)) {
         return;
       }
@@ -79,10 +79,10 @@ public record PointCutter(
   }
 
   private boolean isQuick(ClusterMap cluster) throws InterruptedException {
-    try (Cut rehearsal = newCut(cluster)) {
+    try (Cut probe = newCut(cluster)) {
       Times times = new Times();
-      rehearsal.make(Duration.ZERO, longestHold.dividedBy(2), times::held, times::done);
-      return times.length.compareTo(longestHold) < 0;
+      probe.make(Duration.ZERO, maxHold.dividedBy(2), times::held, times::done);
+      return times.length.compareTo(maxHold) < 0;
     }
   }
 
@@ -93,7 +93,7 @@ public record PointCutter(
   private Setback tooSlow() {
     return new Setback(
         Setback.Kind.SLOW,
-        "it would hold writes for more than " + longestHold.toMillis() + " ms (--max-hold)");
+        "it would hold writes for more than " + maxHold.toMillis() + " ms (--max-hold)");
   }
 
   /** In key order. */

@@ -1,6 +1,6 @@
 package io.silkkv.ops.backup.take;
 
-/** Why a cut is of no use. The next one may be. */
+/** Thrown when a cut is of no use. The next one may succeed. */
 final class Setback extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

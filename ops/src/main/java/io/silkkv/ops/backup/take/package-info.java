@@ -1,5 +1,5 @@
 /**
- * Takes a backup: {@code Cutter} makes one consistent cut through all shards, and {@code Copy}
+ * Takes a backup: {@code Cutter} makes one consistent cut through all shards, and {@code CutCopier}
  * brings its files into the catalog. {@code backup.proto} has the protocol.
  */
 @NullMarked

@@ -7,8 +7,8 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.backup.store.DirectoryStore;
 import io.silkkv.ops.backup.store.ObjectStore;
+import io.silkkv.ops.restore.RestoreSource;
 import io.silkkv.ops.restore.Selection;
-import io.silkkv.ops.restore.Source;
 import io.silkkv.v1.ChangeSegment;
 import io.silkkv.v1.RestorePoint;
 import io.silkkv.v1.SegmentChain;
@@ -82,8 +82,8 @@ public class ArchiveTest {
     Timeline times = timeline();
 
     assertThat(times.spans())
-        .filteredOn(span -> span.kind() == Span.Kind.RESTORABLE)
-        .map(Span::to)
+        .filteredOn(span -> span.kind() == TimelineSpan.Kind.RESTORABLE)
+        .map(TimelineSpan::to)
         .containsExactly(afterASkip.taken(), afterAnOutage.taken(), latest.taken());
     assertThat(times.at(afterASkip.taken().minusMillis(1), null)).isEqualTo(first);
     assertThat(times.at(afterASkip.taken(), null)).isEqualTo(afterASkip);
@@ -101,15 +101,15 @@ public class ArchiveTest {
 
   @Test
   void theDefaultIsTheNewestBackupOrPoint() {
-    assertThat(byDefault()).isEqualTo(Source.of(catalog.read(base.id())));
+    assertThat(byDefault()).isEqualTo(RestoreSource.of(catalog.read(base.id())));
     PointName point = point();
-    assertThat(byDefault()).isEqualTo(Source.of(catalog, point));
+    assertThat(byDefault()).isEqualTo(RestoreSource.of(catalog, point));
 
     // A nightly job has outlived the follower, on a machine whose clock is behind.
     write();
     now = now.minus(HOUR);
     rebase(false);
-    assertThat(byDefault()).isEqualTo(Source.of(catalog.read(base.id())));
+    assertThat(byDefault()).isEqualTo(RestoreSource.of(catalog.read(base.id())));
   }
 
   @Test
@@ -122,7 +122,7 @@ public class ArchiveTest {
     chain = changes;
     PointName later = point();
 
-    assertThat(byDefault()).isEqualTo(Source.of(catalog, later));
+    assertThat(byDefault()).isEqualTo(RestoreSource.of(catalog, later));
   }
 
   @Test
@@ -281,10 +281,11 @@ public class ArchiveTest {
     PointName first = point();
     PointName last = point();
     Path object = dir.resolve(segmentPath(1));
-    List<Span> spans =
+    List<TimelineSpan> spans =
         List.of(
-            new Span(cluster, Span.Kind.RESTORABLE, intact.taken(), intact.taken(), 1),
-            new Span(cluster, Span.Kind.DAMAGED, first.taken(), last.taken(), 2));
+            new TimelineSpan(
+                cluster, TimelineSpan.Kind.RESTORABLE, intact.taken(), intact.taken(), 1),
+            new TimelineSpan(cluster, TimelineSpan.Kind.DAMAGED, first.taken(), last.taken(), 2));
 
     Files.write(object, new byte[1]);
     assertThat(timeline().spans()).isEqualTo(spans);
@@ -318,7 +319,7 @@ public class ArchiveTest {
 
     assertThat(newest()).isEqualTo(newest);
     assertThat(timeline().spans())
-        .filteredOn(span -> span.kind() == Span.Kind.RESTORABLE)
+        .filteredOn(span -> span.kind() == TimelineSpan.Kind.RESTORABLE)
         .hasSize(2);
     assertThat(versions(stopped)).containsExactly(1L);
     assertThat(versions(newest)).containsExactly(1L, 2L, 3L);
@@ -361,11 +362,11 @@ public class ArchiveTest {
     now = now.plus(HOUR);
     rebase(true);
     List<String> notices = new ArrayList<>();
-    try (Hold follower = Hold.asBase(catalog, old, notices::add)) {
+    try (PruneGuard follower = PruneGuard.asBase(catalog, old, notices::add)) {
       assertThat(
               new Pruning(catalog, List.of(), new Retention(1, Duration.ZERO), notices::add).run())
           .isPresent();
-      try (Hold reader = Hold.toRead(catalog, old, notices::add)) {
+      try (PruneGuard reader = PruneGuard.toRead(catalog, old, notices::add)) {
         assertThat(new Pruning(catalog, List.of(old), null, notices::add).run()).isPresent();
       }
       assertThat(catalog.ids()).contains(old);
@@ -562,10 +563,10 @@ public class ArchiveTest {
   }
 
   private Selection select() {
-    return Selection.of(catalog, new Selection.Wish(null, false, null), notice -> {});
+    return Selection.of(catalog, new Selection.Request(null, false, null), notice -> {});
   }
 
-  private Source byDefault() {
+  private RestoreSource byDefault() {
     try (Selection chosen = select()) {
       return chosen.source();
     }

@@ -90,7 +90,7 @@ public abstract class CatalogContract {
   protected void aBackupWaitsForAPruneAndSeesWhatItDeleted() throws IOException {
     Backup.File file = take("c", "doomed").files().get(0);
     Lease prune = Lease.take(store, Lease.Kind.PRUNE, catalog.runtime());
-    assertThat(prune.look().held(Lease.Kind.BACKUP)).isFalse();
+    assertThat(prune.writeAndList().held(Lease.Kind.BACKUP)).isFalse();
     Consumer<String> finishPrune =
         notice -> {
           assertThatCode(() -> store.delete("files/" + file.sha256())).doesNotThrowAnyException();

@@ -43,7 +43,7 @@ class DescriptionTest {
   }
 
   @Test
-  void aFoundingIdIsOneMoreField() throws Exception {
+  void anIncarnationIdIsOneMoreField() throws Exception {
     Backup founded = new Backup("b", Instant.EPOCH, "c", "f", 3, BACKUP.shards(), BACKUP.access());
     byte[] golden = sealed(GOLDEN.replace("\"featureLevel", "\"founding\":\"f\",\"featureLevel"));
 

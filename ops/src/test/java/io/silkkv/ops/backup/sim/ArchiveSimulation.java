@@ -5,7 +5,7 @@ import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.catalog.Pruning;
 import io.silkkv.ops.backup.catalog.Retention;
-import io.silkkv.ops.backup.catalog.Span;
+import io.silkkv.ops.backup.catalog.TimelineSpan;
 import io.silkkv.ops.backup.catalog.Verification;
 import io.silkkv.ops.backup.follow.Follower;
 import io.silkkv.ops.backup.sim.Scheduler.Program;
@@ -329,9 +329,9 @@ final class ArchiveSimulation {
 
   /** Its user takes minutes to confirm. */
   private void restore(Catalog catalog, ModelCluster cluster) throws InterruptedException {
-    List<Span> offers = Promises.offers(catalog);
+    List<TimelineSpan> offers = Promises.offers(catalog);
     if (!offers.isEmpty()) {
-      Span offer = pick(offers);
+      TimelineSpan offer = pick(offers);
       try (var chosen =
           Promises.choose(
               catalog, offer.foundingId(), random.nextBoolean() ? offer.from() : null)) {

@@ -39,7 +39,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One founding of a cluster with two shards, as a follower sees it. Each cut records the true
+ * One incarnation of a cluster with two shards, as a follower sees it. Each cut records the true
  * state, and carries the number of that record in the place of its users and roles.
  */
 final class ModelCluster implements FollowedCluster {
@@ -58,7 +58,7 @@ final class ModelCluster implements FollowedCluster {
   boolean down;
   boolean tooSlowForPoints;
 
-  /** Whether another founding has taken its addresses. */
+  /** Whether another incarnation has taken its addresses. */
   boolean replaced;
 
   /** Whether its alert for missing points can fire. */

@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.catalog.Retention;
-import io.silkkv.ops.backup.catalog.Span;
 import io.silkkv.ops.backup.catalog.Timeline;
+import io.silkkv.ops.backup.catalog.TimelineSpan;
 import io.silkkv.ops.backup.sim.ModelCluster.Cut;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.restore.RestoreSource;
 import io.silkkv.ops.restore.Selection;
-import io.silkkv.ops.restore.Source;
 import io.silkkv.ops.restore.TextImages;
 import io.silkkv.ops.restore.TextImages.Restored;
 import java.nio.file.Path;
@@ -159,9 +159,12 @@ final class Promises {
   }
 
   /** The times that {@code list} calls restorable or partial. */
-  static List<Span> offers(Catalog catalog) {
+  static List<TimelineSpan> offers(Catalog catalog) {
     return Timeline.of(catalog).spans().stream()
-        .filter(span -> span.kind() == Span.Kind.RESTORABLE || span.kind() == Span.Kind.PARTIAL)
+        .filter(
+            span ->
+                span.kind() == TimelineSpan.Kind.RESTORABLE
+                    || span.kind() == TimelineSpan.Kind.PARTIAL)
         .toList();
   }
 
@@ -174,7 +177,7 @@ final class Promises {
             .latestOf(foundingId)
             .orElseThrow(() -> new OpsException(ExitCode.NOT_FOUND, "no backup"))
             .id();
-    return Selection.of(catalog, new Selection.Wish(id, false, time), notice -> {});
+    return Selection.of(catalog, new Selection.Request(id, false, time), notice -> {});
   }
 
   /** Restores the ends of all offered spans, a time within each, and the latest point. */
@@ -182,7 +185,7 @@ final class Promises {
     var unused =
         observe(
             catalog -> {
-              for (Span offer : offers(catalog)) {
+              for (TimelineSpan offer : offers(catalog)) {
                 long millis = Duration.between(offer.from(), offer.to()).toMillis();
                 Instant within = offer.from().plusMillis(random.nextLong(millis + 1));
                 Stream.of(offer.from(), within, offer.to())
@@ -194,10 +197,10 @@ final class Promises {
             });
   }
 
-  private void checkOffer(Catalog catalog, Span offer, Instant time) {
+  private void checkOffer(Catalog catalog, TimelineSpan offer, Instant time) {
     try (var chosen = choose(catalog, offer.foundingId(), time)) {
-      Source source = chosen.source();
-      boolean whole = offer.kind() == Span.Kind.RESTORABLE;
+      RestoreSource source = chosen.source();
+      boolean whole = offer.kind() == TimelineSpan.Kind.RESTORABLE;
       Duration older = Duration.between(source.taken(), time);
       require(
           !older.isNegative() && older.compareTo(ArchiveSimulation.EVERY.multipliedBy(3)) <= 0,
@@ -263,7 +266,7 @@ final class Promises {
   }
 
   /** A restore may fail, but what it gives is right. */
-  void restore(Catalog catalog, Source source, String prefix) throws InterruptedException {
+  void restore(Catalog catalog, RestoreSource source, String prefix) throws InterruptedException {
     Cut cut = cut(source.access());
     SortedMap<String, Restored> got = TextImages.read(catalog, source, prefix, scratch);
     SortedMap<String, ModelCluster.Value> wanted = cut.state().subMap(prefix, prefix + "~");

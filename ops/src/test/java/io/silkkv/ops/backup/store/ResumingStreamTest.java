@@ -15,8 +15,8 @@ class ResumingStreamTest {
   private static final byte[] CONTENT = "a download that breaks every three bytes".getBytes(UTF_8);
 
   private final AtomicLong nanos = new AtomicLong();
-  private final Retries retries =
-      new Retries(Duration.ofMillis(500), nanos::get, nanos::addAndGet, notice -> {});
+  private final StoreRetries retries =
+      new StoreRetries(Duration.ofMillis(500), nanos::get, nanos::addAndGet, notice -> {});
 
   @Test
   void goesOnWhereEachConnectionEnded() throws IOException {

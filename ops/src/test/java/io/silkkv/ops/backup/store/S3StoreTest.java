@@ -38,7 +38,7 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 
 /**
  * A server on loopback that stalls and fails on request. A slow machine can only add attempts: the
- * patience runs on a clock that pauses alone advance.
+ * timeout runs on a clock that pauses alone advance.
  */
 class S3StoreTest {
   private static final Duration IDLE_LIMIT = Duration.ofMillis(150);
@@ -94,7 +94,8 @@ class S3StoreTest {
         KEY,
         dir,
         nanoTime,
-        new Retries(Duration.ofSeconds(10), pausedNanos::get, pausedNanos::addAndGet, notices::add),
+        new StoreRetries(
+            Duration.ofSeconds(10), pausedNanos::get, pausedNanos::addAndGet, notices::add),
         idleLimit);
   }
 
@@ -187,7 +188,7 @@ class S3StoreTest {
   }
 
   @Test
-  void anOutageIsWaitedOutUntilThePatienceEnds() throws IOException {
+  void anOutageIsWaitedOutUntilTheTimeout() throws IOException {
     reach();
     usual = exchange -> exchange.sendResponseHeaders(pausedNanos.get() < 2e8 ? 502 : 204, -1);
     store.delete("files/a");
@@ -248,7 +249,7 @@ class S3StoreTest {
   }
 
   @Test
-  void aServerThatNeverAnsweredAndARefusalGetNoPatience() throws IOException {
+  void aServerThatNeverAnsweredAndARefusalGetNoRetry() throws IOException {
     store.close();
     store = connect(Duration.ofMinutes(1), System::nanoTime);
     usual = exchange -> exchange.sendResponseHeaders(502, -1);

@@ -31,7 +31,7 @@ import org.testcontainers.utility.ImageNameSubstitutor;
  * pull each for minutes without a word. Thread-safe.
  */
 public final class NeededImages {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final String RYUK_OFF = "TESTCONTAINERS_RYUK_DISABLED";
   private static final String HOST = "TESTCONTAINERS_HOST_OVERRIDE";
 
@@ -64,7 +64,9 @@ public final class NeededImages {
 
   private static void require(DockerClient engine, Map<DockerImageName, String> remedies) {
     Map<DockerImageName, CompletableFuture<Optional<String>>> pulls = new LinkedHashMap<>();
-    remedies.keySet().forEach(image -> pulls.put(image, Pull.ifMissing(engine, image, PATIENCE)));
+    remedies
+        .keySet()
+        .forEach(image -> pulls.put(image, ImagePull.ifMissing(engine, image, TIMEOUT)));
     List<String> problems = new ArrayList<>();
     pulls.forEach(
         (image, pull) ->

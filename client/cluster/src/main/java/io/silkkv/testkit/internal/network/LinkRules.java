@@ -27,7 +27,7 @@ final class LinkRules {
     links.put(new Direction(from, to), state);
   }
 
-  void apply(LinkOrder order) {
+  void apply(LinkCommand order) {
     Direction direction = new Direction(order.from(), order.to());
     LinkState before = links.getOrDefault(direction, LinkState.FREE);
     switch (order.kind()) {
@@ -44,7 +44,7 @@ final class LinkRules {
     }
   }
 
-  private static void mark(Set<String> nodes, LinkOrder order) {
+  private static void mark(Set<String> nodes, LinkCommand order) {
     if (order.amount() == 0) {
       nodes.remove(order.from());
     } else {

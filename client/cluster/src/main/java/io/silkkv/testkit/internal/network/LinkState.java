@@ -5,10 +5,10 @@ package io.silkkv.testkit.internal.network;
  *
  * @param cut nothing arrives
  * @param delayNanos everything is so late
- * @param jitterNanos by chance, at most so much later
+ * @param jitterNanos at random, at most so much later
  * @param loss share of chunks that are lost once and come after a retransmission
  * @param bytesPerSecond that each connection carries; 0 for no bound
- * @param mostBytes a larger chunk does not arrive, nor does anything behind it
+ * @param maxBytes a larger chunk does not arrive, nor does anything behind it
  * @param chunkBytes the most bytes that travel together
  */
 record LinkState(
@@ -17,7 +17,7 @@ record LinkState(
     long jitterNanos,
     double loss,
     long bytesPerSecond,
-    int mostBytes,
+    int maxBytes,
     int chunkBytes) {
   /** A healthy network. */
   static final LinkState FREE = new LinkState(false, 0, 0, 0, 0, Pipe.CHUNK, Pipe.CHUNK);
@@ -26,26 +26,25 @@ record LinkState(
   static final LinkState CUT = FREE.withCut();
 
   private static final int CHUNKS_A_SECOND = 20;
-  private static final int LEAST_CHUNK = 64;
+  private static final int MIN_CHUNK = 64;
 
   LinkState withCut() {
-    return new LinkState(
-        true, delayNanos, jitterNanos, loss, bytesPerSecond, mostBytes, chunkBytes);
+    return new LinkState(true, delayNanos, jitterNanos, loss, bytesPerSecond, maxBytes, chunkBytes);
   }
 
   LinkState withDelay(long nanos) {
-    return new LinkState(cut, nanos, jitterNanos, loss, bytesPerSecond, mostBytes, chunkBytes);
+    return new LinkState(cut, nanos, jitterNanos, loss, bytesPerSecond, maxBytes, chunkBytes);
   }
 
   /** With small chunks, because a long silence between large ones looks like a dead connection. */
   LinkState withRate(long rate) {
-    int chunk = (int) Math.max(LEAST_CHUNK, Math.min(Pipe.CHUNK, rate / CHUNKS_A_SECOND));
-    return new LinkState(cut, delayNanos, jitterNanos, loss, rate, mostBytes, chunk);
+    int chunk = (int) Math.max(MIN_CHUNK, Math.min(Pipe.CHUNK, rate / CHUNKS_A_SECOND));
+    return new LinkState(cut, delayNanos, jitterNanos, loss, rate, maxBytes, chunk);
   }
 
   /** Whether a chunk of this size has to wait until the link is healed. */
   boolean holds(int bytes) {
-    return cut || bytes > mostBytes;
+    return cut || bytes > maxBytes;
   }
 
   /** How long a connection is busy with so many bytes. */

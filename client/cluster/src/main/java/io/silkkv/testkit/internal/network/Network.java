@@ -3,8 +3,8 @@ package io.silkkv.testkit.internal.network;
 import java.io.IOException;
 
 /**
- * What can happen between two places: nodes, or {@link #CLIENTS}. Faults stay until {@link #heal}
- * and replace earlier ones between the same places. Thread-safe.
+ * Injects network faults between two places: nodes, or {@link #CLIENTS}. Faults stay until {@link
+ * #heal} and replace earlier ones between the same places. Thread-safe.
  */
 public interface Network {
   /** All clients together. */

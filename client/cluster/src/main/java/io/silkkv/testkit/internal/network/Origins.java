@@ -15,8 +15,8 @@ public interface Origins {
     /**
      * A node, or {@link Network#CLIENTS}.
      *
-     * @param door the index of the door at which the connection has arrived
+     * @param listener the index of the listener at which the connection has arrived
      */
-    String of(int door, InetSocketAddress caller);
+    String of(int listener, InetSocketAddress caller);
   }
 }

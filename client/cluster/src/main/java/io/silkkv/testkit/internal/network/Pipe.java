@@ -14,7 +14,7 @@ import java.util.Random;
  */
 final class Pipe {
   /** Bytes that wait in one direction; beyond, the sender is not read and has to wait. */
-  private static final int MOST_WAITING = 1 << 20;
+  private static final int MAX_WAITING_BYTES = 1 << 20;
 
   static final int CHUNK = 64 << 10;
 
@@ -59,15 +59,15 @@ final class Pipe {
   }
 
   /** Whether more may be read. */
-  boolean hasRoom() {
-    return !ended && waitingBytes < MOST_WAITING;
+  boolean canRead() {
+    return !ended && waitingBytes < MAX_WAITING_BYTES;
   }
 
   /** Reads what is there, through a scratch buffer. */
   void read(LinkState link, Uplink uplink, long now, Random random, ByteBuffer scratch)
       throws IOException {
     int count = link.chunkBytes();
-    while (hasRoom() && count == link.chunkBytes()) {
+    while (canRead() && count == link.chunkBytes()) {
       count = from.read(scratch.clear().limit(link.chunkBytes()));
       if (count < 0) {
         ended = true;
@@ -93,7 +93,7 @@ final class Pipe {
   }
 
   /** Makes all that waits due. */
-  void hurry(long now) {
+  void makeAllDue(long now) {
     for (int left = waiting.size(); left > 0; left--) {
       waiting.addLast(new Chunk(now, waiting.removeFirst().bytes()));
     }

@@ -18,39 +18,39 @@ import java.util.Random;
 
 /**
  * A {@link TcpProxy} as a program, for a container beside those of the nodes. It needs only the
- * JDK. It tells nodes from clients by their IP addresses. At {@link #ORDER_PORT}, each connection
- * brings one line of {@link LinkOrder}s, and gets a line back once they hold.
+ * JDK. It tells nodes from clients by their IP addresses. At {@link #COMMAND_PORT}, each connection
+ * brings one line of {@link LinkCommand}s, and gets a line back once they hold.
  */
 public final class Relay {
-  /** Where it takes orders. */
-  public static final int ORDER_PORT = 7399;
+  /** Where it accepts commands. */
+  public static final int COMMAND_PORT = 7399;
 
   private static final String DONE = "done";
-  private static final int PATIENCE_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   private Relay() {}
 
   /** Each argument is {@code NODE,IP,PORT}: that port here leads to the same port of the node. */
   @SuppressForbidden
   public static void main(String[] arguments) throws IOException {
-    List<TcpProxy.Door> doors = new ArrayList<>();
+    List<TcpProxy.Door> listeners = new ArrayList<>();
     Map<String, String> nodeByIp = new HashMap<>();
     for (String argument : arguments) {
       String[] parts = argument.split(",", -1);
       int port = Integer.parseInt(parts[2]);
       nodeByIp.put(parts[1], parts[0]);
-      doors.add(
+      listeners.add(
           new TcpProxy.Door(
               parts[0], new InetSocketAddress(port), new InetSocketAddress(parts[1], port)));
     }
     Origins.Lookup byIp =
-        (door, caller) ->
+        (listener, caller) ->
             nodeByIp.getOrDefault(caller.getAddress().getHostAddress(), Network.CLIENTS);
-    try (TcpProxy proxy = new TcpProxy(doors, () -> byIp, System::nanoTime, new Random(0));
-        ServerSocket orders = new ServerSocket(ORDER_PORT)) {
+    try (TcpProxy proxy = new TcpProxy(listeners, () -> byIp, System::nanoTime, new Random(0));
+        ServerSocket orders = new ServerSocket(COMMAND_PORT)) {
       while (!orders.isClosed()) {
         try (Socket sender = orders.accept()) {
-          proxy.apply(LinkOrder.parseLine(readLine(sender)));
+          proxy.apply(LinkCommand.parseLine(readLine(sender)));
           writeLine(sender, DONE);
         } catch (IOException | IllegalArgumentException e) {
           System.getLogger(Relay.class.getName()).log(System.Logger.Level.WARNING, "bad order", e);
@@ -59,11 +59,11 @@ public final class Relay {
     }
   }
 
-  /** Returns when the relay at an address follows the orders. */
-  public static void send(InetSocketAddress address, List<LinkOrder> orders) throws IOException {
+  /** Returns when the relay at an address has applied the commands. */
+  public static void send(InetSocketAddress address, List<LinkCommand> orders) throws IOException {
     try (Socket relay = new Socket(Proxy.NO_PROXY)) {
-      relay.connect(address, PATIENCE_MILLIS);
-      writeLine(relay, LinkOrder.toLine(orders));
+      relay.connect(address, TIMEOUT_MILLIS);
+      writeLine(relay, LinkCommand.toLine(orders));
       if (!readLine(relay).equals(DONE)) {
         throw new IOException("no relay answers at " + address);
       }
@@ -76,7 +76,7 @@ public final class Relay {
 
   /** Empty if the other side closes without one. */
   private static String readLine(Socket socket) throws IOException {
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     String line =
         new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
     return line == null ? "" : line;

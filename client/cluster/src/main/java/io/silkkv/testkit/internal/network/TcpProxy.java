@@ -30,9 +30,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands before every port of every node, and delays or holds what goes through by where it comes
- * from and where it goes. Packets of TCP cannot be dropped from outside of the kernel: a lost one
- * is shown as what loss does to a connection, a wait for the retransmission.
+ * A fault-injecting proxy in front of every port of every node. It delays or holds what goes
+ * through by where it comes from and where it goes. Packets of TCP cannot be dropped from outside
+ * of the kernel: a lost one is shown as what loss does to a connection, a wait for the
+ * retransmission.
  *
  * <p>One thread moves all bytes. Another accepts connections: finding their origin takes long with
  * many open files, and must not stall the links. Rules may be changed from any thread. A rule holds
@@ -47,16 +48,16 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
   private static final int CONNECT_MILLIS = 500;
 
   /**
-   * A port that the proxy answers for.
+   * A listener of the proxy, in front of one port of a node.
    *
    * @param listen where it listens; the port 0 picks a free one
    * @param forward where the node listens
    */
   public record Door(String node, InetSocketAddress listen, InetSocketAddress forward) {}
 
-  private record Arrival(SocketChannel near, int door) {}
+  private record Arrival(SocketChannel near, int listener) {}
 
-  private final List<Door> doors;
+  private final List<Door> listeners;
   private final Origins origins;
   private final LongSupplier nanoClock;
   private final Random random;
@@ -96,10 +97,10 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
 
   private volatile boolean closed;
 
-  /** Listens at all doors. */
-  public TcpProxy(List<Door> doors, Origins origins, LongSupplier nanoClock, Random random)
+  /** Opens all listeners. */
+  public TcpProxy(List<Door> listeners, Origins origins, LongSupplier nanoClock, Random random)
       throws IOException {
-    this.doors = List.copyOf(doors);
+    this.listeners = List.copyOf(listeners);
     this.origins = origins;
     this.nanoClock = nanoClock;
     this.random = random;
@@ -112,10 +113,10 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
             new Thread(this::acceptAll, "silkkv-proxy-accept"));
     boolean open = false;
     try {
-      for (Door door : doors) {
+      for (Door listener : listeners) {
         ServerSocketChannel server = ServerSocketChannel.open();
         servers.add(server);
-        server.bind(door.listen(), BACKLOG);
+        server.bind(listener.listen(), BACKLOG);
         server.configureBlocking(false);
         server.register(arrivals, SelectionKey.OP_ACCEPT, servers.size() - 1);
       }
@@ -131,17 +132,17 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     }
   }
 
-  /** The port of the door with this index. */
-  public int port(int door) {
-    return servers.get(door).socket().getLocalPort();
+  /** The port of the listener with this index. */
+  public int port(int listener) {
+    return servers.get(listener).socket().getLocalPort();
   }
 
   /** Sets the network that {@link #heal} returns to. Clients get its packets, but not its delay. */
-  public void setHealthy(Duration roundTrip, int mostPacketBytes) {
+  public void setHealthy(Duration roundTrip, int maxPacketBytes) {
     change(
         () -> {
           faults.setHealthy(LinkState.FREE.withDelay(roundTrip.toNanos() / 2));
-          packetBytes = mostPacketBytes;
+          packetBytes = maxPacketBytes;
         });
   }
 
@@ -157,7 +158,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
 
   @Override
   public void unplug(String node) {
-    apply(List.of(LinkOrder.ofNode(LinkOrder.Kind.UNPLUG, node, true)));
+    apply(List.of(LinkCommand.ofNode(LinkCommand.Kind.UNPLUG, node, true)));
   }
 
   @Override
@@ -174,8 +175,8 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
   }
 
   @Override
-  public void passOnly(String from, String to, int mostBytes) {
-    set(from, to, new LinkState(false, 0, 0, 0, 0, mostBytes, Pipe.CHUNK));
+  public void passOnly(String from, String to, int maxBytes) {
+    set(from, to, new LinkState(false, 0, 0, 0, 0, maxBytes, Pipe.CHUNK));
   }
 
   private void set(String from, String to, LinkState state) {
@@ -194,7 +195,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
 
   @Override
   public void resetClients(String node) {
-    apply(List.of(new LinkOrder(LinkOrder.Kind.RESET, CLIENTS, node, 0)));
+    apply(List.of(new LinkCommand(LinkCommand.Kind.RESET, CLIENTS, node, 0)));
   }
 
   @Override
@@ -202,20 +203,20 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     change(faults::clear);
   }
 
-  /** Follows the orders, all at once. */
-  public void apply(List<LinkOrder> orders) {
+  /** Applies the commands, all at once. */
+  public void apply(List<LinkCommand> orders) {
     change(() -> orders.forEach(this::follow));
   }
 
-  private void follow(LinkOrder order) {
+  private void follow(LinkCommand order) {
     faults.apply(order);
     for (Pipe pipe : List.copyOf(pipes)) {
       boolean meant = pipe.origin().equals(order.from()) && pipe.target().equals(order.to());
-      if ((meant && order.kind() == LinkOrder.Kind.RESET)
+      if ((meant && order.kind() == LinkCommand.Kind.RESET)
           || !faults.connects(pipe.origin(), pipe.target())) {
         reset(pipe);
-      } else if (meant && order.kind() == LinkOrder.Kind.HEAL) {
-        pipe.hurry(nanoClock.getAsLong());
+      } else if (meant && order.kind() == LinkCommand.Kind.HEAL) {
+        pipe.makeAllDue(nanoClock.getAsLong());
       }
     }
   }
@@ -297,7 +298,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
       Origins.Lookup origin = origins.now();
       while (!waiting.isEmpty()) {
         Arrival next = waiting.remove();
-        accept(next.near(), next.door(), origin);
+        accept(next.near(), next.listener(), origin);
       }
     } finally {
       waiting.forEach(left -> close(left.near()));
@@ -305,20 +306,21 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
   }
 
   private void accept(SocketChannel near, int index, Origins.Lookup lookup) throws IOException {
-    Door door = doors.get(index);
+    Door listener = listeners.get(index);
     @Nullable SocketChannel far = null;
     boolean joined = false;
     try {
       String origin = lookup.of(index, (InetSocketAddress) near.getRemoteAddress());
-      if (connects(origin, door.node())) {
+      if (connects(origin, listener.node())) {
         // A node that runs takes or refuses a connection at once, unless too many wait already.
         far = SocketChannel.open();
-        far.socket().connect(door.forward(), CONNECT_MILLIS);
-        join(near, far, origin, door.node());
+        far.socket().connect(listener.forward(), CONNECT_MILLIS);
+        join(near, far, origin, listener.node());
         joined = true;
       }
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, () -> door.node() + " takes no connection at " + door.forward(), e);
+      LOG.log(
+          Level.DEBUG, () -> listener.node() + " takes no connection at " + listener.forward(), e);
     } finally {
       if (!joined) {
         near.close();
@@ -365,7 +367,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
       }
       boolean full = pipe.write(link, now, packetBytes);
       interest(pipe.sink(), SelectionKey.OP_WRITE, full);
-      interest(pipe.source(), SelectionKey.OP_READ, pipe.hasRoom());
+      interest(pipe.source(), SelectionKey.OP_READ, pipe.canRead());
       if (pipe.isFinished()) {
         pipes.remove(pipe);
         boolean otherEnded = pipes.stream().noneMatch(other -> other.source() == pipe.sink());

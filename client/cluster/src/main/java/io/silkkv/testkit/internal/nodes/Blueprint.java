@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * What a test wants of its cluster. One thread fills it in, and it stays as it is from the start.
+ * The configuration of a test's cluster. One thread fills it in, and it stays as it is from the
+ * start.
  */
 public final class Blueprint {
   private static final Pattern USER = Pattern.compile("\\p{Alnum}[\\w.@-]{0,63}");
@@ -18,20 +19,19 @@ public final class Blueprint {
   /** The first user, and the roles that every cluster has. */
   private static final Set<String> BUILT_IN = Set.of("root", "admin", "monitor");
 
-  private final int mostNodes;
+  private final int maxNodes;
   private final Map<String, String> settings = new LinkedHashMap<>();
   private final Map<String, Map<String, String>> users = new LinkedHashMap<>();
   private int nodeCount = 3;
   private boolean tls;
 
-  public Blueprint(int mostNodes) {
-    this.mostNodes = mostNodes;
+  public Blueprint(int maxNodes) {
+    this.maxNodes = maxNodes;
   }
 
   public void setNodes(int count) {
-    if (count < 1 || count > mostNodes) {
-      throw new IllegalArgumentException(
-          "a cluster has 1 to " + mostNodes + " nodes, not " + count);
+    if (count < 1 || count > maxNodes) {
+      throw new IllegalArgumentException("a cluster has 1 to " + maxNodes + " nodes, not " + count);
     }
     nodeCount = count;
   }

@@ -1,6 +1,6 @@
 package io.silkkv.testkit.internal.nodes;
 
-import io.silkkv.testkit.internal.network.LinkOrder;
+import io.silkkv.testkit.internal.network.LinkCommand;
 import java.util.List;
 
 /**
@@ -32,7 +32,7 @@ public interface Deployment extends AutoCloseable {
   boolean hasFault(String node);
 
   /** What is known of a node's trouble, to follow a sentence without its period. */
-  String lastWords(String node);
+  String diagnostics(String node);
 
   void kill(String node);
 
@@ -47,8 +47,8 @@ public interface Deployment extends AutoCloseable {
   /** Whether all connections pass a proxy, which {@link #change} needs. */
   boolean hasProxy();
 
-  /** Returns when the proxy follows the orders. */
-  void change(List<LinkOrder> orders);
+  /** Returns when the proxy has applied the commands. */
+  void change(List<LinkCommand> orders);
 
   /** Ends the nodes, and deletes their data. */
   @Override

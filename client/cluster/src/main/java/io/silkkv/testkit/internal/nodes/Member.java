@@ -7,7 +7,7 @@ import java.util.UUID;
 /** A node with the three {@code host:port} that it advertises. */
 public record Member(String id, String address, String raftAddress, String httpAddress) {
   /** The section of a configuration that founds a new cluster of these members. */
-  public static String founding(List<Member> members) {
+  public static String bootstrapConfig(List<Member> members) {
     var yaml =
         new StringBuilder(
             "cluster:\n  id: " + UUID.randomUUID() + "\n  bootstrap: true\n  nodes:\n");

@@ -21,18 +21,18 @@ import javax.net.ssl.TrustManagerFactory;
  * temporary directory, with the names that {@code silkkv certs} gives them. Thread-safe.
  */
 public final class Certificates implements AutoCloseable {
-  /** The user who has all rights. */
+  /** The user who has all permissions. */
   public static final String ROOT = "root";
 
   private static final char[] NO_PASSWORD = {};
 
   private final Path directory;
-  private final Identity nodeCa = Identity.authority("SilkKV test node CA");
+  private final SignedCertificate nodeCa = SignedCertificate.authority("SilkKV test node CA");
   private final SSLSocketFactory rootSockets;
 
   private Certificates(Collection<String> users) throws IOException, GeneralSecurityException {
-    Identity clientCa = Identity.authority("SilkKV test client CA");
-    Identity root = clientCa.issue(ROOT, List.of());
+    SignedCertificate clientCa = SignedCertificate.authority("SilkKV test client CA");
+    SignedCertificate root = clientCa.issue(ROOT, List.of());
     rootSockets = sockets(root, nodeCa);
     directory = Files.createTempDirectory("silkkv-certs-");
     Files.writeString(caFile(), nodeCa.certificatePem());
@@ -89,13 +89,13 @@ public final class Certificates implements AutoCloseable {
     return rootSockets;
   }
 
-  private static void write(Identity identity, Path cert, Path key)
+  private static void write(SignedCertificate identity, Path cert, Path key)
       throws IOException, GeneralSecurityException {
     Files.writeString(cert, identity.certificatePem());
     Files.writeString(key, identity.keyPem());
   }
 
-  private static SSLSocketFactory sockets(Identity own, Identity trusted)
+  private static SSLSocketFactory sockets(SignedCertificate own, SignedCertificate trusted)
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, NO_PASSWORD);

@@ -3,7 +3,7 @@ package io.silkkv.testkit.internal.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.testkit.internal.network.LinkOrder.Kind;
+import io.silkkv.testkit.internal.network.LinkCommand.Kind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,16 +32,17 @@ class TcpProxyTest {
   @BeforeEach
   void connect() throws IOException {
     server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-    InetSocketAddress door = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    InetSocketAddress listener = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     proxy =
         new TcpProxy(
             List.of(
-                new TcpProxy.Door("a", door, (InetSocketAddress) server.getLocalSocketAddress())),
+                new TcpProxy.Door(
+                    "a", listener, (InetSocketAddress) server.getLocalSocketAddress())),
             () -> (index, caller) -> "b",
             System::nanoTime,
             new Random(1));
     near = new Socket();
-    near.connect(new InetSocketAddress(door.getAddress(), proxy.port(0)));
+    near.connect(new InetSocketAddress(listener.getAddress(), proxy.port(0)));
     near.setSoTimeout(LONG_MILLIS);
     server.setSoTimeout(LONG_MILLIS);
     far = server.accept();
@@ -188,7 +189,8 @@ class TcpProxyTest {
 
   private void order(Kind kind, String from, String to, long amount) {
     proxy.apply(
-        LinkOrder.parseLine(LinkOrder.toLine(List.of(new LinkOrder(kind, from, to, amount)))));
+        LinkCommand.parseLine(
+            LinkCommand.toLine(List.of(new LinkCommand(kind, from, to, amount)))));
   }
 
   @Test

@@ -31,7 +31,7 @@ x-as-root: &as-root
   SILKKV_KEY: /etc/silkkv/tls/client.root.key
 
 x-settings: &settings
-  # For commands in the container. The node's key beside root's has all rights anyway.
+  # For commands in the container. The node's key beside root's has all permissions anyway.
   <<: *as-root
   SILKKV_TLS_CERT: /etc/silkkv/tls/node.crt
   SILKKV_TLS_KEY: /etc/silkkv/tls/node.key
@@ -79,7 +79,7 @@ services:
     environment: {<<: *settings, SILKKV_NODE_ID: n3}
     ports: ["127.0.0.1:7420:7400", "127.0.0.1:7422:7402"]
     volumes: ["./node.yaml:/etc/silkkv/node.yaml:ro", "n3:/var/lib/silkkv", "n3-tls:/etc/silkkv/tls:ro"]
-  # rediss://127.0.0.1:6379. It has no rights of its own: clients give a token as their password.
+  # rediss://127.0.0.1:6379. It has no permissions of its own: clients give a token as their password.
   resp:
     <<: *server
     profiles: [resp]
@@ -118,7 +118,7 @@ services:
       - ../dashboards/alerts.yaml:/etc/prometheus/alerts.yaml:ro
       - prometheus-tls:/etc/prometheus/tls:ro
       - prometheus:/prometheus
-  # http://127.0.0.1:3000, without a login: it only looks.
+  # http://127.0.0.1:3000, without a login: it is read-only.
   grafana:
     profiles: [monitoring]
     image: ${GRAFANA_IMAGE:-grafana/grafana:12.1.0}

@@ -100,7 +100,7 @@ groups:
         expr: silkkv_disk_full == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has no room on its disk: its shards take deletes only"
+          summary: "{{ $labels.instance }} has no free space on its disk: its shards take deletes only"
           runbook: docs/runbooks.md#writesrefused
       - alert: DiskSlow
         expr: silkkv_disk_slow == 1

@@ -7,7 +7,7 @@
 # Sizes take units like 64MiB or 1GB, times like 500ms or 10s.
 
 cluster:
-  # The founding nodes, the same list on each. Three survive the loss of one.
+  # The founders, the same list on each. Three survive the loss of one.
   # Clients use address, replicas raft-address, probes and Prometheus http-address.
   nodes:
     - id: n1

@@ -4,9 +4,9 @@ kind: Job
 metadata:
   name: silkkv-certs
 spec:
-  # A Job cannot be changed, so it makes room for that of the next apply.
+  # A Job cannot be changed, so it is deleted before the next apply.
   ttlSecondsAfterFinished: 0
-  # It fails until it has its rights, or while the API server is away.
+  # It fails until it has its permissions, or while the API server is away.
   backoffLimit: 100
   template:
     metadata:

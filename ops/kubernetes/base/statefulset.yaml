@@ -86,7 +86,7 @@ spec:
             - {name: SILKKV_TLS_CA, value: /run/silkkv/node/ca.crt}
             - {name: SILKKV_TLS_CLIENT_CA, value: /run/silkkv/root/ca.crt}
             - {name: SILKKV_ACCESS_ENFORCE, value: "true"}
-            # Commands in the pod call as root. The node's key beside it has all rights anyway.
+            # Commands in the pod call as root. The node's key beside it has all permissions anyway.
             - {name: SILKKV_CACERT, value: /run/silkkv/node/ca.crt}
             - {name: SILKKV_CERT, value: /run/silkkv/root/tls.crt}
             - {name: SILKKV_KEY, value: /run/silkkv/root/tls.key}

@@ -45,7 +45,7 @@ spec:
             - {name: node-ca, mountPath: /run/silkkv/node-ca, readOnly: true}
             - {name: client-tls, mountPath: /run/silkkv/client, readOnly: true}
       volumes:
-        # load --ingest needs room for all its records.
+        # load --ingest needs space for all its records.
         - name: tmp
           emptyDir: {sizeLimit: 8Gi}
         # Only the CA: whoever has the key in this Secret is a node.

@@ -10,7 +10,7 @@ image:
   pullSecrets: []
 
 cluster:
-  # A UUID. Empty: the founding draws it.
+  # A UUID. Empty: the first start generates it.
   id: ""
   # Whether the first three pods found a cluster if all their volumes are empty. Either way, a pod
   # on an empty volume joins the cluster that it finds.
@@ -22,11 +22,11 @@ settings: {}
 
 # The first three pods found the cluster, and further ones join it. Auto keeps the pods that there
 # are, and is 3 at first. A lower number is refused for pods that were not drained: see
-# "Remove a pod" in docs/containers.md.
+# docs/containers.md#remove-a-pod.
 replicas: auto
 
 # Objects outside the namespace: a policy that refuses to drop undrained pods also in a rollback or
-# with kubectl, and before Kubernetes 1.35 the right of pods to read the zone of their machine.
+# with kubectl, and before Kubernetes 1.35 the permission of pods to read the zone of their machine.
 # False is for those who may not create them.
 clusterWide: true
 
@@ -38,12 +38,12 @@ resources:
 # The processors for which a node sizes its threads and Raft groups. Raise it with the request.
 cpus: 2
 
-# Each pod needs its own machine. False is for trials: two nodes on one machine are lost together,
+# Each pod needs its own machine. False is for tests: two nodes on one machine are lost together,
 # and with them the majority.
 separateMachines: true
 nodeSelector: {}
 tolerations: []
-# Of the nodes and the gateways, so that lesser pods make room for them.
+# Of the nodes and the gateways, so that they preempt lesser pods.
 priorityClassName: ""
 # Of the nodes' pods, and of the Service silkkv.
 podAnnotations: {}
@@ -98,7 +98,7 @@ backup:
   # A Secret with the tls.crt and tls.key of the user who takes backups.
   clientSecret: silkkv-root
 
-  # Encrypted restore points, each minute. See docs/point-in-time.md.
+  # Encrypted restore points, each minute. See docs/operate/backup.md.
   follower:
     enabled: false
     # Required, e.g. s3://my-bucket/prod-points.

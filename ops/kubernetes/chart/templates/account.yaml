@@ -1,4 +1,4 @@
-# The rights of a node's pod in Kubernetes.
+# The permissions of a node's pod in Kubernetes.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

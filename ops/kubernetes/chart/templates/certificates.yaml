@@ -109,7 +109,7 @@ metadata:
 spec:
   ca: {secretName: silkkv-gateway-ca}
 ---
-# From a third CA, so that its key gives no rights in the cluster.
+# From a third CA, so that its key gives no permissions in the cluster.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:

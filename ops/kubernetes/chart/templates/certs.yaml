@@ -7,7 +7,7 @@ metadata:
   name: {{ include "silkkv.configName" (list "silkkv-certs" (list .Chart.Version .Values.image .Values.tolerations (.Values.gateway).enabled)) }}
   namespace: {{ .Release.Namespace | quote }}
 spec:
-  # It fails until it has its rights, or while the API server is away.
+  # It fails until it has its permissions, or while the API server is away.
   backoffLimit: 100
   template:
     metadata:

@@ -1,6 +1,6 @@
 {{- if (.Values.gateway).enabled }}
 {{- $secure := include "silkkv.secure" . }}
-# The gateway has no rights of its own: clients give a token as their password.
+# The gateway has no permissions of its own: clients give a token as their password.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -103,7 +103,7 @@ spec:
             {{- if ne .Values.tls.mode "require" }}
             - {name: SILKKV_TLS_MODE, value: {{ .Values.tls.mode }}}
             {{- end }}
-            # Commands in the pod call as root. The node's key beside it has all rights anyway.
+            # Commands in the pod call as root. The node's key beside it has all permissions anyway.
             - {name: SILKKV_CACERT, value: /run/silkkv/node/ca.crt}
             - {name: SILKKV_CERT, value: /run/silkkv/root/tls.crt}
             - {name: SILKKV_KEY, value: /run/silkkv/root/tls.key}

@@ -14,14 +14,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads cannot be killed or frozen, so two faults only look like it from outside. {@link
  * #kill} resets the node's connections, and then shuts it down unheard. {@link #pause} holds back
  * all that the node sends and gets, while its threads and HTTP routes go on.
+ *
+ * <p>With {@code -XX:TieredStopAtLevel=1}, also give the JVM {@code
+ * -XX:ReservedCodeCacheSize=240m}. {@link #start} refuses a code cache that is too small.
  */
 public final class EmbeddedSilkKvCluster extends FaultyCluster {
   /** Each has its own copy of the node's classes. */
-  private static final int MOST_NODES = 7;
+  private static final int MAX_NODES = 7;
 
   /** Starts nothing yet. */
   public EmbeddedSilkKvCluster() {
-    super(MOST_NODES);
+    super(MAX_NODES);
   }
 
   /** Starts this many nodes instead of three, at most seven. */
@@ -36,7 +39,7 @@ public final class EmbeddedSilkKvCluster extends FaultyCluster {
     return this;
   }
 
-  /** Requires TLS, and enforces users and roles. The user {@code root} has all rights. */
+  /** Requires TLS, and enforces users and roles. The user {@code root} has all permissions. */
   public EmbeddedSilkKvCluster withTls() {
     blueprint().useTls();
     return this;
@@ -53,6 +56,7 @@ public final class EmbeddedSilkKvCluster extends FaultyCluster {
 
   @Override
   protected Deployment deploy(Blueprint plan, @Nullable Certificates tls) {
+    CodeCache.require(plan.nodes().size());
     return new EmbeddedDeployment(plan, tls);
   }
 }

@@ -71,7 +71,6 @@
     <spring-integration.version>7.2.0</spring-integration.version>
     <tink.version>1.24.0</tink.version>
     <uplot.version>1.6.30</uplot.version>
-    <ycsb.version>0.17.0</ycsb.version>
     <zstd.version>1.5.7-28</zstd.version>
 
     <!-- Tests -->
@@ -1006,7 +1005,6 @@
         <module>client/testkit</module>
         <module>client/spring-boot</module>
         <module>client/example</module>
-        <module>ops/lab/ycsb</module>
       </modules>
     </profile>
     <!-- -Pno-tests: the launcher's build. With maven.test.skip, modules would miss each other's test jars. -->

@@ -26,8 +26,7 @@ class FlagUnitsTest {
     "kv get k, --deadline, 1d, 86400",
     "chaos, --minutes, 1h30m, 90",
     "chaos, --minutes, 2, 2",
-    "demo, --seconds, 2m, 120",
-    "bench availability, --value, 4Ki, 4096"
+    "demo, --seconds, 2m, 120"
   })
   void aFlagCountsInItsOwnUnit(String command, String flag, String text, double value) {
     List<CommandLine> chain =
@@ -40,8 +39,7 @@ class FlagUnitsTest {
   @ParameterizedTest
   @CsvSource({
     "status --deadline 5x, is not a duration; write seconds",
-    "demo --seconds 1500ms, is not a whole number of seconds",
-    "bench availability --value 2g, is too large"
+    "demo --seconds 1500ms, is not a whole number of seconds"
   })
   void badInputIsNamed(String line, String message) {
     String[] words = line.split(" ", -1);

@@ -61,8 +61,8 @@ public record BlockDevice(String number) {
           directory
               + " is on a file system without a block device of its own ("
               + number
-              + "), which cannot be limited. Name a directory on a disk with --device, or let"
-              + " '--device ram' make a device");
+              + "), which cannot be limited. Name a directory on a disk with --dir, or let"
+              + " 'device: ram' make a device");
     }
     if (!Files.exists(entry.resolve("partition"))) {
       return new BlockDevice(number);

@@ -15,24 +15,12 @@ import java.util.List;
  * Version 1 sees direct and synchronous I/O only: what the page cache writes back later belongs to
  * nobody. For one thread.
  */
-public final class ControlGroup implements AutoCloseable {
-  /** How a version of control groups is spoken to. */
-  private sealed interface Version {
-    /** Where groups are made. */
-    Path root();
-  }
+public final class ControlGroup extends ControllerGroup {
 
-  private record One(Path root) implements Version {}
-
-  private record Two(Path root) implements Version {}
-
-  private final Version version;
-  private final Path group;
   private final String device;
 
-  private ControlGroup(Version version, Path group, String device) {
-    this.version = version;
-    this.group = group;
+  private ControlGroup(Place place, String device) {
+    super(place);
     this.device = device;
   }
 
@@ -45,22 +33,19 @@ public final class ControlGroup implements AutoCloseable {
    */
   public static ControlGroup create(List<String> mounts, String name, BlockDevice device)
       throws IOException {
-    Version version = find(mounts);
+    Place root = find(mounts);
     try {
-      if (version instanceof Two two) {
+      if (!root.versionOne()) {
         // Children get the controller from their parent's list.
-        Files.writeString(two.root().resolve("cgroup.subtree_control"), "+io");
+        Files.writeString(root.directory().resolve("cgroup.subtree_control"), "+io");
       }
-      Path group = version.root().resolve(name);
-      if (!Files.isDirectory(group)) {
-        Files.createDirectory(group);
-      }
-      return new ControlGroup(version, group, device.number());
+      Path group = Files.createDirectories(root.directory().resolve(name));
+      return new ControlGroup(new Place(group, root.versionOne()), device.number());
     } catch (FileSystemException e) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
-          "--device-limit: no control group can be made below "
-              + version.root()
+          "device-limit: no control group can be made below "
+              + root.directory()
               + " ("
               + e.getMessage()
               + "). Run as root, in a container with --privileged; or measure without a limit",
@@ -82,7 +67,7 @@ public final class ControlGroup implements AutoCloseable {
     return bytes;
   }
 
-  private static Version find(List<String> mounts) {
+  private static Place find(List<String> mounts) {
     Path unified = null;
     for (String line : mounts) {
       String[] fields = line.split(" ", -1);
@@ -90,7 +75,7 @@ public final class ControlGroup implements AutoCloseable {
         continue;
       }
       if (fields[2].equals("cgroup") && List.of(fields[3].split(",", -1)).contains("blkio")) {
-        return new One(Path.of(fields[1]));
+        return new Place(Path.of(fields[1]), true);
       }
       if (fields[2].equals("cgroup2") && hasIo(Path.of(fields[1]))) {
         unified = Path.of(fields[1]);
@@ -99,11 +84,11 @@ public final class ControlGroup implements AutoCloseable {
     if (unified == null) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
-          "--device-limit: neither blkio of control groups version 1 nor io of version 2 is mounted"
+          "device-limit: neither blkio of control groups version 1 nor io of version 2 is mounted"
               + " here. Mount one, e.g. 'mount -t cgroup2 none /sys/fs/cgroup', or measure without a"
               + " limit");
     }
-    return new Two(unified);
+    return new Place(unified, false);
   }
 
   private static boolean hasIo(Path root) {
@@ -116,11 +101,6 @@ public final class ControlGroup implements AutoCloseable {
     }
   }
 
-  /** Moves a process, with all its threads, into the group. */
-  public void add(long pid) throws IOException {
-    Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
-  }
-
   /**
    * Sets the limit for reads and for writes.
    *
@@ -130,13 +110,13 @@ public final class ControlGroup implements AutoCloseable {
     limit("bps", bytesPerSecond);
   }
 
-  /** The same for the number of requests. */
+  /** Sets the limit on read requests and on write requests; 0 lifts it. */
   public void limitRequests(long perSecond) throws IOException {
     limit("iops", perSecond);
   }
 
   private void limit(String unit, long perSecond) throws IOException {
-    if (version instanceof One) {
+    if (versionOne) {
       String line = device + " " + perSecond;
       Files.writeString(group.resolve("blkio.throttle.read_" + unit + "_device"), line);
       Files.writeString(group.resolve("blkio.throttle.write_" + unit + "_device"), line);
@@ -144,17 +124,5 @@ public final class ControlGroup implements AutoCloseable {
       String value = unit + "=" + (perSecond == 0 ? "max" : Long.toString(perSecond));
       Files.writeString(group.resolve("io.max"), device + " r" + value + " w" + value);
     }
-  }
-
-  /** Where it is. */
-  @Override
-  public String toString() {
-    return group.toString();
-  }
-
-  /** Removes the group; its process must have ended. */
-  @Override
-  public void close() throws IOException {
-    Files.deleteIfExists(group);
   }
 }

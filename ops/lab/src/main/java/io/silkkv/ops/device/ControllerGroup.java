@@ -1,20 +1,68 @@
 package io.silkkv.ops.device;
 
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The directory of a control group in which one controller, such as {@code cpu}, is on. */
-record ControllerGroup(Path directory, boolean versionOne) {
+/** A control group that limits one resource of a process. */
+public abstract class ControllerGroup implements AutoCloseable {
+  /** Where a group is, and which version of control groups it has. */
+  record Place(Path directory, boolean versionOne) {}
+
+  final Path group;
+  final boolean versionOne;
+
+  ControllerGroup(Place place) {
+    this.group = place.directory();
+    this.versionOne = place.versionOne();
+  }
+
+  /**
+   * Moves a process in, with all its threads. What it has cached before stays outside of a limit.
+   */
+  public final void add(long pid) throws IOException {
+    Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
+  }
+
+  @Override
+  public final String toString() {
+    return group.toString();
+  }
+
+  /** Removes the group; its process must have ended. */
+  @Override
+  public final void close() throws IOException {
+    Files.deleteIfExists(group);
+  }
+
+  /**
+   * Makes a group without a limit.
+   *
+   * @param key of the scenario that needs it
+   * @throws OpsException when this machine or this user cannot
+   */
+  static Place place(Path proc, String controller, String name, String key) {
+    try {
+      return create(proc, controller, name);
+    } catch (IOException e) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          key + " needs a control group (" + e.getMessage() + "). Run as root",
+          e);
+    }
+  }
+
   /**
    * In version 1 of control groups it lies below this process's own, whose limits still hold. In
    * version 2 it lies below the root, and all controllers share the group of a name.
    *
    * @param proc where the process file system is mounted
    */
-  static ControllerGroup create(Path proc, String controller, String name) throws IOException {
+  private static Place create(Path proc, String controller, String name) throws IOException {
     Optional<String> own =
         Files.readAllLines(proc.resolve("self/cgroup")).stream()
             .map(line -> line.split(":", 3))
@@ -36,8 +84,7 @@ record ControllerGroup(Path directory, boolean versionOne) {
     if (own.isEmpty()) {
       Files.writeString(Path.of(root, "cgroup.subtree_control"), "+" + controller);
     }
-    return new ControllerGroup(
-        Files.createDirectories(Path.of(root, own.orElse(""), name)), own.isPresent());
+    return new Place(Files.createDirectories(Path.of(root, own.orElse(""), name)), own.isPresent());
   }
 
   private static boolean lists(String commaSeparated, String controller) {

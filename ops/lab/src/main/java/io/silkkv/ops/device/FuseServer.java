@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 /**
  * The process behind a {@link FuseVolume}. It serves one file by version 7.31 of the protocol in
  * {@code linux/fuse.h}; its standard input and output are {@code /dev/fuse}. One thread carries out
- * the requests, and another sends each answer when the {@link Throttle} says so.
+ * the requests, and another sends each answer when the {@link VolumeThrottle} says so.
  */
 public final class FuseServer {
   // Opcodes.
@@ -87,7 +87,7 @@ public final class FuseServer {
   }
 
   private void serve() throws IOException, InterruptedException {
-    Throttle throttle = new Throttle(link, nanoTime.getAsLong());
+    VolumeThrottle throttle = new VolumeThrottle(link, nanoTime.getAsLong());
     ByteBuffer request = buffer();
     while (requests.read(request.clear()) > 0) {
       int opcode = request.getInt(4);

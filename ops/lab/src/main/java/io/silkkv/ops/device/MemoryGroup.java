@@ -1,7 +1,5 @@
 package io.silkkv.ops.device;
 
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,43 +10,15 @@ import java.nio.file.Path;
  * page cache, and always leaves it a quarter of the budget. So a process whose heap does not fit
  * gets more than the budget, where a fixed limit would kill it. Thread-safe.
  */
-public final class MemoryGroup implements AutoCloseable {
-  private static final int LEAST_CACHE_PART = 4;
+public final class MemoryGroup extends ControllerGroup {
+  private static final int MIN_CACHE_PART = 4;
 
   private final Path proc;
-  private final Path group;
-  private final boolean versionOne;
 
-  private MemoryGroup(Path proc, Path group, boolean versionOne) {
+  /** Makes a group without a limit, where the process file system is mounted at a path. */
+  public MemoryGroup(Path proc, String name) {
+    super(place(proc, "memory", name, "memory"));
     this.proc = proc;
-    this.group = group;
-    this.versionOne = versionOne;
-  }
-
-  /**
-   * Makes a group without a limit. In version 1 of control groups it lies below this process's own,
-   * whose limit still holds. In version 2 it is the {@link ControlGroup} of the same name.
-   *
-   * @param proc where the process file system is mounted
-   * @throws OpsException when this machine or this user cannot limit memory
-   */
-  public static MemoryGroup create(Path proc, String name) {
-    try {
-      ControllerGroup made = ControllerGroup.create(proc, "memory", name);
-      return new MemoryGroup(proc, made.directory(), made.versionOne());
-    } catch (IOException e) {
-      throw new OpsException(
-          ExitCode.BAD_INPUT,
-          "--memory: no control group can be made ("
-              + e.getMessage()
-              + "). Run as root, or leave --memory out",
-          e);
-    }
-  }
-
-  /** Moves a process in. What it has cached before stays outside the limit. */
-  public void add(long pid) throws IOException {
-    Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
   }
 
   /**
@@ -59,7 +29,7 @@ public final class MemoryGroup implements AutoCloseable {
    */
   public long squeeze(long pid, long budget) throws IOException {
     long anonymous = anonymousBytes(pid);
-    long cache = Math.max(budget - anonymous, budget / LEAST_CACHE_PART);
+    long cache = Math.max(budget - anonymous, budget / MIN_CACHE_PART);
     // The group is not charged with what the process had before it joined.
     long charged = number(group.resolve("memory.stat"), versionOne ? "rss " : "anon ");
     try {
@@ -86,16 +56,5 @@ public final class MemoryGroup implements AutoCloseable {
         .filter(line -> line.startsWith(field))
         .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
         .sum();
-  }
-
-  @Override
-  public String toString() {
-    return group.toString();
-  }
-
-  /** Removes the group; its process must have ended. */
-  @Override
-  public void close() throws IOException {
-    Files.deleteIfExists(group);
   }
 }

@@ -127,7 +127,7 @@ public final class RamDisk {
     Path ram = Files.createDirectory(root.resolve("ram"));
     Files.createDirectories(directory);
     String size = "size=" + (imageBytes + OVERHEAD_BYTES);
-    Commands.run(List.of("mount", "-t", "tmpfs", "-o", size, "none", ram.toString()));
+    SystemTools.run(List.of("mount", "-t", "tmpfs", "-o", size, "none", ram.toString()));
     // A mount namespace made meanwhile keeps the loop device, and so its image, until it ends.
     undo.push(List.of("umount", "--lazy", ram.toString()));
     Path image = ram.resolve("image");
@@ -143,14 +143,15 @@ public final class RamDisk {
       image = volume.file();
       undo.push(List.of("umount", "--lazy", image.toString()));
     }
-    loop = Commands.run(List.of("losetup", "--find", "--show", "--direct-io=on", image.toString()));
+    loop =
+        SystemTools.run(List.of("losetup", "--find", "--show", "--direct-io=on", image.toString()));
     undo.push(List.of("losetup", "--detach", loop));
     if (volume != null) {
       // A cloud volume has no volatile cache, so it gets no flushes. The setting outlives a detach.
-      Commands.run(setWriteCache(loop, "write through"));
+      SystemTools.run(setWriteCache(loop, "write through"));
       undo.push(setWriteCache(loop, "write back"));
     }
-    Commands.run(type.make(loop, journal));
+    SystemTools.run(type.make(loop, journal));
     mount(loop);
     undo.push(List.of("umount", directory.toString()));
     Files.deleteIfExists(directory.resolve("lost+found"));
@@ -171,7 +172,7 @@ public final class RamDisk {
   }
 
   private void mount(String device) throws InterruptedException {
-    Commands.run(
+    SystemTools.run(
         List.of("mount", "-t", type.toString(), "-o", "noatime", device, directory.toString()));
   }
 
@@ -180,7 +181,7 @@ public final class RamDisk {
    * more, and every call fails. Who uses it must be ended before {@link #restorePower}.
    */
   public synchronized void cutPower() throws InterruptedException {
-    Commands.run(List.of("xfs_io", "-x", "-c", "shutdown", directory.toString()));
+    SystemTools.run(List.of("xfs_io", "-x", "-c", "shutdown", directory.toString()));
   }
 
   /**
@@ -267,7 +268,7 @@ public final class RamDisk {
                   + ByteSize.text(needed)
                   + " with what runs beside it, more than the "
                   + ByteSize.text(available)
-                  + " that are free. Lower --prefill, --seconds or --rate, or set --device-size");
+                  + " that are free. Lower the prefill, seconds or rate of the scenario, or its device-size");
         }
       }
     }
@@ -281,9 +282,7 @@ public final class RamDisk {
     if (((Number) Files.getAttribute(own, "unix:uid")).intValue() != 0) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
-          "a device in memory (--device ram, --device-limit, --disks, --containers, --profile, disk faults in --events) is made and mounted, which needs"
-              + " root. Run as root, or leave out --disks, or name a directory with --device and"
-              + " leave out --device-limit");
+          "this run mounts a device in memory, which needs root. Run as root, or without --disks, --containers, a profile, a device-limit or disk faults");
     }
   }
 
@@ -322,7 +321,7 @@ public final class RamDisk {
   private static void runWhenFree(List<String> step) throws InterruptedException {
     for (int left = UMOUNT_TRIES; ; left--) {
       try {
-        Commands.run(step);
+        SystemTools.run(step);
         return;
       } catch (OpsException e) {
         if (left == 0) {

@@ -21,26 +21,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScheduledThreads {
   /** When threads run. */
-  private enum Turn {
+  private enum Priority {
     WHEN_NO_OTHER_DOES("--idle", "0", "when no other thread does"),
     LIKE_ALL_OTHERS("--other", "0", "like all others"),
     /** FIFO, which the threads that they start do not inherit. */
     BEFORE_ALL_OTHERS("-fR", "1", "before all others");
 
     private final String policy;
-    private final String priority;
+    private final String level;
     private final String text;
 
-    Turn(String policy, String priority, String text) {
+    Priority(String policy, String level, String text) {
       this.policy = policy;
-      this.priority = priority;
+      this.level = level;
       this.text = text;
     }
   }
 
   private final Path directory;
   private final String names;
-  private final Turn turn;
+  private final Priority priority;
 
   /** Those that were looked at, of this kind or not. */
   @GuardedBy("this")
@@ -56,10 +56,10 @@ public final class ScheduledThreads {
    * @param directory where the kernel shows them, each with its name in {@code comm}
    * @param names a regular expression
    */
-  private ScheduledThreads(Path directory, String names, Turn turn) {
+  private ScheduledThreads(Path directory, String names, Priority priority) {
     this.directory = directory;
     this.names = names;
-    this.turn = turn;
+    this.priority = priority;
   }
 
   /**
@@ -70,7 +70,7 @@ public final class ScheduledThreads {
    */
   public static ScheduledThreads ofCompiler(Path tasks) {
     // Linux cuts names of threads to 15 characters.
-    return new ScheduledThreads(tasks, "C[12] Compiler.*", Turn.WHEN_NO_OTHER_DOES);
+    return new ScheduledThreads(tasks, "C[12] Compiler.*", Priority.WHEN_NO_OTHER_DOES);
   }
 
   /**
@@ -78,7 +78,7 @@ public final class ScheduledThreads {
    * new code would stay interpreted.
    */
   public static ScheduledThreads ofOptimizer(Path tasks) {
-    return new ScheduledThreads(tasks, "C2 Compiler.*", Turn.WHEN_NO_OTHER_DOES);
+    return new ScheduledThreads(tasks, "C2 Compiler.*", Priority.WHEN_NO_OTHER_DOES);
   }
 
   /**
@@ -86,7 +86,7 @@ public final class ScheduledThreads {
    * for a server's CPU. Only for loads that leave these threads mostly idle.
    */
   public static ScheduledThreads ofSenders(Path tasks) {
-    return new ScheduledThreads(tasks, "load-[0-9]+", Turn.BEFORE_ALL_OTHERS);
+    return new ScheduledThreads(tasks, "load-[0-9]+", Priority.BEFORE_ALL_OTHERS);
   }
 
   /**
@@ -96,7 +96,7 @@ public final class ScheduledThreads {
    * @param processes {@code /proc}
    */
   public static ScheduledThreads ofLoopDevices(Path processes) {
-    return new ScheduledThreads(processes, "kworker/u.*", Turn.BEFORE_ALL_OTHERS);
+    return new ScheduledThreads(processes, "kworker/u.*", Priority.BEFORE_ALL_OTHERS);
   }
 
   /** Arranges it for those that are new since the last call. */
@@ -104,7 +104,7 @@ public final class ScheduledThreads {
     for (Path thread : unknown()) {
       if (name(thread).matches(names)) {
         try {
-          schedule(thread, turn);
+          schedule(thread, priority);
           arranged.add(thread);
         } catch (OpsException e) {
           complaint = e.getMessage();
@@ -116,25 +116,25 @@ public final class ScheduledThreads {
   /** How they run now, for the notes of the run. */
   public synchronized String state() {
     if (complaint != null) {
-      return Turn.LIKE_ALL_OTHERS.text + ": " + complaint;
+      return Priority.LIKE_ALL_OTHERS.text + ": " + complaint;
     }
     return arranged.isEmpty()
-        ? Turn.LIKE_ALL_OTHERS.text + ": " + directory + " shows none"
-        : turn.text;
+        ? Priority.LIKE_ALL_OTHERS.text + ": " + directory + " shows none"
+        : priority.text;
   }
 
   /** They run like all others again. */
   public synchronized void release() throws InterruptedException {
     for (Path thread : arranged) {
-      schedule(thread, Turn.LIKE_ALL_OTHERS);
+      schedule(thread, Priority.LIKE_ALL_OTHERS);
     }
     arranged.clear();
   }
 
-  private static void schedule(Path thread, Turn turn) throws InterruptedException {
+  private static void schedule(Path thread, Priority priority) throws InterruptedException {
     try {
       String id = thread.getFileName().toString();
-      Commands.run(List.of("chrt", turn.policy, "--pid", turn.priority, id));
+      SystemTools.run(List.of("chrt", priority.policy, "--pid", priority.level, id));
     } catch (OpsException e) {
       // Some end when there is nothing to do for them.
       if (Files.exists(thread)) {

@@ -53,7 +53,7 @@ public final class VolumeLink {
   public long waitNanos(int bytes, long now) {
     while (true) {
       long before = (long) LONGS.getVolatile(shared, VolumeLimits.BYTES);
-      long paid = Throttle.paid(before, bytes, limits().bytesPerSecond(), now);
+      long paid = VolumeThrottle.paid(before, bytes, limits().bytesPerSecond(), now);
       if ((boolean) LONGS.compareAndSet(shared, VolumeLimits.BYTES, before, paid)) {
         return Math.max(0, paid - now);
       }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The group of the benchmarks; each is a command of its own. */
+/** The group of the commands that measure. */
 @Command(
     name = "bench",
     description = "Measures SilkKV beside its peers, under the same load in the same run.",
@@ -19,18 +19,11 @@ final class BenchCommand implements Runnable {
 
   private BenchCommand() {}
 
-  /** The group with its commands; a new benchmark is added here. */
+  /** The group with its commands. */
   static CommandLine commandLine(Console console) {
     return new CommandLine(new BenchCommand())
+        .addSubcommand(new BenchRunCommand(console))
         .addSubcommand(new BenchAllCommand(console))
-        .addSubcommand(BenchEngineCommand.commandLine(console))
-        .addSubcommand(BenchSpeedCommand.commandLine(console))
-        .addSubcommand(new BenchSpaceCommand(console))
-        .addSubcommand(new BenchClusterCommand(console))
-        .addSubcommand(new BenchFeaturesCommand(console))
-        .addSubcommand(new BenchWatchCommand(console))
-        .addSubcommand(new BenchTransactionsCommand(console))
-        .addSubcommand(new BenchAvailabilityCommand(console))
         .addSubcommand(new BenchCompareCommand(console));
   }
 
@@ -38,6 +31,6 @@ final class BenchCommand implements Runnable {
   public void run() {
     CommandLine group = Objects.requireNonNull(spec).commandLine();
     throw new ParameterException(
-        group, "name a benchmark: " + String.join(", ", group.getSubcommands().keySet()));
+        group, "name a command: " + String.join(", ", group.getSubcommands().keySet()));
   }
 }

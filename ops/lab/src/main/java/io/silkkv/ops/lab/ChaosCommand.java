@@ -14,7 +14,6 @@ import io.silkkv.ops.chaos.load.ColdKeys;
 import io.silkkv.ops.chaos.nemesis.Nemeses;
 import io.silkkv.ops.chaos.nemesis.Strikes;
 import io.silkkv.ops.chaos.range.RangeCheck;
-import io.silkkv.ops.chaos.report.ChaosPage;
 import io.silkkv.ops.chaos.report.ChaosText;
 import io.silkkv.ops.chaos.run.ChaosPlan;
 import io.silkkv.ops.chaos.run.ChaosResult;
@@ -62,7 +61,7 @@ final class ChaosCommand implements Callable<Integer> {
   /** How long an interrupted run may take to judge what happened so far. */
   private static final Duration JUDGE_LIMIT = Duration.ofMinutes(5);
 
-  private static final int MOST_MINUTES = 7 * 24 * 60;
+  private static final int MAX_MINUTES = 7 * 24 * 60;
   private static final Duration LONGEST_HOLD = Duration.ofSeconds(10);
 
   /** Faults that leave processes alive, so that a soak can watch them grow. */
@@ -219,9 +218,6 @@ final class ChaosCommand implements Callable<Integer> {
           "The planner splits, merges, moves and repairs within seconds instead of minutes.")
   private boolean placement;
 
-  @Option(names = "--html", paramLabel = "FILE", description = "Writes a page.")
-  private @Nullable Path html;
-
   @Option(
       names = "--dir",
       paramLabel = "DIR",
@@ -306,9 +302,6 @@ final class ChaosCommand implements Callable<Integer> {
       result = run.run();
       checks.forEach(check -> console.out().println(check.summary()));
     }
-    if (html != null) {
-      ChaosPage.write(html, result, command(chosen));
-    }
     console.out().print(ChaosText.of(result));
     console.out().flush();
     if (dir == null && result.findings().isEmpty()) {
@@ -352,7 +345,7 @@ final class ChaosCommand implements Callable<Integer> {
   }
 
   private void check() {
-    if (!(minutes > 0 && minutes <= MOST_MINUTES)) {
+    if (!(minutes > 0 && minutes <= MAX_MINUTES)) {
       throw bad("--minutes is " + minutes + ", but must be more than 0 and at most a week");
     }
     if (strikes < 1 || !(quiet >= 0 && quiet <= 3600)) {
@@ -457,14 +450,6 @@ final class ChaosCommand implements Callable<Integer> {
         ChaosPlan.Load.of(rate, workers),
         chosen,
         soak ? ChaosPlan.Goal.SOAK : ChaosPlan.Goal.VERDICT);
-  }
-
-  private String command(long chosen) {
-    List<String> words = new ArrayList<>(List.of("silkkv", "chaos"));
-    if (spec != null) {
-      words.addAll(spec.commandLine().getParseResult().originalArgs());
-    }
-    return String.join(" ", words) + (seed == null ? " --seed " + chosen : "");
   }
 
   private void progress(long started, String line) {

@@ -1,7 +1,8 @@
 package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Choice;
-import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.device.FileSystemType;
 import io.silkkv.ops.environment.CloudProfile;
 import java.util.Map;
@@ -9,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that choose the {@link CloudProfile}. */
+/** The options of chaos that choose the {@link CloudProfile}. */
 final class ProfileOptions {
   @Option(
       names = "--profile",
@@ -41,7 +42,7 @@ final class ProfileOptions {
   @Nullable CloudProfile chosen() {
     if (name == null) {
       if (fileSystem != null || sharedLink) {
-        throw Flags.bad(
+        throw new OpsException(ExitCode.BAD_INPUT,
             (sharedLink ? "--shared-link" : "--file-system") + " needs --profile cloud");
       }
       return null;

@@ -11,16 +11,16 @@ import java.util.stream.IntStream;
  * @param labels one for each tick
  */
 public record Axis(String title, boolean logarithmic, List<Double> ticks, List<String> labels) {
-  private static final int MOST_STEPS = 5;
+  private static final int MAX_STEPS = 5;
 
   /** From 0 to beyond the highest value, in round steps. */
   public static Axis linear(String title, DoubleStream values) {
     double highest = values.filter(value -> value > 0).max().orElse(1);
-    double power = Math.pow(10, Math.floor(Math.log10(highest / MOST_STEPS)));
+    double power = Math.pow(10, Math.floor(Math.log10(highest / MAX_STEPS)));
     double step =
         DoubleStream.of(1, 2, 5, 10)
             .map(times -> times * power)
-            .filter(size -> size * MOST_STEPS >= highest)
+            .filter(size -> size * MAX_STEPS >= highest)
             .min()
             .orElse(highest);
     return at(

@@ -4,16 +4,14 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /**
- * A figure as tables and plots show it.
+ * A statistic as tables and plots show it.
  *
  * @param value NaN when it was not measured, or must not be quoted
- * @param detail small print, which only a page has room for
  * @param invalid why it must not be quoted; with any reason, Markdown withholds it
  */
-public record Cell(double value, String text, String detail, List<String> invalid) {
+public record Cell(double value, String text, List<String> invalid) {
   public static final Cell NONE = of(Double.NaN, List.of());
 
   static final String MARK = "†";
@@ -24,20 +22,12 @@ public record Cell(double value, String text, String detail, List<String> invali
 
   /** A bare number, for a column whose title has the unit. */
   public static Cell of(double value, List<String> invalid) {
-    return new Cell(value, number(value), "", invalid);
+    return new Cell(value, number(value), invalid);
   }
 
-  /** A figure with its unit, and the range of its rounds as the detail. */
-  public static Cell of(Unit unit, Figure figure, List<String> invalid) {
-    String least = unit.text(figure.min());
-    String most = unit.text(figure.max());
-    String suffix = most.replaceFirst("[-\\d.,]+", "");
-    String range = least.replaceFirst("(?<=\\d)" + Pattern.quote(suffix) + "$", "") + "–" + most;
-    return new Cell(
-        figure.value(),
-        unit.text(figure.value()),
-        figure.min() < figure.max() ? range : "",
-        invalid);
+  /** A statistic with its unit. */
+  public static Cell of(Unit unit, double value, List<String> invalid) {
+    return new Cell(value, unit.text(value), invalid);
   }
 
   /** Two digits below 100, and three from there on. */
@@ -50,15 +40,15 @@ public record Cell(double value, String text, String detail, List<String> invali
   }
 
   /** A bare number, followed by the range of its rounds. */
-  public static Cell range(Figure figure, List<String> invalid) {
-    Cell median = of(figure.value(), invalid);
-    return figure.min() < figure.max()
-        ? median.with(" (" + number(figure.min()) + "–" + number(figure.max()) + ")")
+  public static Cell range(Statistic statistic, List<String> invalid) {
+    Cell median = of(statistic.value(), invalid);
+    return statistic.min() < statistic.max()
+        ? median.with(" (" + number(statistic.min()) + "–" + number(statistic.max()) + ")")
         : median;
   }
 
   public static Cell count(double value) {
-    return Double.isNaN(value) ? NONE : new Cell(value, Unit.COUNT.text(value), "", List.of());
+    return Double.isNaN(value) ? NONE : new Cell(value, Unit.COUNT.text(value), List.of());
   }
 
   public boolean isKnown() {
@@ -72,11 +62,6 @@ public record Cell(double value, String text, String detail, List<String> invali
 
   /** Appends to the text of a known figure. */
   public Cell with(String more) {
-    return isKnown() ? new Cell(value, text + more, detail, invalid) : this;
-  }
-
-  /** Moves the detail into the text, so that every form has it. */
-  public Cell spelledOut() {
-    return detail.isEmpty() ? this : new Cell(value, text + " (" + detail + ")", "", invalid);
+    return isKnown() ? new Cell(value, text + more, invalid) : this;
   }
 }

@@ -2,73 +2,51 @@ package io.silkkv.ops.page;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Headings, paragraphs, tables and plots, which can be written as text, as Markdown or as a page.
- * For one thread.
+ * Headings, paragraphs, tables and plots, which can be written as text or as Markdown. For one
+ * thread.
  */
 public final class Document {
   /** One part in each form. An empty text stands for a form that leaves the part out. */
-  private record Block(IntFunction<String> text, String markdown, Supplier<String> html) {}
+  private record Block(IntFunction<String> text, String markdown) {}
 
   private final List<Block> blocks = new ArrayList<>();
   private final List<Plot> plots = new ArrayList<>();
 
-  /** The complaints that stand below a table since the last heading. */
-  private final Set<String> told = new HashSet<>();
-
-  private Supplier<String> lead = () -> "";
-  private Supplier<String> appendix = () -> "";
-
   @CanIgnoreReturnValue
   public Document heading(String text) {
-    told.clear();
-    Markup html = new Markup().close("section").open("section").element("h2", text);
-    return add(width -> text + "\n", "### " + text + "\n", html::toString);
+    return add(width -> text + "\n", "### " + text + "\n");
   }
 
   /** Adds nothing for an empty text. */
   @CanIgnoreReturnValue
   public Document paragraph(String text) {
-    Markup html = new Markup().element("p", text);
-    return text.isEmpty()
-        ? this
-        : add(width -> Sheet.ascii(text) + "\n", Prose.paragraph(text), html::toString);
+    return text.isEmpty() ? this : add(width -> Sheet.ascii(text) + "\n", text + "\n");
   }
 
-  /** Adds a finished table, unless it has no figure, and says why rows of it are invalid. */
+  /** Adds a finished table, unless it has no statistic, and says why rows of it are invalid. */
   @CanIgnoreReturnValue
   public Document table(Sheet sheet) {
-    if (sheet.isEmpty()) {
-      return this;
-    }
-    add(sheet::text, sheet.markdown(), sheet::html);
-    List<String> complaints = sheet.complaints().stream().filter(told::add).toList();
-    String text =
-        complaints.stream().map(line -> "INVALID " + line + "\n").collect(Collectors.joining());
-    return add(width -> text, "", () -> new Markup().complaints(complaints).toString());
+    String complaints =
+        sheet.complaints().stream()
+            .map(line -> "INVALID " + line + "\n")
+            .collect(Collectors.joining());
+    return sheet.isEmpty() ? this : add(width -> sheet.text(width) + complaints, sheet.markdown());
   }
 
+  /** Adds nothing for a plot without a file. */
   @CanIgnoreReturnValue
   public Document plot(Plot plot) {
+    if (plot.file().isEmpty()) {
+      return this;
+    }
     plots.add(plot);
-    return add(
-        width -> "",
-        "![" + plot.title() + "](" + plot.file() + ")\n",
-        () -> "<figure>" + plot.svg() + "</figure>");
-  }
-
-  /** Adds markup that only the page shows. */
-  @CanIgnoreReturnValue
-  public Document onPage(Supplier<String> html) {
-    return add(width -> "", "", html);
+    return add(width -> "", "![" + plot.title() + "](" + plot.file() + ")\n");
   }
 
   /** Adds the parts of another document. */
@@ -79,24 +57,19 @@ public final class Document {
     return this;
   }
 
-  /** Adds the parts of another document to the page alone. */
-  @CanIgnoreReturnValue
-  public Document appendToPage(Document other) {
-    other.blocks.forEach(block -> onPage(block.html()));
-    return this;
+  /** A document with this one's text, of which Markdown shows nothing. */
+  public Document textOnly() {
+    return new Document().add(this::text, "");
   }
 
-  /** Sets the markup that the page has below its title, and at its end. */
-  @CanIgnoreReturnValue
-  public Document framed(Supplier<String> first, Supplier<String> last) {
-    lead = first;
-    appendix = last;
-    return this;
+  /** A document with this one's Markdown, of which the text shows nothing. */
+  public Document markdownOnly() {
+    return new Document().add(width -> "", markdown());
   }
 
   @CanIgnoreReturnValue
-  private Document add(IntFunction<String> text, String markdown, Supplier<String> html) {
-    blocks.add(new Block(text, markdown, html));
+  private Document add(IntFunction<String> text, String markdown) {
+    blocks.add(new Block(text, markdown));
     return this;
   }
 
@@ -121,14 +94,5 @@ public final class Document {
 
   public List<Plot> plots() {
     return List.copyOf(plots);
-  }
-
-  /** One file that fetches nothing. */
-  public String html(String title) {
-    Markup page = PageFrame.begin(title).open("header").element("h1", title).raw(lead.get());
-    page.close("header").open("section");
-    blocks.forEach(block -> page.raw(block.html().get()));
-    return PageFrame.end(
-        page.close("section").open("section").raw(appendix.get()).close("section"));
   }
 }

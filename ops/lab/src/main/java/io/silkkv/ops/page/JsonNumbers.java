@@ -7,7 +7,7 @@ import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.JsonWriter;
 import java.io.IOException;
 
-/** Figures in JSON: null for NaN, thousandths at most, and whole numbers without a point. */
+/** Statistics in JSON: null for NaN, thousandths at most, and whole numbers without a point. */
 public final class JsonNumbers extends TypeAdapter<Double> {
   private JsonNumbers() {}
 

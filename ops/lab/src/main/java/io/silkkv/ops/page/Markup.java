@@ -1,58 +1,38 @@
 package io.silkkv.ops.page;
 
-import java.util.List;
+import com.google.common.xml.XmlEscapers;
 
-/** Builds the text of a page; what comes from outside is escaped on the way in. */
-public final class Markup {
+/** Builds the text of an SVG drawing; what comes from outside is escaped on the way in. */
+final class Markup {
   private final StringBuilder text = new StringBuilder();
 
   /** Markup as it is. */
-  public Markup raw(String markup) {
+  Markup raw(String markup) {
     text.append(markup);
     return this;
   }
 
   /** Text, escaped. */
-  public Markup text(String plain) {
-    text.append(escape(plain));
+  Markup text(String plain) {
+    text.append(XmlEscapers.xmlAttributeEscaper().escape(plain));
     return this;
   }
 
   /** Opens an element; attributes come as name, value, name, value. */
-  public Markup open(String element, Object... attributes) {
+  Markup open(String element, Object... attributes) {
     tag(element, attributes);
     text.append('>');
     return this;
   }
 
-  public Markup close(String element) {
+  Markup close(String element) {
     text.append("</").append(element).append('>');
     return this;
   }
 
   /** An element with nothing but text. */
-  public Markup element(String element, String content, Object... attributes) {
+  Markup element(String element, String content, Object... attributes) {
     return open(element, attributes).text(content).close(element);
-  }
-
-  /** A list of what went wrong; nothing without a line. */
-  public Markup complaints(List<String> lines) {
-    if (lines.isEmpty()) {
-      return this;
-    }
-    open("ul", "class", "complaints");
-    lines.forEach(line -> element("li", line));
-    return close("ul");
-  }
-
-  /** Opens a figure element with its caption. */
-  static Markup figure(String css, String title, String explanation) {
-    return new Markup()
-        .open("figure", "class", css)
-        .open("figcaption")
-        .element("h3", title)
-        .element("p", explanation)
-        .close("figcaption");
   }
 
   private void tag(String element, Object... attributes) {
@@ -62,18 +42,9 @@ public final class Markup {
       text.append(' ')
           .append(attributes[i])
           .append("=\"")
-          .append(escape(String.valueOf(value)))
+          .append(XmlEscapers.xmlAttributeEscaper().escape(String.valueOf(value)))
           .append('"');
     }
-  }
-
-  private static String escape(String plain) {
-    return plain
-        .replace("&", "&amp;")
-        .replace("<", "&lt;")
-        .replace(">", "&gt;")
-        .replace("\"", "&quot;")
-        .replace("'", "&#39;");
   }
 
   @Override

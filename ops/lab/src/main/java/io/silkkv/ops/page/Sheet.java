@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A table, which can be written as text, Markdown or HTML. For one thread. */
+/** A table, which can be written as text or Markdown. For one thread. */
 public final class Sheet {
   private static final String GAP = "  ";
 
@@ -17,7 +17,7 @@ public final class Sheet {
   private final List<List<Cell>> rows = new ArrayList<>();
 
   /**
-   * @param names how many columns from the left name a row; the others hold figures
+   * @param names how many columns from the left name a row; the others hold statistics
    */
   public Sheet(int names, String... titles) {
     this(names, Stream.of(titles));
@@ -35,9 +35,9 @@ public final class Sheet {
             .<Object>flatMap(cell -> cell instanceof List<?> many ? many.stream() : Stream.of(cell))
             .map(
                 cell ->
-                    cell instanceof Cell figure
-                        ? figure
-                        : new Cell(0, cell.toString(), "", List.of()))
+                    cell instanceof Cell statistic
+                        ? statistic
+                        : new Cell(0, cell.toString(), List.of()))
             .toList();
     if (row.size() != titles.size()) {
       throw new IllegalArgumentException(row.size() + " cells for the columns " + titles);
@@ -45,19 +45,12 @@ public final class Sheet {
     rows.add(row);
   }
 
-  /** A copy with only so many columns from the left. */
-  public Sheet firstColumns(int count) {
-    Sheet narrow = new Sheet(names, titles.stream().limit(count));
-    rows.forEach(row -> narrow.row(row.subList(0, count)));
-    return narrow;
-  }
-
   /** Whether it has no figure. */
   public boolean isEmpty() {
     return rows.isEmpty() || titles.size() == names;
   }
 
-  /** Why figures must not be quoted, each after the name of its row. */
+  /** Why statistics must not be quoted, each after the name of its row. */
   List<String> complaints() {
     return rows.stream()
         .flatMap(row -> reasons(row).map(reason -> row.get(0).text() + ": " + reason))
@@ -107,7 +100,7 @@ public final class Sheet {
 
   /** Replaces the characters that a terminal may lack. */
   static String ascii(String text) {
-    return text.replace('–', '-').replace('µ', 'u').replace('✗', 'x').replace('‡', '*');
+    return text.replace('–', '-').replace('µ', 'u').replace('✗', 'x');
   }
 
   /** The table for the manual, with a mark in place of each invalid figure. */
@@ -135,28 +128,5 @@ public final class Sheet {
     return cells
         .map(cell -> cell.replaceAll("[|<]", "\\\\$0"))
         .collect(Collectors.joining(" | ", "| ", " |\n"));
-  }
-
-  /** The table for a page, in a frame that scrolls. */
-  public String html() {
-    Markup table =
-        new Markup().open("div", "class", "scroll").open("table").open("thead").open("tr");
-    for (int i = 0; i < titles.size(); i++) {
-      table.element("th", titles.get(i), "class", i < names ? "left" : "", "scope", "col");
-    }
-    table.close("tr").close("thead").open("tbody");
-    for (List<Cell> row : rows) {
-      table.open("tr", "class", reasons(row).findAny().isPresent() ? "invalid" : "");
-      row.subList(0, names).forEach(name -> table.element("th", name.text(), "scope", "row"));
-      for (Cell cell : row.subList(names, row.size())) {
-        table.open("td").text(cell.text());
-        if (!cell.detail().isEmpty()) {
-          table.element("small", cell.detail());
-        }
-        table.close("td");
-      }
-      table.close("tr");
-    }
-    return table.close("tbody").close("table").close("div").toString();
   }
 }

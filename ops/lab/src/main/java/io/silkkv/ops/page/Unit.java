@@ -3,7 +3,7 @@ package io.silkkv.ops.page;
 import java.util.Locale;
 
 /**
- * What a figure counts, and how it is written for people: three digits that matter, then a unit.
+ * What a statistic counts, and how it is written for people: three digits that matter, then a unit.
  */
 public enum Unit {
   PER_SECOND,

@@ -1,4 +1,4 @@
-/** Self-contained HTML pages with plots, for the reports of benchmarks and chaos runs. */
+/** Tables and plots for the reports of benchmarks and chaos runs, as text, Markdown and SVG. */
 @NullMarked
 package io.silkkv.ops.page;
 

@@ -47,7 +47,7 @@ class BlockDeviceTest {
     assertThatThrownBy(() -> BlockDevice.of(Path.of("/data"), "0:31", sysfs))
         .isInstanceOf(OpsException.class)
         .hasMessageContaining("/data is on a file system without a block device")
-        .hasMessageContaining("--device ram");
+        .hasMessageContaining("device: ram");
   }
 
   @Test

@@ -68,7 +68,7 @@ class ControlGroupTest {
     List<String> mounts = List.of("none " + root + " cgroup2 rw 0 0", "x /y cgroup rw,cpu 0 0");
     assertThatThrownBy(() -> ControlGroup.create(mounts, "bench", DEVICE))
         .isInstanceOf(OpsException.class)
-        .hasMessageContaining("--device-limit: neither blkio")
+        .hasMessageContaining("device-limit: neither blkio")
         .hasMessageContaining("mount -t cgroup2");
   }
 

@@ -30,7 +30,7 @@ class CpuGroupTest {
         "3:cpuset:/other\n" + own,
         "none " + dir + "/set cgroup rw,cpuset 0 0\nnone " + dir + " " + mount + " 0 0");
 
-    CpuGroup.create(dir, "a").limit(7, 15);
+    new CpuGroup(dir, "a").limit(7, 15);
 
     assertThat(dir.resolve(path).resolve(file)).hasContent(quota);
     assertThat(dir.resolve(path).resolve("cgroup.procs")).hasContent("7");
@@ -39,7 +39,7 @@ class CpuGroupTest {
   @Test
   void withoutAControllerTheMessageSaysWhatToDo() throws IOException {
     mount("", "");
-    assertThatThrownBy(() -> CpuGroup.create(dir, "a"))
-        .hasMessageContaining("leave --overload-cpu out");
+    assertThatThrownBy(() -> new CpuGroup(dir, "a"))
+        .hasMessageContaining("overload-cpu needs a control group");
   }
 }

@@ -28,7 +28,7 @@ class MemoryGroupTest {
       String own, String mount, String path, String field, String limit) throws IOException {
     write("self/cgroup", own);
     write("mounts", "none " + dir + " " + mount + " 0 0");
-    MemoryGroup group = MemoryGroup.create(dir, "a");
+    MemoryGroup group = new MemoryGroup(dir, "a");
     write(path + "/memory.stat", field + " 1000\n" + field + "_huge 5\n");
 
     write("7/status", "RssAnon:\t 3 kB");
@@ -47,7 +47,7 @@ class MemoryGroupTest {
   void withoutAControllerTheMessageSaysWhatToDo() throws IOException {
     write("self/cgroup", "");
     write("mounts", "");
-    assertThatThrownBy(() -> MemoryGroup.create(dir, "a"))
-        .hasMessageContaining("leave --memory out");
+    assertThatThrownBy(() -> new MemoryGroup(dir, "a"))
+        .hasMessageContaining("memory needs a control group");
   }
 }

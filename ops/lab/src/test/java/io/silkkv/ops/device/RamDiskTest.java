@@ -27,7 +27,7 @@ class RamDiskTest {
     }
     assertThatThrownBy(() -> RamDisk.requireRoot(own))
         .isInstanceOf(OpsException.class)
-        .hasMessageContaining("--device ram")
+        .hasMessageContaining("device in memory")
         .hasMessageContaining("Run as root");
   }
 
@@ -40,12 +40,12 @@ class RamDiskTest {
         .isInstanceOf(OpsException.class)
         .hasMessageContaining("a device of 500KB in memory may need 2MB")
         .hasMessageContaining("more than the 1MB that are free")
-        .hasMessageContaining("--device-size");
+        .hasMessageContaining("device-size");
   }
 
   @Test
   void aToolThatIsMissingIsNamedWithItsPackage() {
-    assertThatThrownBy(() -> Commands.run(List.of("silkkv-no-such-tool")))
+    assertThatThrownBy(() -> SystemTools.run(List.of("silkkv-no-such-tool")))
         .isInstanceOf(OpsException.class)
         .hasMessageContaining("silkkv-no-such-tool does not run")
         .hasMessageContaining("apt-get install");
@@ -54,7 +54,7 @@ class RamDiskTest {
   @Test
   void aToolThatFailsIsQuoted() {
     assumeTrue(Files.isExecutable(Path.of("/bin/sh")));
-    assertThatThrownBy(() -> Commands.run(List.of("/bin/sh", "-c", "echo broken; exit 3")))
+    assertThatThrownBy(() -> SystemTools.run(List.of("/bin/sh", "-c", "echo broken; exit 3")))
         .hasMessageContaining("ended with 3: broken");
   }
 

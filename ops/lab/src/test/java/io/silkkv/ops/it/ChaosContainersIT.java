@@ -43,7 +43,7 @@ class ChaosContainersIT {
             dir.resolve("cluster"),
             new DockerCluster.Options(image, 3, 4, ChaosIT.SETTINGS),
             System::nanoTime)) {
-      ChaosIT.run(cluster, NEMESES, SECONDS_EACH, seed, Path.of("target/chaos-containers.html"));
+      ChaosIT.run(cluster, NEMESES, SECONDS_EACH, seed);
     }
   }
 }

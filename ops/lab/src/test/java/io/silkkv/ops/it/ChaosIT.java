@@ -8,7 +8,6 @@ import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
 import io.silkkv.ops.chaos.nemesis.Nemeses;
 import io.silkkv.ops.chaos.nemesis.Strikes;
-import io.silkkv.ops.chaos.report.ChaosPage;
 import io.silkkv.ops.chaos.report.ChaosText;
 import io.silkkv.ops.chaos.run.ChaosPlan;
 import io.silkkv.ops.chaos.run.ChaosResult;
@@ -39,7 +38,7 @@ class ChaosIT {
 
   private final long seed = Seeded.ofThisRun();
 
-  static void run(ChaosCluster cluster, List<String> nemeses, int secondsEach, long seed, Path page)
+  static void run(ChaosCluster cluster, List<String> nemeses, int secondsEach, long seed)
       throws Exception {
     System.out.println("chaos seed " + seed);
     ChaosPlan plan =
@@ -53,8 +52,7 @@ class ChaosIT {
             ChaosPlan.Goal.VERDICT);
     ChaosResult result = new ChaosRun(plan, cluster, System::nanoTime, System.out::println).run();
     System.out.println(ChaosText.of(result));
-    ChaosPage.write(page, result, "ChaosIT with -Dsilkkv.seed=" + seed);
-    assertThat(result.findings()).as("page: %s", page).isEmpty();
+    assertThat(result.findings()).as("seed %d", seed).isEmpty();
     assertThat(result.rows()).allSatisfy(row -> assertThat(row.checked()).isPositive());
     assertThat(result.replicasCompared()).isPositive();
   }
@@ -141,7 +139,7 @@ class ChaosIT {
             ClusterWish.exactly(5, TestPorts.inARow(50), 32),
             new ProcessCluster.Options(SETTINGS, 0, TestCluster.launcher(), seed),
             System::nanoTime)) {
-      run(cluster, List.of(nemeses), 8, seed, Path.of("target/chaos-processes-" + name + ".html"));
+      run(cluster, List.of(nemeses), 8, seed);
     }
   }
 }

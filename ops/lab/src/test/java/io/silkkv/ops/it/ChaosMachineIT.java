@@ -44,7 +44,7 @@ class ChaosMachineIT {
             ClusterWish.exactly(3, TestPorts.inARow(30), 2),
             new ProcessCluster.Options(ChaosIT.SETTINGS, DISK_BYTES, TestCluster.launcher(), seed),
             System::nanoTime)) {
-      ChaosIT.run(cluster, NEMESES, seconds, seed, Path.of("target/chaos-machine.html"));
+      ChaosIT.run(cluster, NEMESES, seconds, seed);
     }
   }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs(Tool.ROOT)
 class OverloadIT {
   private final CpuGroup quota =
-      CpuGroup.create(Path.of("/proc"), "silkkv-test-" + ProcessHandle.current().pid());
+      new CpuGroup(Path.of("/proc"), "silkkv-test-" + ProcessHandle.current().pid());
 
   @TempDir Path dir;
 

@@ -4,18 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.ops.base.Console;
-import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.engine.Steps;
+import io.silkkv.ops.bench.engine.SpeedRun;
 import io.silkkv.ops.bench.frame.Bench;
-import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Testbed;
 import io.silkkv.ops.bench.frame.Worker;
-import io.silkkv.ops.bench.load.Progress;
+import io.silkkv.ops.bench.load.LoadProgress;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -28,7 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class WorkerIT {
   private interface Engine {
-    long load(Path file) throws IOException, InterruptedException;
+    void open(Map<String, Object> settings, boolean empty) throws IOException, InterruptedException;
+
+    Map<String, String> facts() throws IOException, InterruptedException;
+
+    void fillCache(long keys) throws IOException, InterruptedException;
   }
 
   @TempDir private Path dir;
@@ -55,26 +57,37 @@ class WorkerIT {
             "engine",
             Map.of("SILKKV_JAVA_OPTS", "-Xmx64m"),
             dir.resolve("log"),
-            Progress.Listener.none());
-    Path file = Files.writeString(dir.resolve("a.tsv"), "no tab\n");
+            LoadProgress.Listener.none());
     long pid;
-    try (Site site = bench.site(dir.resolve("site"))) {
-      Worker worker = site.worker(launch, Steps.class, "silkkv-none");
-      pid = site.worker(launch, Steps.class, "silkkv-none").pid();
+    Path directory;
+    try (Testbed testbed = bench.testbed("")) {
+      directory = testbed.directory();
+      Worker worker = testbed.worker(launch, SpeedRun.class, dir.resolve("engine"));
+      pid = testbed.worker(launch, SpeedRun.class, dir.resolve("idle")).pid();
       Engine engine = worker.as(Engine.class);
 
-      assertThat(engine.load(Files.createFile(dir.resolve("empty.tsv")))).isZero();
-      assertThatThrownBy(() -> engine.load(file))
-          .isInstanceOfSatisfying(
-              OpsException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.BAD_INPUT))
-          .hasMessageContaining("a.tsv line 1");
-      assertThatThrownBy(() -> engine.load(dir.resolve("missing.tsv")))
-          .hasMessageContaining("NoSuchFile");
+      assertThatThrownBy(engine::facts).hasMessageContaining("no engine is open");
+      engine.open(
+          Map.of(
+              "system",
+              "silkkv",
+              "options",
+              Map.of(),
+              "memtableBytes",
+              1 << 20,
+              "cacheBytes",
+              1 << 20,
+              "compression",
+              "NONE"),
+          true);
+      assertThat(engine.facts()).containsKey("io.policy");
+      assertThatThrownBy(() -> engine.fillCache(1))
+          .isInstanceOf(OpsException.class)
+          .hasMessage("key 0 was not read as it was written");
       worker.kill();
-      assertThatThrownBy(() -> engine.load(file)).hasMessageContainingAll("signal 9", "The end of");
+      assertThatThrownBy(engine::facts).hasMessageContainingAll("signal 9", "The end of");
     }
-
     assertThat(ProcessHandle.of(pid)).isEmpty();
-    assertThat(dir.resolve("site")).isEmptyDirectory();
+    assertThat(directory).doesNotExist();
   }
 }

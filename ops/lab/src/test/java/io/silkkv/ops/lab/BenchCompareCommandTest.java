@@ -10,7 +10,7 @@ import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.bench.report.RunReport;
-import io.silkkv.ops.page.Figure;
+import io.silkkv.ops.page.Statistic;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -30,29 +30,20 @@ class BenchCompareCommandTest {
 
   @Test
   void twoFilesBecomeRatiosWithANoteWhatTheyAreWorth() throws IOException {
-    Path old = write("old.json", new Figure(2_000, 1_900, 2_100));
-    Path now = write("new.json", new Figure(1_000, 900, 1_950));
+    Path old = write("old.json", new Statistic(2_000, 1_900, 2_100));
+    Path now = write("new.json", new Statistic(1_000, 900, 1_950));
 
     assertThat(run("bench", "compare", old.toString(), now.toString())).isEqualTo(ExitCode.OK);
 
     assertThat(text(out).lines())
-        .contains("silkkv-silk burst put")
+        .contains("silkkv burst put")
         .anyMatch(line -> line.matches("p99 +2\\.00ms +1\\.00ms +0\\.50  ranges overlap"));
     assertThat(text(err)).isEmpty();
   }
 
   @Test
-  void itIsAlsoAnOptionOfBench() throws IOException {
-    Path file = write("same.json", Figure.of(1));
-
-    assertThat(run("bench", "compare", file.toString(), file.toString())).isEqualTo(ExitCode.OK);
-
-    assertThat(text(out).lines()).contains("silkkv-silk burst put");
-  }
-
-  @Test
   void aFileThatCannotBeReadIsBadInput() throws IOException {
-    Path old = write("old.json", Figure.of(1));
+    Path old = write("old.json", Statistic.of(1));
     Path missing = dir.resolve("missing.json");
 
     assertThat(run("bench", "compare", old.toString(), missing.toString()))
@@ -61,19 +52,18 @@ class BenchCompareCommandTest {
     assertThat(text(err)).contains("missing.json").doesNotContain("\tat ");
   }
 
-  private Path write(String name, Figure p99) throws IOException {
+  private Path write(String name, Statistic p99) throws IOException {
     Path file = dir.resolve(name);
     Files.writeString(
         file,
         ReportJson.encode(
             new RunReport(
-                "bench engine",
+                "silkkv bench run engine",
                 "2026-11-30T00:00:00Z",
-                new MachineFacts(2, -1, "", "Linux", "Java", null),
+                new MachineFacts(2, -1, "", "Linux", "Java", 0),
                 List.of(),
                 List.of(
-                    new Row(
-                        "silkkv-silk", "burst", "put", 3, List.of(), Map.of(Metric.P99_US, p99))),
+                    new Row("silkkv", "burst", "put", 3, List.of(), Map.of(Metric.P99_US, p99))),
                 List.of())));
     return file;
   }

@@ -9,7 +9,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,44 +38,48 @@ class LabCommandsTest {
     assertThat(text(err)).contains("kv", "bench", "chaos").doesNotContain("bench-worker");
   }
 
-  @Tag("soak")
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "bench|name a benchmark",
-        "bench engine|--systems silkkv-silk,rocksdb",
-        "bench engine --systems rocksbd|system 'rocksbd' is unknown; did you mean 'rocksdb'?",
-        "bench engine --systems rocksdb --workload brust|did you mean 'burst'?",
-        "bench engine --systems rocksdb-fixed|needs a rate",
-        "bench engine --systems rocksdb --mode closed --rate 5|--mode closed has no --rate",
-        "bench engine --systems rocksdb --device-limit fast|'fast' is not a rate",
-        "bench engine --systems rocksdb --memtable 1KB|--memtable is 1,000, but must be at least 1,048,576",
-        "bench engine --systems rocksdb --seconds 0|--seconds is 0, but must be 1 to",
-        "bench speed --only fil-100|--only 'fil-100' is unknown; did you mean 'fill-100'?",
-        "bench speed --rounds 0|--rounds must be 1 to 100",
-        "bench space --keys 1|--keys is 1, but must be at least 10,000",
-        "bench space --packages /no/file|--packages: cannot read /no/file",
-        "bench features --only scna|--only 'scna' is unknown; did you mean 'scan'?",
-        "bench features --sizes 1,0|--sizes is 0, but must be 0.01 to 100",
-        "bench cluster --systems mysql|'mysql' is not a system: choose from silkkv",
-        "bench cluster --systems redis --op scan|take no scans",
-        "bench cluster --systems etcd,etcd|--systems names one twice",
-        "bench cluster --op post|'post' is not an operation: choose from put, get, mixed, scan",
-        "bench cluster --mode half|--mode is 'half': choose from open and closed",
-        "bench cluster --mode open|--mode open needs --rate",
-        "bench cluster --mode closed --rate 10|--mode closed has no --rate",
-        "bench cluster --rate 0|--rate is 0, but must be 1 to 10,000,000",
-        "bench cluster --inflight 0|--inflight is 0, but must be 1 to 2,048",
-        "bench cluster --inflight 8,8|--inflight names one twice: [8, 8]",
-        "bench cluster --shards 1,16,16|must name each number once",
-        "bench cluster --shards 16,256|begin it with 1",
+        "bench|name a command",
+        "bench run slcie|scenario 'slcie' is unknown; did you mean 'slice'?",
+        "bench run no/such.yaml|no/such.yaml cannot be read: there is no such file",
+        "bench run speed --set kyes=5|key 'kyes' is unknown; did you mean 'keys'?",
+        "bench run speed --set trial.keys=5|key 'trial.keys' is unknown",
+        "bench run speed --set keys|KEY=VALUE",
+        "bench run speed --set keys=many|keys is 'many', but must be a number",
+        "bench run speed --set rounds=1.5|rounds is '1.5', but must be a whole number",
+        "bench run speed --set rounds=0|rounds is 0, but must be 1 to 100",
+        "bench run speed --set seconds=5x|seconds: '5x' is not a duration",
+        "bench run speed --set kind=sped|did you mean 'speed'?",
+        "bench run speed --set kind=engine|the scenario lacks the key rate",
+        "bench run speed --dir .|--dir . exists; name a new directory",
+        "bench run speed --json no/such/a.json|must name a file in a directory that exists",
+        "bench run engine --set systems=rocksbd|system 'rocksbd' is unknown; did you mean 'rocksdb'?",
+        "bench run engine --set systems=|must list one or more values, each once",
+        "bench run engine --set device-limit=fast|'fast' is not a rate",
+        "bench run engine --set device-limit=0|rocksdb-auto must know what the device carries",
+        "bench run engine --set memtable=big|memtable: 'big' is not a size",
+        "bench run engine --set systems=silkkv-a --set variants.a.bloom=1|bloom",
+        "bench run features --set features=scna|feature 'scna' is unknown; did you mean 'scan'?",
+        "bench run features --set sizes=1,0|sizes is 0.0, but must be 0.01 to 100",
+        "bench run stages --set systems=etcd,etcd|each once",
+        "bench run stages --set nodes.raft.pipline-entries=8|raft.pipeline-entries",
+        "bench run stages --set variants.deep=8|write variants.deep.SETTING",
+        "bench run stages --set builds.old=/no/such|builds.old must name a checkout",
+        "bench run stages --set inflight=0|inflight is 0, but must be 1 to 2048",
+        "bench run stages --set shared-link=true|key 'shared-link' is unknown",
+        "bench run cloud --set rtt=1ms|the profile cloud goes with neither",
+        "bench run distance --set systems=redis|redis is one server",
+        "bench run orders --set memory=100MiB|at least 512MiB",
+        "bench run orders --set climb=2|key 'climb' is unknown",
+        "bench run orders --set device-limit=1KB/s|at least 1MiB/s",
+        "bench run slice --set max-rounds=2|max-rounds is 2, but must be 3 to 100",
+        "bench run slice --set prefill=1KB|prefill is 1000, but must be 32768 to",
+        "bench run faults --set events=spilt|did you mean 'split'?",
+        "bench run faults --set systems=rheakv|system 'rheakv' is unknown",
         "chaos --shards 2 --groups 3|--groups is 3, but must be 1 to 2",
-        "bench cluster --rounds 0|--rounds is 0, but must be 1 to 100",
-        "bench cluster --seconds 0.5|--seconds is 0.5, but must be 1 to 3,600",
-        "bench cluster --fault fire|'fire' is not a fault: choose from none, kill-leader",
-        "bench cluster --fault kill-leader --seconds 2|needs rounds of at least 6 --seconds",
-        "bench cluster --dir .|--dir . exists; name a new directory",
       })
   void badInputIsNamedAndEndsWithExitCodeTwo(String line, String message) {
     assertThat(run(line.split(" "))).isEqualTo(ExitCode.BAD_INPUT);
@@ -85,7 +88,13 @@ class LabCommandsTest {
 
   @Test
   void aPeerThatIsNotInstalledIsNamedWithTheCommandThatInstallsIt() {
-    assertThat(run("bench", "cluster", "--systems=silkkv,etcd")).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(run("bench", "run", "peaks")).isEqualTo(ExitCode.BAD_INPUT);
     assertThat(text(err)).contains("apt-get install etcd-server");
+  }
+
+  @Test
+  void withoutAScenarioTheBuiltInOnesAreListed() {
+    assertThat(run("bench", "run")).isEqualTo(ExitCode.OK);
+    assertThat(text(out)).containsPattern("\nslice +The highest burst");
   }
 }

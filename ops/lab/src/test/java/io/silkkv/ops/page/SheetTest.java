@@ -11,14 +11,11 @@ class SheetTest {
   @Test
   void anInvalidFigureIsMarkedForTheUserAndWithheldFromTheManual() {
     sheet.row("a", Cell.of(12, List.of("late: by 3 ms")));
-    Document document = new Document().table(sheet).table(sheet);
+    Document document = new Document().table(sheet);
 
     assertThat(document.text(80))
         .contains("p99, us", "INVALID a       12")
         .containsOnlyOnce("INVALID a: late: by 3 ms");
-    assertThat(document.html(""))
-        .contains("<tr class=\"invalid\">")
-        .containsOnlyOnce("<li>a: late");
     assertThat(document.markdown())
         .contains("| a | † |", "† No valid run: late.")
         .doesNotContain("12");
@@ -30,6 +27,5 @@ class SheetTest {
 
     assertThat(sheet.text(80)).contains("<b>|");
     assertThat(sheet.markdown()).contains("| \\<b>\\| | 1 |");
-    assertThat(sheet.html()).contains("&lt;b&gt;|");
   }
 }

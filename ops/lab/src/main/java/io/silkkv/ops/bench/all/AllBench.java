@@ -3,135 +3,144 @@ package io.silkkv.ops.bench.all;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Bench;
-import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.bench.frame.Result;
-import io.silkkv.ops.bench.frame.Site;
-import io.silkkv.ops.bench.report.MachineFacts;
+import io.silkkv.ops.bench.frame.Testbed;
+import io.silkkv.ops.bench.scenario.ScenarioFile;
 import io.silkkv.ops.environment.CloudProfile;
 import io.silkkv.ops.environment.Hosts;
 import io.silkkv.ops.local.Launcher;
+import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.page.Document;
 import io.silkkv.router.Plural;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
- * Measures sections, each in a process of its own, and then writes the pages from all results.
+ * Measures sections, each in a process of its own, and then writes the pages from all results. A
+ * section's run before the last stays in {@code SECTION.old}.
  *
  * @param trial whether all is tiny; then the pages are written beside the results
- * @param check refuses the words of a benchmark as its command would, without running it
  */
-public record AllBench(
-    List<Section> sections,
-    boolean trial,
-    Results results,
-    Pages pages,
-    Consumer<List<String>> check) {
+public record AllBench(List<String> sections, boolean trial, Pages pages) {
+  /** Slow CPUs alone can double a scenario's estimate. */
+  private static final int TIMES_ESTIMATE = 4;
+
   public Result run(Bench bench) throws IOException, InterruptedException {
     // A missing marker must not be found an hour later.
-    var unused = pages.filled(new Results(results.directory().resolve("none")));
+    var unused = new Pages(pages.checkout(), pages.results().resolve("none")).filled();
     checkNeeds(bench);
     List<String> missed = new ArrayList<>();
-    for (Section section : sections) {
-      bench.attempt(section.label(), () -> measure(bench, section, missed::add));
+    for (String section : sections) {
+      bench.attempt(section, () -> measure(bench, section, missed));
     }
     Document text = new Document();
-    for (Map.Entry<String, String> page : new TreeMap<>(pages.filled(results)).entrySet()) {
-      Path file = (trial ? results.directory() : pages.checkout()).resolve(page.getKey());
+    for (Map.Entry<String, String> page : pages.filled().entrySet()) {
+      Path file = (trial ? pages.results() : pages.checkout()).resolve(page.getKey());
       Files.createDirectories(file.toAbsolutePath().getParent());
       Files.writeString(file, page.getValue());
       text.paragraph("wrote " + file);
     }
-    missed.forEach(name -> text.paragraph(name + ": a target was missed, or a call went wrong"));
-    // Tiny loads miss targets.
-    return new Result(text, () -> "", trial || missed.isEmpty());
+    missed.forEach(name -> text.paragraph(name + ": a call failed, or an answer was wrong"));
+    return new Result(text, () -> "", List.of(), missed.isEmpty());
   }
 
   private void checkNeeds(Bench bench) throws IOException, InterruptedException {
     List<String> problems = new ArrayList<>();
-    for (Section section : sections) {
-      try {
-        check.accept(section.words(trial));
-        if (section.needsRoot()) {
-          tryDevice(bench, section.needsCloudVolumes());
+    for (String section : sections) {
+      try (Testbed testbed = bench.testbed("")) {
+        ScenarioFile file = ScenarioFile.load(section, trial, Map.of());
+        var unused = Kinds.read(file, bench.console());
+        if (file.has("device-limit", ".*") || file.has("events", ".*disk.*")) {
+          testbed.controlGroup("", testbed.ramDisk(testbed.directory().resolve("disk"), 64 << 20));
         }
-        if (section.words(trial).contains("--overload-cpu")) {
-          try (Site site = bench.site()) {
-            site.cpuGroup("");
-          }
+        if (file.has("overload-cpu", ".*")) {
+          testbed.cpuGroup("");
+        }
+        if (file.has("profile", "cloud")) {
+          Hosts hosts = new Hosts(CloudProfile.DEFAULTS);
+          testbed.atEnd("a volume", hosts::close);
+          hosts.addDisk(
+              "n1",
+              testbed.directory().resolve("cloud"),
+              testbed.directory().resolve("cloud/disk"));
+          hosts.createDisks(64 << 20);
         }
       } catch (OpsException missing) {
-        problems.add(section.label() + ": " + missing.getMessage());
+        problems.add(section + ": " + missing.getMessage());
       }
     }
     if (!problems.isEmpty()) {
       problems.forEach(bench.console()::report);
-      throw Flags.bad("nothing was measured: mend that, or name the other sections with --only");
+      throw ScenarioFile.refused(
+          "nothing was measured: mend that, or name the other sections with --only");
     }
   }
 
-  private static void tryDevice(Bench bench, boolean cloud)
+  private void measure(Bench bench, String section, List<String> missed)
       throws IOException, InterruptedException {
-    try (Site site = bench.site()) {
-      site.controlGroup("", site.ramDisk(site.directory().resolve("disk"), 64 << 20));
-      if (cloud) {
-        Hosts hosts = new Hosts(CloudProfile.DEFAULTS);
-        site.atEnd("a volume", hosts::close);
-        hosts.addDisk(
-            "n1", site.directory().resolve("cloud"), site.directory().resolve("cloud/disk"));
-        hosts.createDisks(64 << 20);
-      }
+    Path own = pages.results().resolve(section);
+    if (Files.exists(own)) {
+      LocalCluster.deleteTree(own.resolveSibling(section + ".old"));
+      Files.move(own, own.resolveSibling(section + ".old"));
     }
-  }
-
-  private void measure(Bench bench, Section section, Consumer<String> missed)
-      throws IOException, InterruptedException {
-    var run = new Results.Run(section.words(trial), Bench.now(), MachineFacts.read(null), false);
-    results.begin(section, run);
-    bench.note("=== %s: silkkv bench %s", section.label(), String.join(" ", run.words()));
-    long began = bench.nanos();
-    int exitCode = exitCode(bench, section, run.words());
-    bench.note("=== %s took %.1f minutes", section.label(), bench.secondsSince(began) / 60);
-    if (exitCode > ExitCode.NOT_FOUND || results.report(section).isEmpty()) {
-      throw new OpsException(ExitCode.FAULT, "it ended with exit code " + exitCode);
-    }
-    results.save(section, run.asFinished());
-    if (exitCode != ExitCode.OK) {
-      missed.accept(section.label());
-    }
-  }
-
-  private int exitCode(Bench bench, Section section, List<String> words)
-      throws IOException, InterruptedException {
-    ProcessBuilder builder = Launcher.ofThisProcess().command(List.of("bench")).inheritIO();
-    builder.command().addAll(words);
-    builder.command().addAll(List.of("--json", results.reportFile(section).toString()));
+    Path block = Files.createDirectories(own).resolve(Pages.BLOCK);
+    ProcessBuilder builder =
+        Launcher.ofThisProcess()
+            .command(
+                List.of(
+                    "bench",
+                    "run",
+                    section,
+                    "--markdown=" + block,
+                    "--json=" + own.resolve(Pages.REPORT)))
+            .inheritIO();
     if (trial) {
+      builder.command().add("--trial");
       builder.environment().put("SILKKV_NODE_WARM_UP_MILLIS", "0");
     }
-    try (Site site = bench.site()) {
+    bench.note("=== %s", section);
+    long began = bench.nanos();
+    int exitCode =
+        exitCode(
+            bench,
+            builder,
+            TIMES_ESTIMATE * Kinds.minutes(ScenarioFile.load(section, trial, Map.of())));
+    bench.note("=== %s took %.1f minutes", section, bench.secondsSince(began) / 60);
+    if (exitCode > ExitCode.NOT_FOUND || !Files.exists(block)) {
+      Files.writeString(
+          block,
+          "\n**The section `" + section + "` did not run to its end.**\n",
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+      throw new OpsException(ExitCode.FAULT, "it ended with exit code " + exitCode);
+    }
+    if (exitCode != ExitCode.OK) {
+      missed.add(section);
+    }
+  }
+
+  private static int exitCode(Bench bench, ProcessBuilder builder, int limitMinutes)
+      throws IOException, InterruptedException {
+    try (Testbed testbed = bench.testbed("")) {
       Process process = builder.start();
       // Not by force: it has servers and devices to remove.
-      site.atEnd(
+      testbed.atEnd(
           "process " + process.pid(),
           () -> {
             process.destroy();
             process.waitFor();
           });
-      // Slow CPUs alone can double the estimate.
-      int limit = section.minutes() * 4;
-      if (!process.waitFor(limit, TimeUnit.MINUTES)) {
-        throw new OpsException(
-            ExitCode.FAULT, "it was stopped after " + Plural.of(limit, "minute"));
+      if (process.waitFor(limitMinutes, TimeUnit.MINUTES)) {
+        return process.exitValue();
       }
-      return process.exitValue();
+      bench.note("=== stopping it after %s", Plural.of(limitMinutes, "minute"));
+      return ExitCode.FAULT;
     }
   }
 }

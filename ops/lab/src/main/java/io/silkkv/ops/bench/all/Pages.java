@@ -1,47 +1,74 @@
 package io.silkkv.ops.bench.all;
 
-import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.scenario.ScenarioFile;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
- * The files of a checkout that show figures. The blocks, plots and {@link Headline}s of a section
- * with results are written anew. Those of the other sections stay as they are.
+ * The files of a checkout that show statistics. The manual has a block for each section, which
+ * names its scenario.
  *
  * <pre>
- * block := "&lt;!-- bench all: " label " --&gt;" text "&lt;!-- end --&gt;"
+ * block := "&lt;!-- bench all: " scenario " --&gt;" text "&lt;!-- end --&gt;"
  * </pre>
+ *
+ * @param results has a directory for each section that was measured, with its {@link #BLOCK}, its
+ *     plots and its {@link #REPORT}
  */
-public record Pages(Path checkout) {
+public record Pages(Path checkout, Path results) {
+  static final String BLOCK = "block.md";
+  static final String REPORT = "report.json";
   private static final String README = "README.md";
-  private static final String MANUAL = "docs/benchmarks.md";
+  private static final String MANUAL = "docs/reference/benchmarks.md";
   private static final String END = "<!-- end -->";
+  private static final Pattern MARKER = Pattern.compile("<!-- bench all: ([\\w-]+) -->");
+
+  /** The names of the sections, in the manual's order. */
+  public List<String> sections() throws IOException {
+    return MARKER.matcher(read(MANUAL)).results().map(marker -> marker.group(1)).toList();
+  }
 
   /**
-   * The new text of each file, by its path in the checkout.
+   * The new text of each file, by its path in the checkout. A section without results keeps its
+   * statistics.
    *
-   * @throws OpsException when a page or a marker is missing, or a result cannot be read
+   * @throws OpsException when a page or a marker is missing, or a report cannot be read
    */
-  public Map<String, String> filled(Results results) throws IOException {
+  Map<String, String> filled() throws IOException {
     Map<String, String> files = new TreeMap<>();
-    StringBuilder readme = read(README);
     StringBuilder manual = read(MANUAL);
-    for (Section section : Section.values()) {
-      Optional<Figures> figures =
-          results.run(section).map(run -> new Figures(section, run, results.report(section)));
-      fill(manual, section, figures.map(Figures::manual));
-      figures
-          .map(own -> own.document().plots())
-          .orElse(List.of())
-          .forEach(plot -> files.put("docs/" + plot.file(), plot.svg()));
+    for (String section : sections()) {
+      String marker = "<!-- bench all: " + section + " -->";
+      int from = manual.indexOf(marker) + marker.length();
+      int to = manual.indexOf("<!--", from);
+      if (to < 0 || to != manual.indexOf(END, from)) {
+        throw ScenarioFile.refused(checkout.resolve(MANUAL) + " needs " + END + " after " + marker);
+      }
+      Path own = results.resolve(section);
+      if (Files.exists(own.resolve(BLOCK))) {
+        manual.replace(from, to, "\n\n" + Files.readString(own.resolve(BLOCK)) + "\n");
+        try (DirectoryStream<Path> plots = Files.newDirectoryStream(own, "*.svg")) {
+          for (Path plot : plots) {
+            files.put("docs/reference/" + plot.getFileName(), Files.readString(plot));
+          }
+        }
+      }
     }
+    StringBuilder readme = read(README);
     for (Headline headline : Headline.ALL) {
-      fill(readme, headline, results);
+      int to = readme.indexOf(headline.marker());
+      int from = readme.lastIndexOf("\n", to) + 1;
+      if (to < 0 || readme.charAt(from) != '|') {
+        throw ScenarioFile.refused(
+            checkout.resolve(README) + " needs a table row that ends in " + headline.marker());
+      }
+      readme.replace(from, to, headline.filled(readme.substring(from, to), results));
     }
     files.put(README, readme.toString());
     files.put(MANUAL, manual.toString());
@@ -51,30 +78,9 @@ public record Pages(Path checkout) {
   private StringBuilder read(String page) throws IOException {
     Path file = checkout.resolve(page);
     if (!Files.exists(file)) {
-      throw Flags.bad(
+      throw ScenarioFile.refused(
           "there is no " + file + ": run this in a checkout, or name one by --checkout");
     }
     return new StringBuilder(Files.readString(file));
-  }
-
-  private void fill(StringBuilder text, Headline headline, Results results) {
-    int to = text.indexOf(headline.marker());
-    int from = text.lastIndexOf("\n", to) + 1;
-    if (to < 0 || text.charAt(from) != '|') {
-      throw Flags.bad(
-          checkout.resolve(README) + " needs a table row that ends in " + headline.marker());
-    }
-    text.replace(from, to, headline.filled(text.substring(from, to), results));
-  }
-
-  private void fill(StringBuilder text, Section section, Optional<String> block) {
-    String marker = "<!-- bench all: " + section.label() + " -->";
-    int from = text.indexOf(marker);
-    int to = text.indexOf("<!--", from + 1);
-    if (from < 0 || to < 0 || to != text.indexOf(END, from)) {
-      throw Flags.bad(
-          checkout.resolve(MANUAL) + " needs the line " + marker + ", followed by " + END);
-    }
-    block.ifPresent(lines -> text.replace(from + marker.length(), to, "\n\n" + lines + "\n"));
   }
 }

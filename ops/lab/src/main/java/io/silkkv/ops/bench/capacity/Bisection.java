@@ -17,7 +17,7 @@ final class Bisection {
 
   /** Runs an open loop. */
   @FunctionalInterface
-  interface Trial {
+  interface Attempt {
     /** Whether the system kept the limit at so many calls per second. */
     boolean holds(double rate) throws IOException, InterruptedException;
   }
@@ -29,7 +29,7 @@ final class Bisection {
    *
    * @param closedRate what a closed loop reaches
    */
-  static double find(double closedRate, Trial brief, Trial whole)
+  static double find(double closedRate, Attempt brief, Attempt whole)
       throws IOException, InterruptedException {
     double low = closedRate * LOWEST;
     double high = closedRate * HIGHEST;
@@ -53,10 +53,10 @@ final class Bisection {
   /**
    * The search never returns to a rate that failed, so one stall of the machine must not decide.
    */
-  private static boolean holdsInOneOfTwoRuns(Trial trial, double rate)
+  private static boolean holdsInOneOfTwoRuns(Attempt attempt, double rate)
       throws IOException, InterruptedException {
     for (int run = 0; run < 2; run++) {
-      if (trial.holds(rate)) {
+      if (attempt.holds(rate)) {
         return true;
       }
     }

@@ -26,12 +26,12 @@ public final class Goodput {
     // A system that gave a wrong answer is left out.
     List<Row> steps =
         report.rows().stream()
-            .filter(row -> row.figure(Metric.GOODPUT_PER_S).isKnown() && isRight(row))
+            .filter(row -> row.statistic(Metric.GOODPUT_PER_S).isKnown() && isRight(row))
             .toList();
     Document document = new Document().table(capacities(report)).table(table(steps));
     if (!steps.stream().allMatch(Row::valid)) {
       document.paragraph(
-          "Where a load was not reached, the load generator fell behind and sent less. A lower --overload-cpu slows the servers down.");
+          "Where a load was not reached, the load generator fell behind and sent less. A lower `overload-cpu` slows the servers down.");
     }
     return steps.isEmpty() ? document : document.plot(plot(steps));
   }
@@ -45,7 +45,7 @@ public final class Goodput {
     Sheet sheet =
         new Sheet(2, "System", "Load", "Calls/s", "CPU per call, µs", "Write amplification");
     for (Row row :
-        Loads.of(report).where(row -> row.figure(Metric.CAPACITY_PER_S).isKnown()).rows()) {
+        Loads.of(report).where(row -> row.statistic(Metric.CAPACITY_PER_S).isKnown()).rows()) {
       sheet.row(
           SystemFacts.title(row.system()),
           row.workload().replace("capacity-", ""),
@@ -79,7 +79,9 @@ public final class Goodput {
           Stream.of(Metric.UNKNOWN_PERCENT, Metric.RECOVERED_PERCENT)
               .map(
                   metric ->
-                      step.figure(metric).isKnown() ? Unit.digits(value(step, metric)) : Cell.NONE)
+                      step.statistic(metric).isKnown()
+                          ? Unit.digits(value(step, metric))
+                          : Cell.NONE)
               .toList());
     }
     return sheet;
@@ -90,7 +92,7 @@ public final class Goodput {
     List<Plot.Trace> traces = new ArrayList<>();
     List<Plot.Point> points = new ArrayList<>();
     for (Row step : steps) {
-      if (step.figure(Metric.RECOVERED_PERCENT).isKnown()) {
+      if (step.statistic(Metric.RECOVERED_PERCENT).isKnown()) {
         points.add(0, new Plot.Point(0, 0, Plot.Mark.NONE));
         traces.add(new Plot.Trace(SystemFacts.title(step.system()), true, List.copyOf(points)));
         points.clear();
@@ -117,6 +119,6 @@ public final class Goodput {
   }
 
   private static double value(Row step, Metric metric) {
-    return step.figure(metric).value();
+    return step.statistic(metric).value();
   }
 }

@@ -1,6 +1,4 @@
-/**
- * {@code bench cluster --capacity}: the highest rate within a limit, and the overload beyond it.
- */
+/** The highest rate within a limit, and the overload beyond it. */
 @NullMarked
 package io.silkkv.ops.bench.capacity;
 

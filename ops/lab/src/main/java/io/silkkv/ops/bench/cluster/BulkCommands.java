@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Testbed;
 import io.silkkv.ops.bench.frame.Worker;
 import io.silkkv.ops.local.Launcher;
 import java.io.BufferedOutputStream;
@@ -23,12 +23,12 @@ import java.util.SplittableRandom;
  *
  * @param nice of the commands, which share the CPUs with the nodes
  */
-public record BulkCommands(Site site, List<String> endpoints, int nice) {
+public record BulkCommands(Testbed testbed, List<String> endpoints, int nice) {
   private static final int RECORD_BYTES = 1 << 10;
 
   /** Writes a load file: keys below {@code name/} in random order, values that hardly compress. */
   public String file(String name, long bytes) throws IOException {
-    Path file = site.directory().resolve(name + ".tsv");
+    Path file = testbed.directory().resolve(name + ".tsv");
     SplittableRandom random = new SplittableRandom(bytes);
     byte[] noise = new byte[RECORD_BYTES * 3 / 4];
     try (FileOutputStream stored = new FileOutputStream(file.toFile());
@@ -52,7 +52,7 @@ public record BulkCommands(Site site, List<String> endpoints, int nice) {
    * @throws OpsException with what it printed, when it fails
    */
   public void run(List<String> words) throws IOException, InterruptedException {
-    Path log = site.directory().resolve("command.log");
+    Path log = testbed.directory().resolve("command.log");
     ProcessBuilder builder =
         Launcher.ofThisProcess()
             .command(words)
@@ -66,10 +66,10 @@ public record BulkCommands(Site site, List<String> endpoints, int nice) {
         .keySet()
         .removeIf(name -> name.matches("SILKKV_(CACERT|CERT|KEY|TOKEN.*)"));
     Process process = builder.start();
-    site.atEnd("process " + process.pid(), () -> process.destroyForcibly().waitFor());
+    testbed.atEnd("process " + process.pid(), () -> process.destroyForcibly().waitFor());
     if (process.waitFor() != ExitCode.OK) {
       throw new OpsException(ExitCode.FAULT, "'" + words.get(0) + "' failed. " + Worker.endOf(log));
     }
-    site.bench().note("%s", Files.readString(log).indent(2).stripTrailing());
+    testbed.bench().note("%s", Files.readString(log).indent(2).stripTrailing());
   }
 }

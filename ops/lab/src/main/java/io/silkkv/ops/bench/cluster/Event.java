@@ -7,5 +7,5 @@ import java.io.IOException;
 @FunctionalInterface
 public interface Event {
   /** Does what must come before, and returns the event itself, which returns when it is over. */
-  Bench.Action prepare(Contestant cluster) throws IOException, InterruptedException;
+  Bench.Action prepare(BenchCluster cluster) throws IOException, InterruptedException;
 }

@@ -29,18 +29,17 @@ public record Hardware(
   private static final int SPACE_PER_BYTE = 4;
 
   /**
-   * The disks of one member, in memory. Under the profile, they have its limits instead.
+   * The disk of one member, in memory. Under the profile, it has its limits instead.
    *
-   * @param bytes of the first disk; 0 to use this machine's
-   * @param limit bytes per second that may be read, and written; 0 for disks that can fail instead
-   * @param iops requests per second, likewise; 0 for no limit
+   * @param bytes 0 to use this machine's
+   * @param limit bytes per second that may be read, and written; 0 for a disk that can fail instead
    */
-  public record Devices(long bytes, int volumes, long limit, long iops) {
-    public static final Devices NONE = new Devices(0, 1, 0, 0);
+  public record Devices(long bytes, long limit) {
+    public static final Devices NONE = new Devices(0, 0);
 
     /** One disk that no run of this load fills. */
-    public static Devices roomy(ClusterLoad load) {
-      return new Devices(SPARE_BYTES + SPACE_PER_BYTE * load.dataBytes(), 1, 0, 0);
+    public static Devices ample(ClusterLoad load) {
+      return new Devices(SPARE_BYTES + SPACE_PER_BYTE * load.dataBytes(), 0);
     }
   }
 

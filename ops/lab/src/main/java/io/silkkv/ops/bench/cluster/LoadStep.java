@@ -2,7 +2,7 @@ package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.generator.Drive;
-import io.silkkv.ops.bench.load.Settling;
+import io.silkkv.ops.bench.load.Polling;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.scenario.Step;
@@ -14,29 +14,29 @@ import org.jspecify.annotations.Nullable;
  * A load, which goes on for as long as the event beside it lasts.
  *
  * @param workload its name in the report
- * @param leadSeconds of load before the event; with any, the time without a success is measured
+ * @param leadSeconds of load before the event
  * @param tailSeconds of load after the event, at least
  */
 public record LoadStep(
     String workload, Drive drive, @Nullable Event event, double leadSeconds, double tailSeconds)
-    implements Step<Contestant, Measurement> {
+    implements Step<BenchCluster, Measurement> {
   /** Without an event. */
   public LoadStep(String workload, Drive drive) {
     this(workload, drive, null, 0, 0);
   }
 
   @Override
-  public List<Measurement> play(Contestant cluster, int round)
+  public List<Measurement> play(BenchCluster cluster, int round)
       throws IOException, InterruptedException {
     return List.of(measure(cluster, round));
   }
 
-  public Measurement measure(Contestant cluster, int round)
+  public Measurement measure(BenchCluster cluster, int round)
       throws IOException, InterruptedException {
     if (event == null) {
       return cluster.drive(workload, round, drive);
     }
-    Bench bench = cluster.site().bench();
+    Bench bench = cluster.testbed().bench();
     Bench.Action action = event.prepare(cluster);
     return cluster.drive(
         workload,
@@ -49,7 +49,7 @@ public record LoadStep(
           long began = bench.nanos();
           action.run();
           cluster.note(Metric.EVENT_S, bench.secondsSince(began));
-          Settling.pause(tailSeconds);
+          Polling.pause(tailSeconds);
         });
   }
 }

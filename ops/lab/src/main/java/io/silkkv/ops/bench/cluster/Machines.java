@@ -1,8 +1,7 @@
 package io.silkkv.ops.bench.cluster;
 
-import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Testbed;
 import io.silkkv.ops.bench.system.ClusterSystem;
-import io.silkkv.ops.bench.system.SilkSystem;
 import io.silkkv.ops.device.ControlGroup;
 import io.silkkv.ops.device.CpuGroup;
 import io.silkkv.ops.environment.CloudProfile;
@@ -22,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * members by their end points. For one thread.
  */
 public final class Machines {
-  private final Site site;
+  private final Testbed testbed;
   private final ClusterSystem system;
   private final Hardware hardware;
   private final Hosts hosts;
-  private final MemoryBudget memory;
+  private final MemoryLimit memory;
 
   /** The members by the control groups that limit their disks. */
   private final Map<ControlGroup, Integer> diskGroups = new LinkedHashMap<>();
@@ -34,54 +33,39 @@ public final class Machines {
   private final List<CpuGroup> quotas = new ArrayList<>();
 
   /** Make them before the system starts, so that all is removed after its processes. */
-  Machines(Site site, ClusterSystem system, Hardware hardware, @Nullable CloudProfile cloud)
+  Machines(Testbed testbed, ClusterSystem system, Hardware hardware, @Nullable CloudProfile cloud)
       throws IOException, InterruptedException {
-    this.site = site;
+    this.testbed = testbed;
     this.system = system;
     this.hardware = hardware;
     this.hosts = new Hosts(cloud);
-    this.memory = new MemoryBudget(site, system, hardware.scale().memoryBytes());
-    site.atEnd(
+    this.memory = new MemoryLimit(testbed, system, hardware.scale().memoryBytes());
+    testbed.atEnd(
         "the RAM disks in "
-            + site.directory()
+            + testbed.directory()
             + " ('umount' them and 'losetup --detach' their devices)",
         hosts::close);
     Hardware.Devices devices = hardware.devices();
     for (int member = 0; member < system.members(); member++) {
       Path data = system.dataDirectory(member);
       if (cloud == null && devices.limit() > 0) {
-        addLimitedDisks(member, data, devices);
+        diskGroups.put(
+            testbed.controlGroup("-" + member, testbed.ramDisk(data, devices.bytes())), member);
       } else if (devices.bytes() > 0) {
         hosts.addDisk(
             system.endpoints().get(member), Objects.requireNonNull(data.getParent()), data);
       }
       if (hardware.cpuPercent() > 0) {
-        quotas.add(site.cpuGroup("-" + member));
+        quotas.add(testbed.cpuGroup("-" + member));
       }
     }
     hosts.createDisks(devices.bytes());
     Duration roundTrip = hardware.roundTrip();
     if (cloud != null || roundTrip != null) {
-      hosts.addNetwork(system.behindProxy(site.bench()::nanos));
+      hosts.addNetwork(system.behindProxy(testbed.bench()::nanos));
     }
     if (roundTrip != null && !roundTrip.isZero()) {
       setRoundTrip(roundTrip);
-    }
-  }
-
-  private void addLimitedDisks(int member, Path data, Hardware.Devices devices)
-      throws IOException, InterruptedException {
-    List<Path> disks = new ArrayList<>(List.of(site.ramDisk(data, devices.bytes())));
-    for (int volume = 1; volume < devices.volumes(); volume++) {
-      disks.add(
-          site.ramDisk(
-              data.resolveSibling("volume" + volume).resolve("data"), devices.bytes() / 2));
-    }
-    if (system instanceof SilkSystem silk && disks.size() > 1) {
-      silk.setVolumes(member, disks);
-    }
-    for (Path disk : disks) {
-      diskGroups.put(site.controlGroup("-" + member, disk), member);
     }
   }
 
@@ -89,7 +73,7 @@ public final class Machines {
     return hosts;
   }
 
-  public MemoryBudget memory() {
+  public MemoryLimit memory() {
     return memory;
   }
 
@@ -99,20 +83,11 @@ public final class Machines {
     for (Map.Entry<ControlGroup, Integer> each : diskGroups.entrySet()) {
       ControlGroup group = each.getKey();
       // A process that waits for its device does not die before it is served.
-      site.atEnd("the limit of " + group, () -> limit(group, 0, 0));
+      testbed.atEnd("the limit of " + group, () -> group.limit(0));
       group.add(system.pid(each.getValue()));
-      limit(group, hardware.devices().limit(), hardware.devices().iops());
+      group.limit(hardware.devices().limit());
     }
     hosts.applyProfile();
-  }
-
-  private static void limit(ControlGroup group, long bytes, long requests) throws IOException {
-    group.limit(bytes);
-    group.limitRequests(requests);
-  }
-
-  public boolean hasQuota() {
-    return !quotas.isEmpty();
   }
 
   /** From now on, the running members have their CPU quota. */

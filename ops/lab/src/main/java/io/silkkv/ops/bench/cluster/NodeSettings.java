@@ -1,7 +1,7 @@
 package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.bench.generator.ClusterLoad;
-import io.silkkv.ops.bench.system.SilkVariants;
+import io.silkkv.ops.bench.system.SilkReplicas;
 import io.silkkv.ops.environment.CloudProfile;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ record NodeSettings(ClusterEnvironment environment, String system) {
         settings,
         List.of(
             "engine.memtable-bytes=32MiB",
-            SilkVariants.NO_COMPACTION + ",delete-bytes-per-second=0"));
+            SilkReplicas.NO_COMPACTION + ",delete-bytes-per-second=0"));
     return lines(settings);
   }
 

@@ -5,14 +5,15 @@ import io.silkkv.ops.bench.generator.ClusterLoad;
 import io.silkkv.ops.bench.generator.Drive;
 import io.silkkv.ops.bench.load.AsyncLoadTarget;
 import io.silkkv.ops.bench.load.LoadLimits;
-import io.silkkv.ops.bench.load.Progress;
+import io.silkkv.ops.bench.load.LoadProgress;
 import io.silkkv.ops.bench.load.data.KeyFormat;
-import io.silkkv.ops.bench.load.data.Operation;
+import io.silkkv.ops.bench.load.data.LoadOp;
+import io.silkkv.ops.bench.load.data.LoadValues;
 import io.silkkv.ops.bench.load.data.Oracle;
-import io.silkkv.ops.bench.load.data.Values;
-import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.load.figures.OpFigures;
+import io.silkkv.ops.bench.load.statistics.LoadResult;
+import io.silkkv.ops.bench.load.statistics.OpStatistics;
 import io.silkkv.ops.bench.scenario.Environment;
+import io.silkkv.ops.bench.system.SilkVariants;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 public final class OwnClients {
   private static final int VALUE_BYTES = 256;
 
-  private final Contestant cluster;
+  private final BenchCluster cluster;
   private final Duration deadline;
   private final List<KvClient> clients = new ArrayList<>();
 
@@ -36,25 +37,30 @@ public final class OwnClients {
     CompletableFuture<?> call(long random, byte[] value);
   }
 
-  private OwnClients(Contestant cluster, Duration deadline) {
+  private OwnClients(BenchCluster cluster, Duration deadline) {
     this.cluster = cluster;
     this.deadline = deadline;
   }
 
   /** Empty clusters on this machine's own hardware. */
   public static Environment<OwnClients> environment(
-      List<String> settings, List<String> splitAt, Duration deadline) {
+      SilkVariants variants, List<String> settings, List<String> splitAt, Duration deadline) {
     var clusters =
-        ClusterEnvironment.plain(
-            settings, ClusterLoad.plain(1, VALUE_BYTES), splitAt, Prefill.NONE);
-    return (site, name) -> new OwnClients(clusters.start(site, name), deadline);
+        new ClusterEnvironment(
+            variants,
+            settings,
+            ClusterLoad.plain(1, VALUE_BYTES),
+            splitAt,
+            Prefill.NONE,
+            Hardware.PLAIN);
+    return (testbed, name) -> new OwnClients(clusters.start(testbed, name), deadline);
   }
 
   /** The client of this number, from 0. It lives as long as the cluster. */
   public KvClient client(int number) {
     while (clients.size() <= number) {
       KvClient client = KvClient.builder().endpoints(endpoints()).deadline(deadline).build();
-      cluster.site().atEnd("a client", client::close);
+      cluster.testbed().atEnd("a client", client::close);
       clients.add(client);
     }
     return clients.get(number);
@@ -64,9 +70,8 @@ public final class OwnClients {
     return cluster.system().endpoints();
   }
 
-  /** Allowed from any thread. */
-  public long nanos() {
-    return cluster.site().bench().nanos();
+  private long nanos() {
+    return cluster.testbed().bench().nanos();
   }
 
   /** Runs a load in which every operation is one of these calls. */
@@ -79,14 +84,16 @@ public final class OwnClients {
             this::nanos,
             drive.seconds(),
             LoadLimits.DEFAULT,
-            number -> Operation.put(number, VALUE_BYTES),
+            number -> LoadOp.put(number, VALUE_BYTES),
             target,
-            new Oracle(new KeyFormat.Scattered(), new Values(1, 1), Integer.MAX_VALUE),
-            Progress.Listener.none());
+            new Oracle(KeyFormat.SCATTERED, new LoadValues(1, 1), Integer.MAX_VALUE),
+            LoadProgress.Listener.none());
     cluster
-        .site()
+        .testbed()
         .bench()
-        .note("%s: %.0f calls/s, p99 %.2f ms", what, load.rate(), load.worstMillis(OpFigures::p99));
+        .note(
+            "%s: %.0f calls/s, p99 %.2f ms",
+            what, load.rate(), load.worstMillis(OpStatistics::p99));
     return load;
   }
 }

@@ -1,13 +1,13 @@
 package io.silkkv.ops.bench.cluster;
 
-import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Testbed;
 import io.silkkv.ops.bench.generator.ClusterLoad;
 import io.silkkv.ops.bench.generator.ClusterLoad.ClusterOp;
 import io.silkkv.ops.bench.generator.Drive;
 import io.silkkv.ops.bench.system.ClusterSystem;
 import io.silkkv.ops.bench.system.SilkReplicas;
 import io.silkkv.ops.bench.system.SilkSystem;
-import io.silkkv.ops.device.Commands;
+import io.silkkv.ops.device.SystemTools;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,39 +44,41 @@ public enum Prefill {
   }
 
   /** Before the system starts. */
-  void prepare(Site site, ClusterSystem system) {
+  void prepare(Testbed testbed, ClusterSystem system) {
     if (system instanceof SilkSystem silk && this == SETTLED) {
       // These JVMs end with the pre-fill, before the optimizing compiler has paid for itself.
-      String own = site.bench().console().environment().getOrDefault(JAVA_OPTIONS, "");
+      String own = testbed.bench().console().environment().getOrDefault(JAVA_OPTIONS, "");
       silk.setEnvironment(Map.of(JAVA_OPTIONS, own + " -XX:TieredStopAtLevel=1"));
     }
   }
 
   /** Puts every key once. */
-  public static void put(Contestant cluster) throws IOException, InterruptedException {
-    cluster.put(cluster.load().allKeys(), PUTS_IN_FLIGHT);
+  public static void put(BenchCluster cluster) throws IOException, InterruptedException {
+    cluster.put(cluster.load().keys(), PUTS_IN_FLIGHT);
   }
 
-  void run(Contestant cluster, NodeSettings nodes) throws IOException, InterruptedException {
+  void run(BenchCluster cluster, NodeSettings nodes) throws IOException, InterruptedException {
     ClusterLoad load = cluster.load();
     if (this == PUT) {
       put(cluster);
     } else if (this != NONE) {
       int inFlight = (int) Math.max(1, BYTES_IN_FLIGHT / Math.max(1024, load.putBytes()));
-      cluster.put(load.allKeys(), inFlight);
+      cluster.put(load.keys(), inFlight);
       if (this == AGED) {
-        cluster.put(load.allKeys() / AGED_PART, inFlight);
+        cluster.put(load.keys() / AGED_PART, inFlight);
       }
       settle(cluster, nodes);
       // Or only the later systems would find the memory that the one before them has freed.
-      cluster.site().warmMemory(Math.min(WARM_BYTES, 2 * ClusterSystem.MEMBERS * load.dataBytes()));
+      cluster
+          .testbed()
+          .warmMemory(Math.min(WARM_BYTES, 2 * ClusterSystem.MEMBERS * load.dataBytes()));
     }
   }
 
   /**
    * A peer flushes and compacts what it wants to, and nothing is left waiting in the page cache.
    */
-  private void settle(Contestant cluster, NodeSettings nodes)
+  private void settle(BenchCluster cluster, NodeSettings nodes)
       throws IOException, InterruptedException {
     if (cluster.system() instanceof SilkSystem silk) {
       // The first calls after the restart are to show cold nodes, not a cold generator.
@@ -92,9 +94,9 @@ public enum Prefill {
       // A node's scheduler is chosen at its start, and would have held the pre-fill to the limit.
       silk.restartAll(nodes.measured());
     } else {
-      Aftermath.await(cluster.system());
+      Quiescence.await(cluster.system());
       for (Path directory : cluster.system().dataDirectories()) {
-        Commands.run(List.of("sync", "--file-system", directory.toString()));
+        SystemTools.run(List.of("sync", "--file-system", directory.toString()));
       }
     }
     cluster.drive("finding the leader", 1, Drive.closed(ClusterOp.GET, 1, 1));

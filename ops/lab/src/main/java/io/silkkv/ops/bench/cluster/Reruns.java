@@ -1,6 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
-import io.silkkv.ops.bench.load.figures.LoadResult;
+import io.silkkv.ops.bench.load.statistics.LoadResult;
 import io.silkkv.ops.bench.report.Measurement;
 import java.util.List;
 
@@ -35,7 +35,7 @@ public final class Reruns {
     return true;
   }
 
-  /** The same, also for a valid round in which the host took CPU time from this machine. */
+  /** Also drops a valid round in which the host took CPU time from this machine. */
   public boolean replaces(LoadResult round, double stolenPercent) {
     return replaces(stolenPercent > NOISY_PERCENT ? round.doubted(List.of("stolen CPU")) : round);
   }

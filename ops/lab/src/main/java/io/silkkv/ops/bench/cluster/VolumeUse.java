@@ -36,21 +36,18 @@ record VolumeUse(
             : 0);
   }
 
-  /**
-   * @param restarted whether a member has lost its counts meanwhile
-   */
-  Map<Metric, Double> since(VolumeUse earlier, boolean restarted) {
+  Map<Metric, Double> since(VolumeUse earlier) {
     BlockDevice.Traffic carried = devices.since(earlier.devices);
     double memberSeconds = ClusterSystem.MEMBERS * (nanos - earlier.nanos) / 1e9;
-    Map<Metric, Double> figures = new EnumMap<>(cpu.since(earlier.cpu));
-    figures.put(Metric.DEVICE_IOPS, carried.requests() / memberSeconds);
-    figures.put(Metric.DEVICE_BYTES_PER_S, carried.bytes() / memberSeconds);
-    if (countedBytes > 0 && !restarted) {
-      figures.put(
+    Map<Metric, Double> statistics = new EnumMap<>(cpu.since(earlier.cpu));
+    statistics.put(Metric.DEVICE_IOPS, carried.requests() / memberSeconds);
+    statistics.put(Metric.DEVICE_BYTES_PER_S, carried.bytes() / memberSeconds);
+    if (countedBytes > 0) {
+      statistics.put(
           Metric.COUNTED_REQUESTS,
           (countedRequests - earlier.countedRequests) / carried.requests());
-      figures.put(Metric.COUNTED_BYTES, (countedBytes - earlier.countedBytes) / carried.bytes());
+      statistics.put(Metric.COUNTED_BYTES, (countedBytes - earlier.countedBytes) / carried.bytes());
     }
-    return figures;
+    return statistics;
   }
 }

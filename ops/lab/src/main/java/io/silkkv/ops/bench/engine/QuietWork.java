@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  */
 final class QuietWork {
   /** An engine is quiet after ten seconds, and looks for work every ten. */
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final LongSupplier nanoClock;
   private long movedBytes = -1;
@@ -31,6 +31,6 @@ final class QuietWork {
       movedBytes = moved;
       movedAt = now;
     }
-    return !left || now - movedAt >= PATIENCE_NANOS;
+    return !left || now - movedAt >= TIMEOUT_NANOS;
   }
 }

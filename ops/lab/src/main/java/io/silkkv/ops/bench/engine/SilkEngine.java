@@ -5,13 +5,11 @@ import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.LsmEngine;
-import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.EngineListener;
 import io.silkkv.engine.api.EngineStats;
-import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
@@ -24,22 +22,19 @@ import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.setting.EngineOption;
-import io.silkkv.engine.setting.TierCompression;
-import io.silkkv.ops.bench.load.EntrySink;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Queue;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,9 +47,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; closing must not overlap with other calls.
  */
 final class SilkEngine implements MeasuredEngine {
-  private static final int MOST_IN_BATCH = 256;
+  private static final int MAX_IN_BATCH = 256;
 
-  /** How often a writer looks whether it may go on; far below what a latency could show. */
+  /** How often a writer checks whether it may go on; far below what a latency could show. */
   private static final long STALL_POLL_NANOS = 200_000;
 
   /** The unused rate that is saved up, as a leader does. */
@@ -65,14 +60,10 @@ final class SilkEngine implements MeasuredEngine {
   private final EngineResources resources;
   private final IoCounters counters;
   private final EngineOptions options;
-  private final EngineSettings settings;
   private final IoPolicy policy;
   private final LongSupplier nanoClock;
   private final QuietWork quietWork;
   private final StorageEngine engine;
-
-  /** Whether there are flushes in the measured phase. */
-  private final boolean flushes;
 
   private final AtomicReference<@Nullable EngineException> failure = new AtomicReference<>();
 
@@ -94,11 +85,6 @@ final class SilkEngine implements MeasuredEngine {
   @GuardedBy("turn")
   private long sequence;
 
-  /** False: the memtable grows on, and nothing is flushed or compacted. */
-  private volatile boolean rotates = true;
-
-  private final LongAdder stallNanos = new LongAdder();
-
   /** One edit of one caller; {@code done} is for whoever has the turn. */
   private static final class Edit {
     private final WriteBatch.Mutation mutation;
@@ -109,77 +95,27 @@ final class SilkEngine implements MeasuredEngine {
     }
   }
 
-  private SilkEngine(
-      Path directory,
-      EngineSettings settings,
-      IoPolicy policy,
-      boolean flushes,
-      EngineSystems.Context context) {
-    this.settings = settings;
-    this.flushes = flushes;
-    this.policy = policy;
-    this.nanoClock = context.nanoClock();
+  SilkEngine(Path directory, EngineSetup settings, LongSupplier nanoClock) {
+    this.policy = settings.policy();
+    this.nanoClock = nanoClock;
     this.quietWork = new QuietWork(nanoClock);
     this.counters = new IoCounters();
-    this.options = options(settings).with(context.options());
+    this.options = settings.engineOptions();
+    // The full memtables, and a new one that was just begun.
+    long budget =
+        Math.max(
+            EngineResources.MIN_MEMTABLE_BUDGET_BYTES,
+            settings.memtableBytes() * (EngineSetup.MEMTABLES + 1));
     this.resources =
         EngineResources.create(
-            new LocalFileSystem(counters, settings.directIo() ? DirectIo.ON : DirectIo.OFF),
+            new LocalFileSystem(counters, DirectIo.ON),
             counters,
-            new EngineResources.Options(
-                flushes ? settings.memtableBudgetBytes() : EngineSettings.UNFLUSHED_BYTES,
-                settings.cacheBytes(),
-                policy),
+            new EngineResources.Options(budget, settings.cacheBytes(), policy),
             nanoClock,
-            context.seed());
+            1);
     this.engine = LsmEngine.open(directory, options, resources, new Owner());
     this.index = engine.applied().index();
     this.sequence = engine.applied().sequence();
-  }
-
-  /**
-   * @param flushes false: there are neither flushes nor compactions in the measured phase
-   */
-  static SilkEngine open(
-      Path directory,
-      EngineSettings settings,
-      IoPolicy policy,
-      boolean flushes,
-      EngineSystems.Context context) {
-    return new SilkEngine(directory, settings, policy, flushes, context);
-  }
-
-  private static EngineOptions options(EngineSettings settings) {
-    EngineOptions.Builder builder =
-        EngineOptions.DEFAULTS.toBuilder()
-            .set(EngineOption.MEMTABLE_BYTES, settings.memtableBytes())
-            .set(EngineOption.MAX_WAITING_MEMTABLES, settings.memtables())
-            .set(EngineOption.BLOOM_BITS_PER_KEY, EngineSettings.FILTER_BITS)
-            .set(EngineOption.BLOOM_BITS_PER_KEY_LAST, EngineSettings.FILTER_BITS)
-            .set(EngineOption.DICTIONARY_BYTES, settings.dictionaryBytes())
-            .set(EngineOption.KEY_VERSIONS, settings.keyVersions())
-            .set(EngineOption.COMPRESSION, compression(settings.compression()));
-    if (settings.restartInterval() > 0) {
-      builder.set(EngineOption.RESTART_INTERVAL, settings.restartInterval());
-    }
-    if (settings.levelZeroFiles() > 0) {
-      builder.set(EngineOption.L0_COMPACTION_TRIGGER, settings.levelZeroFiles());
-    }
-    if (settings.blockBytes() > 0) {
-      builder.set(EngineOption.BLOCK_BYTES, settings.blockBytes());
-    }
-    return builder.build();
-  }
-
-  private static TierCompression compression(TableCompression choice) {
-    return switch (choice) {
-      case NONE -> TierCompression.all(Compression.NONE);
-      case LZ4 -> TierCompression.all(Compression.LZ4);
-      case ZSTD -> TierCompression.all(Compression.ZSTD);
-      case LZ4_ZSTD -> new TierCompression(Compression.LZ4, Compression.LZ4, Compression.ZSTD);
-      case TIERS -> new TierCompression(Compression.NONE, Compression.LZ4, Compression.ZSTD);
-      case OWN -> EngineOptions.DEFAULTS.get(EngineOption.COMPRESSION);
-    };
   }
 
   /** Hears what the engine tells the owner of a replica. */
@@ -205,15 +141,10 @@ final class SilkEngine implements MeasuredEngine {
     write(new WriteBatch.Put(Slice.wrap(key), Slice.wrap(value)));
   }
 
-  @Override
-  public void delete(byte[] key) throws InterruptedException {
-    write(new WriteBatch.Delete(Slice.wrap(key)));
-  }
-
   private void write(WriteBatch.Mutation mutation) throws InterruptedException {
     if (waiting.isEmpty() && turn.tryLock()) {
       try {
-        awaitRoom();
+        awaitAdmission();
         write(new WriteBatch().add(mutation));
         return;
       } finally {
@@ -234,13 +165,13 @@ final class SilkEngine implements MeasuredEngine {
 
   @GuardedBy("turn")
   private void writeWaiting() throws InterruptedException {
-    awaitRoom();
+    awaitAdmission();
     WriteBatch batch = new WriteBatch();
     List<Edit> edits = new ArrayList<>();
     for (Edit edit = waiting.poll(); edit != null; edit = waiting.poll()) {
       batch.add(edit.mutation);
       edits.add(edit);
-      if (edits.size() == MOST_IN_BATCH) {
+      if (edits.size() == MAX_IN_BATCH) {
         break;
       }
     }
@@ -254,7 +185,7 @@ final class SilkEngine implements MeasuredEngine {
     sequence += batch.count();
     owedBytes += (double) batch.keyAndValueBytes();
     engine.write(batch, new LogPosition(1, index, sequence));
-    if (rotates && engine.wantsRotation()) {
+    if (engine.wantsRotation()) {
       // The listener hears of a failure.
       CompletableFuture<LogPosition> unused = engine.rotate(NO_ATTACHMENT);
     }
@@ -274,24 +205,19 @@ final class SilkEngine implements MeasuredEngine {
 
   /** A leader would refuse its clients meanwhile, and they would come again. */
   @GuardedBy("turn")
-  private void awaitRoom() throws InterruptedException {
-    if (hasRoom()) {
-      return;
-    }
-    long began = nanoClock.getAsLong();
-    while (!hasRoom()) {
+  private void awaitAdmission() throws InterruptedException {
+    while (!isAdmitted()) {
       checkFailure();
       LockSupport.parkNanos(STALL_POLL_NANOS);
       if (Thread.interrupted()) {
         throw new InterruptedException("while the engine takes no writes");
       }
     }
-    stallNanos.add(nanoClock.getAsLong() - began);
   }
 
   /** Whether what was written so far has kept to the engine's rate, and it has not stopped. */
   @GuardedBy("turn")
-  private boolean hasRoom() {
+  private boolean isAdmitted() {
     long rate = engine.writeRate();
     long now = nanoClock.getAsLong();
     double left = owedBytes - (now - paidNanos) / 1e9 * rate;
@@ -315,26 +241,16 @@ final class SilkEngine implements MeasuredEngine {
   }
 
   @Override
-  public int scan(byte[] start, int limit, EntrySink sink) {
+  public int scan(byte[] start, int limit, BiConsumer<byte[], byte[]> sink) {
     int count = 0;
     try (ReadView view = engine.view();
         Cursor cursor = view.cursor(Slice.wrap(start), null)) {
       for (cursor.first(); count < limit && cursor.valid(); cursor.next()) {
-        sink.entry(cursor.key().toByteArray(), cursor.value().toByteArray());
+        sink.accept(cursor.key().toByteArray(), cursor.value().toByteArray());
         count++;
       }
     }
     return count;
-  }
-
-  @Override
-  public void beforeMeasuring() {
-    rotates = flushes;
-  }
-
-  @Override
-  public boolean debtNeverShrinks() {
-    return !flushes;
   }
 
   @Override
@@ -344,33 +260,10 @@ final class SilkEngine implements MeasuredEngine {
     }
   }
 
-  @Override
-  public SortedMap<String, Double> bandwidths() {
-    IoFigures io = resources.io();
-    SortedMap<String, Double> rates = new TreeMap<>();
-    if (io.deviceRate() > 0) {
-      rates.put("T", (double) io.trustedRate());
-      rates.put("C", (double) io.clientRate());
-      rates.put("I", (double) io.internalRate());
-      rates.put("floors", (double) io.flushFloor() + io.l0Floor());
-    }
-    return rates;
-  }
-
-  @Override
-  public Counters counters() {
-    SortedMap<String, Long> byClass = new TreeMap<>();
-    for (IoClass each : IoClass.values()) {
-      byClass.put(
-          each == IoClass.CLIENT_READ ? "client" : each.name().toLowerCase(Locale.ROOT),
-          counters.bytes(each, Direction.READ) + counters.bytes(each, Direction.WRITE));
-    }
-    long written =
-        counters.bytes(IoClass.FLUSH, Direction.WRITE)
-            + counters.bytes(IoClass.L0, Direction.WRITE)
-            + counters.bytes(IoClass.DEEP, Direction.WRITE);
-    return new Counters(
-        written, counters.bytes(IoClass.CLIENT_READ, Direction.READ), stallNanos.sum(), byClass);
+  private long writtenBytes() {
+    return Stream.of(IoClass.FLUSH, IoClass.L0, IoClass.DEEP)
+        .mapToLong(work -> counters.bytes(work, Direction.WRITE))
+        .sum();
   }
 
   @Override
@@ -382,7 +275,7 @@ final class SilkEngine implements MeasuredEngine {
   @Override
   public boolean isSettled() {
     // What is only worked off while nothing is written counts: it takes space until then.
-    return isAtRest(engine.stats().idleDebtBytes() > 0);
+    return isAtRest(engine.stats().idleDebtBytes() > 0) && engine.stats().obsoleteBytes() == 0;
   }
 
   @Override
@@ -393,41 +286,12 @@ final class SilkEngine implements MeasuredEngine {
   private boolean isAtRest(boolean untidy) {
     checkFailure();
     boolean manyRuns = engine.stats().levels().get(0).files() >= options.l0CompactionTrigger();
-    return quietWork.hasEnded(untidy || manyRuns, counters().writtenBytes()) && debtBytes() == 0;
+    return quietWork.hasEnded(untidy || manyRuns, writtenBytes()) && debtBytes() == 0;
   }
 
   @Override
-  public long obsoleteBytes() {
-    return engine.stats().obsoleteBytes();
-  }
-
-  @Override
-  public SortedMap<String, String> effectiveOptions() {
-    SortedMap<String, String> all = new TreeMap<>();
-    all.put("io_policy", policy.toString());
-    all.put("log", "none");
-    all.put("block_cache", Long.toString(settings.cacheBytes()));
-    all.put("memtable_budget", Long.toString(settings.memtableBudgetBytes()));
-    all.put("memtable_bytes", Long.toString(options.get(EngineOption.MEMTABLE_BYTES)));
-    all.put(
-        "max_waiting_memtables", Integer.toString(options.get(EngineOption.MAX_WAITING_MEMTABLES)));
-    all.put("block_bytes", Integer.toString(options.get(EngineOption.BLOCK_BYTES)));
-    all.put("filter_bits_per_key", Integer.toString(options.get(EngineOption.BLOOM_BITS_PER_KEY)));
-    all.put("target_file_bytes", Long.toString(options.get(EngineOption.TARGET_FILE_BYTES)));
-    all.put("key_versions", Boolean.toString(options.get(EngineOption.KEY_VERSIONS)));
-    all.put("restart_interval", Integer.toString(options.get(EngineOption.RESTART_INTERVAL)));
-    all.put("l0_compaction_trigger", Integer.toString(options.l0CompactionTrigger()));
-    all.put("l0_stop_writes", Integer.toString(options.get(EngineOption.L0_STOP_WRITES)));
-    all.put("l0_overlap_percent", Integer.toString(options.get(EngineOption.L0_OVERLAP_PERCENT)));
-    all.put("max_appended_runs", Integer.toString(options.get(EngineOption.MAX_APPENDED_RUNS)));
-    all.put("level_base_bytes", Long.toString(options.get(EngineOption.LEVEL_BASE_BYTES)));
-    all.put("level_multiplier", Integer.toString(options.get(EngineOption.LEVEL_MULTIPLIER)));
-    all.put("max_job_bytes", Long.toString(options.get(EngineOption.MAX_JOB_BYTES)));
-    all.put("background_threads", "1 flush, 1 level 0, 1 deeper");
-    all.put("compression", settings.compression().name().toLowerCase(Locale.ROOT));
-    all.put("dictionary_bytes", Integer.toString(options.get(EngineOption.DICTIONARY_BYTES)));
-    all.put("direct_io", settings.directIo() ? "on" : "off");
-    return all;
+  public Map<String, String> facts() {
+    return Map.of(EngineSetup.POLICY, policy.toString());
   }
 
   @Override

@@ -1,8 +1,4 @@
-/**
- * The benchmark of the storage engine beside RocksDB: workloads by name, systems by name, and a
- * process of its own for each measured system, with a limit on what its device carries. Sits
- * between the command line and {@code bench.load}, whose loops drive the systems.
- */
+/** The storage engine beside RocksDB, each in a process of its own. */
 @NullMarked
 package io.silkkv.ops.bench.engine;
 

@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The events that etcd has, through the JSON form of its API. */
-final class EtcdScript implements Script {
+final class EtcdScript implements EventScript {
   static final Set<EventKind> LACKS =
       Set.of(
           EventKind.SPLIT,
@@ -47,19 +47,19 @@ final class EtcdScript implements Script {
 
   private static final Gson GSON = new Gson();
 
-  private final Cast cast;
+  private final EventClients clients;
   private final EtcdSystem etcd;
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  EtcdScript(Cast cast, EtcdSystem etcd) {
-    this.cast = cast;
+  EtcdScript(EventClients clients, EtcdSystem etcd) {
+    this.clients = clients;
     this.etcd = etcd;
   }
 
   @Override
   public Bench.Action prepare(EventKind event) throws IOException, InterruptedException {
-    int leader = cast.leader();
+    int leader = clients.leader();
     int follower = (leader + 1) % ClusterSystem.MEMBERS;
     return switch (event) {
       case TRANSFER ->
@@ -69,7 +69,7 @@ final class EtcdScript implements Script {
       case CHECKPOINT -> snapshot(leader, follower);
       case BACKUP -> () -> backUp(follower);
       case EXPIRY -> expiry(leader);
-      case RANGE_DELETE -> () -> call(leader, "kv/deleterange", prefix(Cast.BULK));
+      case RANGE_DELETE -> () -> call(leader, "kv/deleterange", prefix(EventClients.BULK));
       default -> throw new IllegalArgumentException("no script for " + event.optionName());
     };
   }
@@ -90,7 +90,7 @@ final class EtcdScript implements Script {
 
   private Bench.Action snapshot(int leader, int follower) throws IOException, InterruptedException {
     long from = applied(leader);
-    Closeable frozen = cast.outrun(follower, () -> applied(leader) > from + KEPT_ENTRIES);
+    Closeable frozen = clients.outrun(follower, () -> applied(leader) > from + KEPT_ENTRIES);
     return () -> {
       frozen.close();
       awaitCaughtUp(follower, leader);
@@ -99,15 +99,15 @@ final class EtcdScript implements Script {
 
   private void awaitCaughtUp(int member, int leader) throws InterruptedException {
     long wanted = applied(leader);
-    cast.await("a member to catch up", () -> applied(member) >= wanted);
+    clients.await("a member to catch up", () -> applied(member) >= wanted);
   }
 
   /** A lease for each batch, as many clients would have. */
   private Bench.Action expiry(int leader) throws InterruptedException {
-    long moment = cast.expiryMoment();
-    int keys = cast.plan().expiringKeys();
+    long moment = clients.expiryMoment();
+    int keys = clients.plan().expiringKeys();
     for (int from = 0; from < keys; from += BATCH_KEYS) {
-      long seconds = Math.max(1, Math.round(-cast.site().bench().secondsSince(moment)));
+      long seconds = Math.max(1, Math.round(-clients.testbed().bench().secondsSince(moment)));
       String lease = call(leader, "lease/grant", Map.of("TTL", seconds)).get("ID").getAsString();
       var puts =
           IntStream.range(from, Math.min(keys, from + BATCH_KEYS))
@@ -117,7 +117,7 @@ final class EtcdScript implements Script {
                           "requestPut",
                           Map.of(
                               "key",
-                              bytes(Cast.EXPIRING + key),
+                              bytes(EventClients.EXPIRING + key),
                               "value",
                               bytes("expires"),
                               "lease",
@@ -125,10 +125,10 @@ final class EtcdScript implements Script {
               .toList();
       call(leader, "kv/txn", Map.of("success", puts));
     }
-    return cast.at(
+    return clients.at(
         moment,
         () ->
-            cast.await(
+            clients.await(
                 "leases to expire", () -> !call(leader, "lease/leases", Map.of()).has("leases")));
   }
 

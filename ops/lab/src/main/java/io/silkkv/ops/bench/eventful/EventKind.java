@@ -1,19 +1,17 @@
 package io.silkkv.ops.bench.eventful;
 
-import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.scenario.ScenarioFile;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** What happens to a cluster under a steady load, in this order. */
 public enum EventKind {
   /** Nothing: what the others are compared with. */
   CALM,
-  /** Another member takes the lead. */
+  /** Another member takes over leadership. */
   TRANSFER,
   SPLIT,
   MERGE,
@@ -37,48 +35,45 @@ public enum EventKind {
   RANGE_DELETE,
   /** Another client sends as fast as it is answered. */
   NEIGHBOUR,
-  /** The same with a client that has asked to stay in the background. */
+  /** A greedy client that has asked to stay in the background. */
   BACKGROUND,
   /** SIGKILL to the leader. */
   KILL,
   /** The leader's disk takes no writes. This event and those below are the faults. */
-  STALLED_DISK(Rig.STALLED_DISK),
+  STALLED_DISK(ClusterSetup.STALLED_DISK),
   /** The leader's disk takes ten requests a second. */
-  SLOW_DISK(Rig.SLOW_DISK),
-  SLOW_DISK_FOLLOWER(Rig.SLOW_DISK),
+  SLOW_DISK(ClusterSetup.SLOW_DISK),
+  SLOW_DISK_FOLLOWER(ClusterSetup.SLOW_DISK),
   /** The leader runs for a fifth of the time. */
-  SLOW_CPU(Rig.SLOW_CPU),
-  SLOW_CPU_FOLLOWER(Rig.SLOW_CPU),
+  SLOW_CPU(ClusterSetup.SLOW_CPU),
+  SLOW_CPU_FOLLOWER(ClusterSetup.SLOW_CPU),
   /** Only the link between the client and the leader is cut. */
-  CUT_CLIENT(Rig.CUT_LINKS),
+  CUT_CLIENT(ClusterSetup.CUT_LINKS),
   /** Only the link between the leader and one follower is cut. */
-  CUT_LINK(Rig.CUT_LINKS);
+  CUT_LINK(ClusterSetup.CUT_LINKS);
 
-  /** Names all faults on the command line. */
-  private static final String FAULTS = "faults";
-
-  private final Rig rig;
+  private final ClusterSetup setup;
 
   EventKind() {
-    this(Rig.PLAIN);
+    this(ClusterSetup.PLAIN);
   }
 
-  EventKind(Rig rig) {
-    this.rig = rig;
+  EventKind(ClusterSetup setup) {
+    this.setup = setup;
   }
 
-  Rig rig() {
-    return rig;
+  ClusterSetup setup() {
+    return setup;
   }
 
   /** Whether it is a slow node or a cut link. */
   boolean isFault() {
-    return rig != Rig.PLAIN;
+    return setup != ClusterSetup.PLAIN;
   }
 
-  /** The name on the command line. */
+  /** The name in scenarios. */
   public String optionName() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return ScenarioFile.name(this);
   }
 
   /** The event that must have happened on the same cluster. */
@@ -96,33 +91,14 @@ public enum EventKind {
     return this == RANGE_DELETE || this == KILL;
   }
 
-  /**
-   * Those named, those that they build on, and {@link #CALM} unless all are faults. When none is
-   * named, all but the faults, some of which need root.
-   *
-   * @throws OpsException for an unknown name
-   */
-  public static Set<EventKind> chosen(List<String> names) {
-    Set<EventKind> chosen =
-        names.isEmpty() ? EnumSet.range(CALM, KILL) : EnumSet.noneOf(EventKind.class);
-    for (String name : names) {
-      chosen.addAll(
-          name.equals(FAULTS) ? EnumSet.range(STALLED_DISK, CUT_LINK) : Set.of(named(name)));
-    }
-    if (!chosen.stream().allMatch(EventKind::isFault)) {
+  /** Those named, those that they build on, and {@link #CALM} unless all are faults. */
+  static Set<EventKind> chosen(List<EventKind> named) {
+    Set<EventKind> chosen = EnumSet.copyOf(named);
+    if (!named.stream().allMatch(EventKind::isFault)) {
       chosen.add(CALM);
     }
-    List.copyOf(chosen).forEach(event -> event.prerequisite().ifPresent(chosen::add));
+    named.forEach(event -> event.prerequisite().ifPresent(chosen::add));
     return chosen;
-  }
-
-  private static EventKind named(String name) {
-    List<String> known = Stream.of(values()).map(EventKind::optionName).toList();
-    if (!known.contains(name)) {
-      throw Flags.bad(
-          "--events has '" + name + "': choose from " + String.join(", ", known) + ", " + FAULTS);
-    }
-    return values()[known.indexOf(name)];
   }
 
   /** How the manual calls it. */

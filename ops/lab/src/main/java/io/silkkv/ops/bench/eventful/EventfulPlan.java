@@ -1,9 +1,9 @@
 package io.silkkv.ops.bench.eventful;
 
+import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.bench.cluster.ClusterEnvironment;
 import io.silkkv.ops.bench.cluster.Hardware;
 import io.silkkv.ops.bench.cluster.Prefill;
-import io.silkkv.ops.bench.cluster.Times;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Result;
 import io.silkkv.ops.bench.generator.ClusterLoad;
@@ -12,7 +12,9 @@ import io.silkkv.ops.bench.report.SystemFacts;
 import io.silkkv.ops.bench.scenario.Benchmark;
 import io.silkkv.ops.bench.scenario.Runner;
 import io.silkkv.ops.bench.scenario.Scenario;
+import io.silkkv.ops.bench.scenario.ScenarioFile;
 import io.silkkv.ops.bench.scenario.Step;
+import io.silkkv.ops.bench.system.EtcdSystem;
 import io.silkkv.ops.bench.system.SilkVariants;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,12 +27,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A steady open loop of puts and gets, and one event after another. Each round has new clusters.
+ * The kind of scenario {@code eventful}: a steady open loop of puts and gets, and one event after
+ * another. Each round has new clusters.
  *
- * @param load its keys, values and rate
+ * @param seconds for which an event is watched at least
  * @param bulkBytes of the bulk load; an ingest has half as many
  * @param repeats how often a round has each cheap event
- * @param reruns see {@link Referee}
+ * @param reruns see {@link EventRunner}
  */
 public record EventfulPlan(
     List<String> systems,
@@ -38,19 +41,16 @@ public record EventfulPlan(
     Set<EventKind> events,
     ClusterLoad load,
     long bulkBytes,
-    Times times,
+    int rate,
+    double seconds,
+    double warmUpSeconds,
     int repeats,
     int reruns) {
   /** Of load before an event. */
   static final double LEAD_SECONDS = 1;
 
   /** A sample, and what its system ran with. */
-  private record Played(Sample sample, SystemFacts facts) {}
-
-  /** The least time for which an event is watched. */
-  double seconds() {
-    return times.seconds();
-  }
+  private record Played(EventSample sample, SystemFacts facts) {}
 
   int bulkKeys() {
     return (int) (bulkBytes / load.valueBytes());
@@ -60,12 +60,38 @@ public record EventfulPlan(
     return Math.max(1, load.keys() / 2);
   }
 
-  public Benchmark<?, ?> benchmark() {
-    List<Scenario<LiveCluster, Played>> scenarios = new ArrayList<>();
-    for (int round = 1; round <= times.rounds(); round++) {
+  public static Benchmark<?, ?> read(ScenarioFile file) {
+    SilkVariants variants = SilkVariants.read(file);
+    List<String> systems = variants.systems(file, EtcdSystem.NAMES);
+    if (systems.contains(SilkVariants.TLS) || systems.contains(SilkVariants.RESP)) {
+      throw ScenarioFile.refused(
+          "silkkv-tls and silkkv-resp take no events: leave them out of the systems");
+    }
+    ClusterLoad load = ClusterLoad.read(file, 1, null);
+    return new EventfulPlan(
+            systems,
+            variants,
+            EventKind.chosen(
+                file.list(
+                    "events",
+                    1,
+                    name -> Choice.of("event", name, ScenarioFile.names(EventKind.class)))),
+            load,
+            file.bytes("bulk", load.valueBytes(), (long) load.valueBytes() * ClusterLoad.MAX_KEYS),
+            file.count("rate", 1, 10_000_000),
+            file.seconds("seconds", 1),
+            file.seconds("warm-up-seconds", 0),
+            file.count("repeats", 1, 100),
+            file.count("reruns", 0, 100))
+        .benchmark(file.count("rounds", 1, 100));
+  }
+
+  private Benchmark<?, ?> benchmark(int rounds) {
+    List<Scenario<EventCluster, Played>> scenarios = new ArrayList<>();
+    for (int round = 1; round <= rounds; round++) {
       for (List<String> together : groups()) {
-        for (Rig rig : events.stream().map(EventKind::rig).distinct().toList()) {
-          scenarios.add(scenario(together, rig, round));
+        for (ClusterSetup setup : events.stream().map(EventKind::setup).distinct().toList()) {
+          scenarios.add(scenario(together, setup, round));
         }
       }
     }
@@ -86,15 +112,16 @@ public record EventfulPlan(
         .values();
   }
 
-  private Scenario<LiveCluster, Played> scenario(List<String> together, Rig rig, int round) {
+  private Scenario<EventCluster, Played> scenario(
+      List<String> together, ClusterSetup setup, int round) {
     Hardware hardware =
-        switch (rig) {
+        switch (setup) {
           case PLAIN, SLOW_CPU -> Hardware.PLAIN;
-          case STALLED_DISK, SLOW_DISK -> Hardware.PLAIN.with(Hardware.Devices.roomy(load));
+          case STALLED_DISK, SLOW_DISK -> Hardware.PLAIN.with(Hardware.Devices.ample(load));
           case CUT_LINKS -> Hardware.PLAIN.behindProxy(Duration.ZERO);
         };
     // With a second group, the follower of a fault might lead that one.
-    List<String> splitAt = rig == Rig.PLAIN ? List.of(SilkScript.MIDDLE) : List.of();
+    List<String> splitAt = setup == ClusterSetup.PLAIN ? List.of(SilkScript.MIDDLE) : List.of();
     var clusters =
         new ClusterEnvironment(variants, SilkScript.SETTINGS, load, splitAt, Prefill.PUT, hardware);
     // The cheap events are repeated before any other changes the data.
@@ -105,17 +132,19 @@ public record EventfulPlan(
     schedule.addAll(events);
     schedule.removeIf(
         event ->
-            event.rig() != rig
+            event.setup() != setup
                 || (!SilkVariants.isSilkKv(together.get(0)) && EtcdScript.LACKS.contains(event)));
-    Step<LiveCluster, Played> warmUp =
+    Step<EventCluster, Played> warmUp =
         (cluster, unused) -> {
-          cluster.warmUp(rig);
+          cluster.warmUp(setup);
           return List.of();
         };
     return new Scenario<>(
-        "round" + round + (rig == Rig.PLAIN ? "" : "-" + rig.name().toLowerCase(Locale.ROOT)),
+        "round"
+            + round
+            + (setup == ClusterSetup.PLAIN ? "" : "-" + setup.name().toLowerCase(Locale.ROOT)),
         together,
-        (site, name) -> new LiveCluster(this, clusters.start(site, name), round),
+        (testbed, name) -> new EventCluster(this, clusters.start(testbed, name), round),
         List.of(warmUp),
         0,
         List.of(),
@@ -123,21 +152,21 @@ public record EventfulPlan(
   }
 
   private void play(
-      Runner<LiveCluster, Played> runner, List<String> together, List<EventKind> schedule)
+      Runner<EventCluster, Played> runner, List<String> together, List<EventKind> schedule)
       throws IOException, InterruptedException {
-    List<Referee> referees = new ArrayList<>();
+    List<EventRunner> players = new ArrayList<>();
     for (String name : together) {
       SystemFacts facts = runner.system(name).facts();
-      referees.add(
-          new Referee(
+      players.add(
+          new EventRunner(
               () -> runner.system(name),
               () -> runner.retire(name),
               reruns,
               sample -> runner.report(new Played(sample, facts))));
     }
     for (EventKind event : schedule) {
-      for (Referee referee : referees) {
-        referee.play(event);
+      for (EventRunner player : players) {
+        player.play(event);
       }
     }
   }
@@ -146,9 +175,9 @@ public record EventfulPlan(
     var result =
         new EventfulResult(
             bench.command(),
-            MachineFacts.read(null),
+            MachineFacts.read(0),
             played.stream().map(Played::facts).distinct().toList(),
             played.stream().map(Played::sample).toList());
-    return Result.of(result, result.document(), result.isFlawless());
+    return Result.of(result, result.document(), result.systems(), result.isFlawless());
   }
 }

@@ -8,11 +8,11 @@ import io.silkkv.client.WriteResult;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.cluster.Aftermath;
 import io.silkkv.ops.bench.cluster.BulkCommands;
+import io.silkkv.ops.bench.cluster.Quiescence;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Worker;
-import io.silkkv.ops.bench.load.Settling;
+import io.silkkv.ops.bench.load.Polling;
 import io.silkkv.ops.bench.system.SilkSystem;
 import io.silkkv.router.CallFailures;
 import io.silkkv.router.Shard;
@@ -35,12 +35,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The events as an operator of SilkKV brings them about. The planner is paused. */
-final class SilkScript implements Script {
+final class SilkScript implements EventScript {
   /** Beside those of a variant. */
-  static final List<String> SETTINGS =
-      List.of("requests.slow-millis=20ms", "raft.keep-log-bytes=64MiB");
+  static final List<String> SETTINGS = List.of("raft.keep-log-bytes=64MiB");
 
-  /** Where the two shards meet: in the middle of the live keys. */
+  /** The boundary of the two shards: in the middle of the live keys. */
   static final String MIDDLE = "b/8";
 
   private static final ByteString FIRST_QUARTER = ByteString.copyFromUtf8("b/0");
@@ -51,12 +50,11 @@ final class SilkScript implements Script {
   /** Commands belong on another machine. */
   private static final int NICE = 19;
 
-  private final Cast cast;
+  private final EventClients clients;
   private final SilkSystem silk;
   private final AdminClient admin;
   private final KvClient client;
   private final BulkCommands commands;
-  private final SlowLogs slowLogs;
   private final List<String> nodes;
   private @Nullable Process newcomer;
 
@@ -66,16 +64,14 @@ final class SilkScript implements Script {
   /** Each has its own directory, so that none is incremental. */
   private int backups;
 
-  SilkScript(Cast cast, SilkSystem silk) {
-    this.cast = cast;
+  SilkScript(EventClients clients, SilkSystem silk) {
+    this.clients = clients;
     this.silk = silk;
     this.nodes = silk.cluster().spec().nodeIds();
     this.admin = new AdminClient(silk.endpoints(), Duration.ofMinutes(1));
     this.client =
         KvClient.builder().endpoints(silk.endpoints()).deadline(Duration.ofMinutes(1)).build();
-    this.commands = new BulkCommands(cast.site(), silk.endpoints(), NICE);
-    this.slowLogs =
-        new SlowLogs(Stream.concat(nodes.stream(), Stream.of(NEWCOMER)).map(this::log).toList());
+    this.commands = new BulkCommands(clients.testbed(), silk.endpoints(), NICE);
     admin.pausePlacement(true);
     this.firstGroup = shardAt(FIRST_QUARTER).groupNumber();
   }
@@ -97,9 +93,10 @@ final class SilkScript implements Script {
               "load",
               "--ingest",
               "--temp-dir=" + directory(),
-              commands.file("ingest", cast.plan().bulkBytes() / 2));
+              commands.file("ingest", clients.plan().bulkBytes() / 2));
       case EXPIRY -> expiry();
-      case RANGE_DELETE -> () -> client.deletePrefix(Cast.BULK.getBytes(StandardCharsets.UTF_8));
+      case RANGE_DELETE ->
+          () -> client.deletePrefix(EventClients.BULK.getBytes(StandardCharsets.UTF_8));
       default -> throw new IllegalArgumentException("no script for " + event.optionName());
     };
   }
@@ -121,7 +118,7 @@ final class SilkScript implements Script {
   }
 
   private void awaitRest(long... shards) throws InterruptedException {
-    cast.await(
+    clients.await(
         "the change of a shard",
         () -> {
           ShardMap map = admin.map().shards();
@@ -130,7 +127,7 @@ final class SilkScript implements Script {
   }
 
   private Bench.Action transfer(long shard) throws IOException, InterruptedException {
-    String successor = nodes.get((cast.leader() + 1) % nodes.size());
+    String successor = nodes.get((clients.leader() + 1) % nodes.size());
     return () -> admin.moveLeader(shard, successor);
   }
 
@@ -139,7 +136,7 @@ final class SilkScript implements Script {
     if (shardAt(FIRST_QUARTER).groupNumber() != firstGroup
         && shardAt(ByteString.copyFromUtf8(MIDDLE)).groupNumber() == firstGroup) {
       handOver(shard, firstGroup);
-      Aftermath.await(silk);
+      Quiescence.await(silk);
     }
     return () -> handOver(shard, AdminClient.NEW_GROUP);
   }
@@ -162,21 +159,22 @@ final class SilkScript implements Script {
                 "--join=" + String.join(",", silk.endpoints())));
     silk.settings().forEach(setting -> words.add("--set=" + setting));
     Process started =
-        cast.plan()
+        clients
+            .plan()
             .variants()
             .launcher(silk.name())
             .command(words)
             .redirectErrorStream(true)
             .redirectOutput(log(NEWCOMER).toFile())
             .start();
-    cast.site().atEnd("process " + started.pid(), () -> started.destroyForcibly().waitFor());
+    clients.testbed().atEnd("process " + started.pid(), () -> started.destroyForcibly().waitFor());
     newcomer = started;
-    cast.await(NEWCOMER + " to join", () -> !started.isAlive() || isReady(log(NEWCOMER)));
+    clients.await(NEWCOMER + " to join", () -> !started.isAlive() || isReady(log(NEWCOMER)));
     if (!started.isAlive()) {
       throw new OpsException(
           ExitCode.FAULT, NEWCOMER + " did not join. " + Worker.endOf(log(NEWCOMER)));
     }
-    String follower = nodes.get((cast.leader() + 1) % nodes.size());
+    String follower = nodes.get((clients.leader() + 1) % nodes.size());
     return () -> {
       admin.changeReplicas(shard, NEWCOMER, follower);
       awaitRest(shard);
@@ -193,7 +191,7 @@ final class SilkScript implements Script {
 
   private void drain() throws InterruptedException {
     admin.setDraining(NEWCOMER, true);
-    cast.await(
+    clients.await(
         "the drain",
         () ->
             admin.map().shards().groups().stream()
@@ -204,7 +202,7 @@ final class SilkScript implements Script {
   }
 
   private Bench.Action checkpoint(long shard) throws IOException, InterruptedException {
-    int leader = cast.leader();
+    int leader = clients.leader();
     int follower = (leader + 1) % nodes.size();
     admin
         .map()
@@ -221,7 +219,7 @@ final class SilkScript implements Script {
     long applied = group(leads, group).getCommittedIndex();
     long installed = replica(follows, shard).getInstalledCheckpoints();
     Closeable frozen =
-        cast.outrun(
+        clients.outrun(
             follower,
             () -> {
               silk.endpoints().stream().filter(node -> !node.equals(follows)).forEach(admin::flush);
@@ -229,7 +227,8 @@ final class SilkScript implements Script {
             });
     return () -> {
       frozen.close();
-      cast.await("a checkpoint", () -> hasEnded(follower) || isWhole(follows, shard, installed));
+      clients.await(
+          "a checkpoint", () -> hasEnded(follower) || isIntact(follows, shard, installed));
       if (hasEnded(follower)) {
         String node = nodes.get(follower);
         throw new OpsException(ExitCode.FAULT, node + " has ended. " + Worker.endOf(log(node)));
@@ -244,12 +243,12 @@ final class SilkScript implements Script {
   /**
    * @param installed checkpoints of the shard before the node fell behind
    */
-  private boolean isWhole(String address, long shard, long installed) {
+  private boolean isIntact(String address, long shard, long installed) {
     try {
       return replica(address, shard).getInstalledCheckpoints() > installed
           && admin.groups(address).stream().allMatch(GroupStatus::getWhole);
     } catch (StatusRuntimeException failure) {
-      cast.site().bench().note("  %s: %s", address, CallFailures.describe(failure));
+      clients.testbed().bench().note("  %s: %s", address, CallFailures.describe(failure));
       return false;
     }
   }
@@ -269,31 +268,27 @@ final class SilkScript implements Script {
   }
 
   private Bench.Action expiry() throws InterruptedException {
-    long moment = cast.expiryMoment();
-    int keys = cast.plan().expiringKeys();
+    long moment = clients.expiryMoment();
+    int keys = clients.plan().expiringKeys();
     for (int from = 0; from < keys; from += BATCH_KEYS) {
-      Duration left = Duration.ofNanos(Math.max(1_000_000, moment - cast.site().bench().nanos()));
+      Duration left =
+          Duration.ofNanos(Math.max(1_000_000, moment - clients.testbed().bench().nanos()));
       KvBatch batch = KvBatch.create();
       IntStream.range(from, Math.min(keys, from + BATCH_KEYS))
-          .forEach(key -> batch.put(Cast.EXPIRING + key, "expires", left));
+          .forEach(key -> batch.put(EventClients.EXPIRING + key, "expires", left));
       WriteResult unused = client.write(batch);
     }
-    return cast.at(
+    return clients.at(
         moment,
         () -> {
-          long began = cast.site().bench().nanos();
+          long began = clients.testbed().bench().nanos();
           while (silk.expiredKeys() < keys) {
-            if (cast.site().bench().secondsSince(began) > LIMIT_SECONDS) {
+            if (clients.testbed().bench().secondsSince(began) > LIMIT_SECONDS) {
               throw new OpsException(ExitCode.UNAVAILABLE, "gave up waiting for keys to expire");
             }
-            Settling.pause(1);
+            Polling.pause(1);
           }
         });
-  }
-
-  @Override
-  public List<SlowLogs.Call> slowCalls() throws IOException {
-    return slowLogs.read();
   }
 
   @Override

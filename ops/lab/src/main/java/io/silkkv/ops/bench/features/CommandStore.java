@@ -148,7 +148,7 @@ record CommandStore(String endpoint) implements Store {
     var unused =
         process
             .onExit()
-            .completeOnTimeout(process, PATIENCE.toSeconds(), TimeUnit.SECONDS)
+            .completeOnTimeout(process, TIMEOUT.toSeconds(), TimeUnit.SECONDS)
             .thenRun(process.toHandle()::destroy);
     return process;
   }

@@ -108,7 +108,7 @@ record EtcdStore(Client client, KV kv) implements Store.Reference {
     var watcher = client.getWatchClient().watch(bytes(prefix), option, updates::add);
     try (watcher) {
       while (seen.size() < puts) {
-        WatchResponse update = updates.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        WatchResponse update = updates.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         if (Objects.requireNonNull(update, "no change came").isCreatedNotify()) {
           write.run();
         }
@@ -156,7 +156,7 @@ record EtcdStore(Client client, KV kv) implements Store.Reference {
 
   @CanIgnoreReturnValue
   private static <T> T done(CompletableFuture<T> call) {
-    return call.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    return call.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   private static ByteSequence bytes(String text) {

@@ -1,32 +1,31 @@
 package io.silkkv.ops.bench.features;
 
-import static io.silkkv.ops.bench.features.Door.CLI;
-import static io.silkkv.ops.bench.features.Door.ETCD;
-import static io.silkkv.ops.bench.features.Door.GATEWAY;
-import static io.silkkv.ops.bench.features.Door.GRPC;
-import static io.silkkv.ops.bench.features.Door.REDIS;
-import static io.silkkv.ops.bench.features.Door.SDK;
+import static io.silkkv.ops.bench.features.Api.CLI;
+import static io.silkkv.ops.bench.features.Api.ETCD;
+import static io.silkkv.ops.bench.features.Api.GATEWAY;
+import static io.silkkv.ops.bench.features.Api.GRPC;
+import static io.silkkv.ops.bench.features.Api.REDIS;
+import static io.silkkv.ops.bench.features.Api.SDK;
 
 import com.google.common.collect.ImmutableSet;
-import java.util.Locale;
 
-/** The rows of the table. {@link Exercise} has what each does. */
+/** The rows of the table. {@link FeatureRun} has what each does. */
 public enum Feature {
-  GET(1_000, "byte", Door.values()),
-  PUT(1_000, "byte", Door.values()),
-  BATCH(100, "key", Door.values()),
-  SCAN(1_000, "key", Door.values()),
-  TRANSACTION(10, "key", Door.values()),
-  VIEW(100, "key", Door.values()),
+  GET(1_000, "byte", Api.values()),
+  PUT(1_000, "byte", Api.values()),
+  BATCH(100, "key", Api.values()),
+  SCAN(1_000, "key", Api.values()),
+  TRANSACTION(10, "key", Api.values()),
+  VIEW(100, "key", Api.values()),
   /** A write has at most 64 increments. */
   COUNTER(5, "counter", SDK, GRPC, GATEWAY, CLI, REDIS),
-  TTL(100, "key", Door.values()),
+  TTL(100, "key", Api.values()),
   WATCH(100, "change", SDK, GRPC, CLI, ETCD),
-  LOCK(1, "lock", Door.values()),
+  LOCK(1, "lock", Api.values()),
   HASH_GET(1_000, "field", GATEWAY, REDIS),
   HASH_SET(1_000, "field", GATEWAY, REDIS),
   SCRIPT(10, "key", GATEWAY, REDIS),
-  LOAD(10_000, "key", Door.values()),
+  LOAD(10_000, "key", Api.values()),
   INGEST(10_000, "key", CLI),
   BACKUP(10_000, "key", CLI, ETCD, REDIS),
   RESTORE(10_000, "key", CLI);
@@ -37,17 +36,12 @@ public enum Feature {
   final String unit;
 
   /** Those that have it. */
-  final ImmutableSet<Door> doors;
+  final ImmutableSet<Api> apis;
 
-  Feature(int usualSize, String unit, Door... doors) {
+  Feature(int usualSize, String unit, Api... apis) {
     this.usualSize = usualSize;
     this.unit = unit;
-    this.doors = ImmutableSet.copyOf(doors);
-  }
-
-  /** Its name on the command line and in the table. */
-  public String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    this.apis = ImmutableSet.copyOf(apis);
   }
 
   /** Whether it moves so much data that it is played in one round only. */

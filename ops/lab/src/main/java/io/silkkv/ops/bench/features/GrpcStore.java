@@ -30,7 +30,7 @@ import java.util.Objects;
 /** The generated stubs, as docs/grpc.md has other languages use them. */
 record GrpcStore(Channel channel) implements Store {
   private KvGrpc.KvBlockingStub kv() {
-    return KvGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE);
+    return KvGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT);
   }
 
   @Override
@@ -115,7 +115,7 @@ record GrpcStore(Channel channel) implements Store {
       throws IOException, InterruptedException {
     var open = WatchRequest.newBuilder().setWatchId(1);
     open.getOpenBuilder().setKey(copyFromUtf8(prefix)).setPrefix(true);
-    var call = WatchGrpc.newBlockingV2Stub(channel).withDeadlineAfter(PATIENCE).stream();
+    var call = WatchGrpc.newBlockingV2Stub(channel).withDeadlineAfter(TIMEOUT).stream();
     Map<String, String> seen = new HashMap<>();
     try {
       call.write(open.build());

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** The Java client. */
 record SdkStore(KvClient client) implements Store.Reference {
   SdkStore(String endpoint) {
-    this(KvClient.builder().endpoint(endpoint).deadline(PATIENCE).build());
+    this(KvClient.builder().endpoint(endpoint).deadline(TIMEOUT).build());
   }
 
   @Override
@@ -92,7 +92,7 @@ record SdkStore(KvClient client) implements Store.Reference {
     try (KvWatch watch = client.watch(WatchOptions.prefix(prefix))) {
       write.run();
       while (seen.size() < puts) {
-        for (KvChange change : watch.poll(PATIENCE).orElseThrow().changes()) {
+        for (KvChange change : watch.poll(TIMEOUT).orElseThrow().changes()) {
           KvEntry entry = ((KvChange.Put) change).entry();
           seen.put(entry.keyText(), entry.valueText());
         }

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The features as a user of one {@link Door} would call them. Keys and values are ASCII, and an
- * absent key reads as "". Only the methods of the door's {@link Feature}s are called. For one
+ * The features as a user of one {@link Api} would call them. Keys and values are ASCII, and an
+ * absent key reads as "". Only the methods of the API's {@link Feature}s are called. For one
  * thread.
  */
 interface Store {
   /** How long a call may take. */
-  Duration PATIENCE = Duration.ofMinutes(2);
+  Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Of keys and locks; none expires during a run. */
   Duration TTL = Duration.ofHours(1);

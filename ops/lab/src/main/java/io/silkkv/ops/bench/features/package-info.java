@@ -1,4 +1,4 @@
-/** Times each feature through each interface: {@code silkkv bench features}. */
+/** Times each feature through each interface. */
 @NullMarked
 package io.silkkv.ops.bench.features;
 

@@ -5,7 +5,6 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.report.MachineFacts;
-import io.silkkv.ops.bench.report.MachineFacts.DeviceFacts;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Rounds;
 import io.silkkv.ops.bench.report.RunProgress;
@@ -20,19 +19,19 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a benchmark: its progress, its report files and its exit code. For one thread. */
 public final class Bench {
   /**
-   * Where results go; null is nowhere.
+   * Where a run writes and listens; a null path is nowhere.
    *
    * @param dir keeps data and logs
+   * @param basePort from which servers seek free ports
    */
   public record Outputs(
-      @Nullable Path json, @Nullable Path html, @Nullable Path markdown, @Nullable Path dir) {
-    public static final Outputs NONE = new Outputs(null, null, null, null);
+      @Nullable Path json, @Nullable Path markdown, @Nullable Path dir, int basePort) {
+    public static final Outputs NONE = new Outputs(null, null, null, 0);
   }
 
   /** A part of a benchmark. */
@@ -55,12 +54,12 @@ public final class Bench {
     this.console = console;
     this.command = command;
     this.outputs = outputs;
-    this.progress = new RunProgress(console.err(), console.interactive(), width(console));
+    this.progress = new RunProgress(console.err());
   }
 
   /** ISO 8601, in UTC. */
   @SuppressForbidden(reason = "the date of a report, for people")
-  public static String now() {
+  private static String now() {
     return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
@@ -72,7 +71,7 @@ public final class Bench {
       throw new OpsException(
           ExitCode.FAULT, "not measured to the end: " + String.join("; ", failures));
     }
-    return result.met() ? ExitCode.OK : ExitCode.NOT_FOUND;
+    return result.correct() ? ExitCode.OK : ExitCode.NOT_FOUND;
   }
 
   /** Runs a part whose failure fails the run, but only after the other parts. */
@@ -88,47 +87,39 @@ public final class Bench {
     }
   }
 
-  /** A site in {@code --dir}, or in a temporary directory. */
-  public Site site() throws IOException {
-    return siteNamed("");
-  }
-
-  /** The same in a directory of its own below {@code --dir}. */
-  public Site siteNamed(String name) throws IOException {
+  /** A testbed with this name below {@code --dir}, or else in a temporary directory. */
+  public Testbed testbed(String name) throws IOException {
     Path kept = outputs.dir();
-    return kept == null ? site(null) : Site.kept(this, kept.resolve(name));
+    return kept == null ? Testbed.temporary(this) : Testbed.kept(this, kept.resolve(name));
   }
 
-  /** A temporary site in a directory; null is the one for temporary files. */
-  public Site site(@Nullable Path parent) throws IOException {
-    return Site.temporary(this, parent);
+  public int basePort() {
+    return outputs.basePort();
   }
 
-  public boolean keepsLogs() {
-    return outputs.dir() != null;
+  /** Joins rounds into the report of this run, whose devices had this limit, or 0. */
+  public RunReport report(long deviceBytesPerSecond, List<Measurement> measurements) {
+    return Rounds.report(command, started, MachineFacts.read(deviceBytesPerSecond), measurements);
   }
 
-  /** Joins rounds into the report of this run. */
-  public RunReport report(@Nullable DeviceFacts device, List<Measurement> measurements) {
-    return Rounds.report(command, started, MachineFacts.read(device), measurements);
-  }
-
-  /** Writes the files that were asked for. Plots go beside the Markdown. */
+  /**
+   * Writes the files that were asked for. The Markdown is a block of the manual; plots go beside
+   * it.
+   */
   public void write(Result result) throws IOException {
-    write(outputs.json(), result.json());
-    write(outputs.html(), () -> result.document().html("SilkKV benchmark"));
+    Path json = outputs.json();
+    if (json != null) {
+      Files.writeString(json, result.json().get());
+    }
     Path markdown = outputs.markdown();
     if (markdown != null) {
-      write(markdown, result.document()::markdown);
+      String machine = MachineFacts.read(0).measuredOn(started, result.systems());
+      Files.writeString(
+          markdown,
+          "```sh\n" + command + "\n```\n\n" + result.document().markdown() + "\n" + machine + "\n");
       for (Plot plot : result.document().plots()) {
-        write(markdown.resolveSibling(plot.file()), plot::svg);
+        Files.writeString(markdown.resolveSibling(plot.file()), plot.svg());
       }
-    }
-  }
-
-  private static void write(@Nullable Path file, Supplier<String> text) throws IOException {
-    if (file != null) {
-      Files.writeString(file, text.get());
     }
   }
 

@@ -6,7 +6,7 @@ import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
-import io.silkkv.ops.bench.load.Progress;
+import io.silkkv.ops.bench.load.LoadProgress;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,8 @@ final class Wire {
   record Call(String name, List<JsonElement> arguments) {}
 
   /**
-   * What a worker says; the body is a string, a {@link Progress}, any value or a {@link Failure}.
+   * What a worker says; the body is a string, a {@link LoadProgress}, any value or a {@link
+   * Failure}.
    */
   record Reply(Kind kind, @Nullable JsonElement body) {}
 

@@ -2,7 +2,7 @@ package io.silkkv.ops.bench.frame;
 
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.load.Progress;
+import io.silkkv.ops.bench.load.LoadProgress;
 import io.silkkv.ops.bench.report.RunProgress;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.NodeProcess;
@@ -41,13 +41,13 @@ public final class Worker {
       String role,
       Map<String, String> environment,
       @Nullable Path log,
-      Progress.Listener listener,
+      LoadProgress.Listener listener,
       @Nullable Path directory) {
     public Launch(
         String role,
         Map<String, String> environment,
         @Nullable Path log,
-        Progress.Listener listener) {
+        LoadProgress.Listener listener) {
       this(role, environment, log, listener, null);
     }
   }
@@ -171,7 +171,8 @@ public final class Worker {
     Wire.Reply reply = Wire.GSON.fromJson(line, Wire.Reply.class);
     switch (reply.kind()) {
       case NOTE -> progress.note("  " + Wire.GSON.fromJson(reply.body(), String.class));
-      case PROGRESS -> launch.listener().progress(Wire.GSON.fromJson(reply.body(), Progress.class));
+      case PROGRESS ->
+          launch.listener().progress(Wire.GSON.fromJson(reply.body(), LoadProgress.class));
       case RESULT, FAILURE -> answers.add(Optional.of(reply));
     }
   }

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.FormatMethod;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.load.Progress;
+import io.silkkv.ops.bench.load.LoadProgress;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 /** The process behind a {@link Worker}: it makes one object, and calls it as the parent says. */
 public final class WorkerLoop {
   /** What the object sees of the parent. Thread-safe. */
-  public record Parent(Console console) implements Progress.Listener {
+  public record Parent(Console console) implements LoadProgress.Listener {
     @FormatMethod
     public void note(String format, Object... arguments) {
       tell(Wire.Kind.NOTE, String.format(Locale.ROOT, format, arguments));
     }
 
     @Override
-    public void progress(Progress progress) {
+    public void progress(LoadProgress progress) {
       tell(Wire.Kind.PROGRESS, progress);
     }
 

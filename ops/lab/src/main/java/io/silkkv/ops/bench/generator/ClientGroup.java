@@ -1,8 +1,6 @@
 package io.silkkv.ops.bench.generator;
 
 import io.silkkv.ops.bench.load.AsyncLoadTarget;
-import io.silkkv.ops.bench.load.EntrySink;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,33 +25,8 @@ final class ClientGroup implements AsyncLoadTarget {
   }
 
   @Override
-  public CompletableFuture<Void> update(byte[] key, byte[] value) {
-    return next().update(key, value);
-  }
-
-  @Override
-  public CompletableFuture<Void> increment(byte[] key) {
-    return next().increment(key);
-  }
-
-  @Override
-  public CompletableFuture<Void> putExpiring(byte[] key, byte[] value, Duration ttl) {
-    return next().putExpiring(key, value, ttl);
-  }
-
-  @Override
   public CompletableFuture<byte @Nullable []> get(byte[] key) {
     return next().get(key);
-  }
-
-  @Override
-  public CompletableFuture<Integer> scan(byte[] start, int limit, EntrySink sink) {
-    return next().scan(start, limit, sink);
-  }
-
-  @Override
-  public CompletableFuture<Void> delete(byte[] key) {
-    return next().delete(key);
   }
 
   @Override

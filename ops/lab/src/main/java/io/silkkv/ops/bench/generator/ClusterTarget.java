@@ -1,10 +1,9 @@
 package io.silkkv.ops.bench.generator;
 
 import io.silkkv.ops.bench.load.AsyncLoadTarget;
-import io.silkkv.ops.bench.load.Settling;
+import io.silkkv.ops.bench.load.Polling;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -17,7 +16,7 @@ interface ClusterTarget extends AsyncLoadTarget {
   /** Waits as long as a cluster that has just started may take. */
   static String awaitLeader(Supplier<Optional<String>> leader, LongSupplier nanoClock)
       throws InterruptedException {
-    return Settling.find("a leader", leader, nanoClock, 30);
+    return Polling.find("a leader", leader, nanoClock, 30);
   }
 
   /** A part of a batch. */
@@ -28,9 +27,6 @@ interface ClusterTarget extends AsyncLoadTarget {
   default CompletableFuture<Void> putAll(List<Put> puts) {
     throw new UnsupportedOperationException("batches");
   }
-
-  /** What the client really does, for the report. */
-  SortedMap<String, String> facts();
 
   /** The fastest way to put many different keys. It needs no closing. */
   default AsyncLoadTarget forFilling() {

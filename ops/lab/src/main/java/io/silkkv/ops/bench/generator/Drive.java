@@ -5,14 +5,14 @@ import io.silkkv.ops.bench.load.AsyncLoadTarget;
 import io.silkkv.ops.bench.load.ClosedLoop;
 import io.silkkv.ops.bench.load.Driver;
 import io.silkkv.ops.bench.load.LoadLimits;
+import io.silkkv.ops.bench.load.LoadProgress;
 import io.silkkv.ops.bench.load.OpenLoop;
 import io.silkkv.ops.bench.load.ParkingPacer;
 import io.silkkv.ops.bench.load.Phase;
-import io.silkkv.ops.bench.load.Progress;
 import io.silkkv.ops.bench.load.Schedule;
 import io.silkkv.ops.bench.load.data.OperationSource;
 import io.silkkv.ops.bench.load.data.Oracle;
-import io.silkkv.ops.bench.load.figures.LoadResult;
+import io.silkkv.ops.bench.load.statistics.LoadResult;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -57,14 +57,14 @@ public record Drive(
       OperationSource source,
       AsyncLoadTarget target,
       Oracle oracle,
-      Progress.Listener listener)
+      LoadProgress.Listener listener)
       throws InterruptedException {
     Driver driver = Driver.async(target, inFlight);
     if (!isOpen()) {
       return new ClosedLoop(clock, limits)
           .run(mostSeconds, Long.MAX_VALUE, source, driver, oracle, listener);
     }
-    Schedule schedule = Schedule.of(phases, mostSeconds, Long.MAX_VALUE, Schedule.Arrivals.EVEN, 0);
+    Schedule schedule = Schedule.of(phases, mostSeconds);
     return new OpenLoop(clock, new ParkingPacer(clock), limits)
         .run(schedule, source, driver, oracle, listener);
   }

@@ -18,9 +18,9 @@ import java.util.function.Function;
  */
 final class EtcdFill implements AsyncLoadTarget.Puts {
   /** etcd keeps thousands of log entries in memory, whatever their size. */
-  private static final int MOST_BYTES = 16 << 10;
+  private static final int MAX_BYTES = 16 << 10;
 
-  private static final int MOST_OPEN = 16;
+  private static final int MAX_OPEN = 16;
 
   private record Waiting(Op put, int bytes, CompletableFuture<Void> done) {}
 
@@ -45,7 +45,7 @@ final class EtcdFill implements AsyncLoadTarget.Puts {
     Op put = op(key, value);
     CompletableFuture<Void> done = new CompletableFuture<>();
     queue.add(new Waiting(put, key.length + value.length, done));
-    if (open < MOST_OPEN) {
+    if (open < MAX_OPEN) {
       open++;
       sendNext();
     }
@@ -63,8 +63,8 @@ final class EtcdFill implements AsyncLoadTarget.Puts {
       bytes += queue.element().bytes();
       batch.add(queue.remove());
     } while (!queue.isEmpty()
-        && batch.size() < ClusterLoad.MOST_BATCH_KEYS
-        && bytes + queue.element().bytes() <= MOST_BYTES);
+        && batch.size() < ClusterLoad.MAX_BATCH_KEYS
+        && bytes + queue.element().bytes() <= MAX_BYTES);
     var unused =
         commit
             .apply(batch.stream().map(Waiting::put).toArray(Op[]::new))

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * lock is a leaf.
  */
 final class EtcdRoutes {
-  private static final long SILENCE_NANOS = Retries.ATTEMPT_TIMEOUT.toNanos();
+  private static final long SILENCE_NANOS = PeerRetries.ATTEMPT_TIMEOUT.toNanos();
 
   /** After this time an attempt is late. It is also the least time between two probes. */
   private static final long LATE_NANOS = SILENCE_NANOS / 8;

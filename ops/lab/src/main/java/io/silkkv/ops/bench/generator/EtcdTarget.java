@@ -4,12 +4,10 @@ import com.google.common.util.concurrent.Futures;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
-import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.Response;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.GetOption;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -17,13 +15,10 @@ import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.bench.load.AsyncLoadTarget;
-import io.silkkv.ops.bench.load.EntrySink;
 import io.silkkv.ops.bench.system.PlainChannels;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -46,7 +41,7 @@ final class EtcdTarget implements ClusterTarget {
   private static final ByteSequence NO_END = ByteSequence.from(new byte[] {0});
 
   private final List<String> endpoints;
-  private final Retries retries = Retries.inRealTime();
+  private final PeerRetries retries = PeerRetries.inRealTime();
   private final ScheduledExecutorService ticker = Executors.newSingleThreadScheduledExecutor();
   private final Runnable writeRepeated;
   private final List<Client> clients;
@@ -91,7 +86,8 @@ final class EtcdTarget implements ClusterTarget {
     public <Q, R> ClientCall<Q, R> interceptCall(
         MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
       return next.newCall(
-          method, options.withDeadlineAfter(Retries.DEADLINE.toMillis(), TimeUnit.MILLISECONDS));
+          method,
+          options.withDeadlineAfter(PeerRetries.DEADLINE.toMillis(), TimeUnit.MILLISECONDS));
     }
   }
 
@@ -158,34 +154,6 @@ final class EtcdTarget implements ClusterTarget {
     return call(kv -> kv.get(ByteSequence.from(key)))
         .thenApply(
             found -> found.getKvs().isEmpty() ? null : found.getKvs().get(0).getValue().getBytes());
-  }
-
-  @Override
-  public CompletableFuture<Integer> scan(byte[] start, int limit, EntrySink sink) {
-    GetOption upwards = GetOption.builder().withRange(NO_END).withLimit(limit).build();
-    return call(kv -> kv.get(ByteSequence.from(start), upwards))
-        .thenApply(
-            found -> {
-              for (KeyValue entry : found.getKvs()) {
-                sink.entry(entry.getKey().getBytes(), entry.getValue().getBytes());
-              }
-              return found.getKvs().size();
-            });
-  }
-
-  @Override
-  public CompletableFuture<Void> delete(byte[] key) {
-    return call(kv -> kv.delete(ByteSequence.from(key))).thenAccept(deleted -> {});
-  }
-
-  @Override
-  public SortedMap<String, String> facts() {
-    SortedMap<String, String> facts = new TreeMap<>();
-    facts.put("client", "jetcd, follows the leader, avoids a member that fails");
-    facts.put("client_deadline_ms", String.valueOf(Retries.DEADLINE.toMillis()));
-    facts.put("client_attempt_timeout_ms", String.valueOf(Retries.ATTEMPT_TIMEOUT.toMillis()));
-    facts.put("reads", "linearizable: read index");
-    return facts;
   }
 
   @Override

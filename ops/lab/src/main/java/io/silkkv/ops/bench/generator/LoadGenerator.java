@@ -8,23 +8,20 @@ import io.silkkv.ops.bench.load.AsyncLoadTarget;
 import io.silkkv.ops.bench.load.ClosedLoop;
 import io.silkkv.ops.bench.load.Driver;
 import io.silkkv.ops.bench.load.LoadLimits;
-import io.silkkv.ops.bench.load.Progress;
+import io.silkkv.ops.bench.load.LoadProgress;
 import io.silkkv.ops.bench.load.data.KeyFormat;
+import io.silkkv.ops.bench.load.data.LoadValues;
 import io.silkkv.ops.bench.load.data.OpKind;
 import io.silkkv.ops.bench.load.data.OperationSource;
 import io.silkkv.ops.bench.load.data.Oracle;
-import io.silkkv.ops.bench.load.data.Values;
-import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.load.statistics.LoadResult;
 import io.silkkv.ops.bench.system.ClusterSystem;
 import io.silkkv.ops.bench.system.EtcdSystem;
 import io.silkkv.ops.bench.system.SilkVariants;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
@@ -39,14 +36,14 @@ public final class LoadGenerator {
   private static final double INCOMPRESSIBLE = 1;
 
   /** The oracle keeps a few hundred bytes for each key that it samples. */
-  private static final int MOST_SAMPLED_KEYS = 100_000;
+  private static final int MAX_SAMPLED_KEYS = 100_000;
 
-  private static final double MOST_EXTRA_SECONDS = 3600;
+  private static final double MAX_EXTRA_SECONDS = 3600;
 
-  /** No answer after the last deadline could change the figures of a flood. */
+  /** No answer after the last deadline could change the statistics of a flood. */
   private static final LoadLimits FLOOD_LIMITS =
       new LoadLimits(
-          LoadLimits.DEFAULT.lateness(), LoadLimits.DEFAULT.latenessShare(), Retries.DEADLINE);
+          LoadLimits.DEFAULT.lateness(), LoadLimits.DEFAULT.latenessShare(), PeerRetries.DEADLINE);
 
   /** The worker as its parent calls it. */
   public interface Calls {
@@ -61,11 +58,8 @@ public final class LoadGenerator {
      */
     void begin(Drive drive, boolean extended) throws IOException, InterruptedException;
 
-    /** From now on, the time without a success is measured. */
-    void noteFault() throws IOException, InterruptedException;
-
     /** Waits for the end of the load. */
-    Answer end() throws IOException, InterruptedException;
+    LoadResult end() throws IOException, InterruptedException;
 
     /** From now on so many separate clients take turns. */
     void useClients(int count) throws IOException, InterruptedException;
@@ -78,13 +72,6 @@ public final class LoadGenerator {
    * @param steps one for each phase
    */
   public record Flood(List<StepTally.Step> steps, long wrongReads) {}
-
-  /**
-   * @param fault what it did; empty without one
-   * @param facts of the client
-   */
-  public record Answer(
-      LoadResult load, Map<Metric, Double> fault, SortedMap<String, String> facts) {}
 
   private final WorkerLoop.Parent parent;
   private final String system;
@@ -116,27 +103,28 @@ public final class LoadGenerator {
     this.system = client.system();
     this.endpoints = endpoints;
     this.target = connect();
-    this.clients = load.batch() == 1 ? target : new Batches(target, client.keyPrefix(), load);
+    this.clients =
+        load.batch() == 1 ? target : new BatchingTarget(target, client.keyPrefix(), load);
   }
 
   private ClusterTarget connect() throws IOException, InterruptedException {
     if (EtcdSystem.NAMES.contains(system)) {
       return new EtcdTarget(endpoints, parent.nanoClock(), oracle::allowOldValues);
     } else if (system.equals("rheakv")) {
-      return new RheaTarget(endpoints, load.splitAt(), load.inFlight(), oracle::allowOldValues);
+      return new RheaTarget(endpoints, load.splitAt(), oracle::allowOldValues);
     } else if (ClusterSystem.OVER_RESP.contains(system)) {
-      return new RespTarget(endpoints.get(0), Retries.DEADLINE);
+      return new RespTarget(endpoints.get(0), PeerRetries.DEADLINE);
     }
     Credentials credentials = Credentials.filesOf(parent.console().environment());
-    return new SilkTarget(endpoints, credentials, system, Retries.DEADLINE, load.inFlight());
+    return new SilkTarget(endpoints, credentials, system);
   }
 
   private static Oracle oracle(String keyPrefix, ClusterLoad load) {
     return new Oracle(
-        new KeyFormat.Text(keyPrefix),
-        new Values(
+        KeyFormat.text(keyPrefix),
+        new LoadValues(
             VALUE_SEED, load.cloud() == null ? INCOMPRESSIBLE : load.cloud().compressedShare()),
-        1 + load.allKeys() / MOST_SAMPLED_KEYS);
+        1 + load.keys() / MAX_SAMPLED_KEYS);
   }
 
   public String leader() throws InterruptedException {
@@ -150,17 +138,15 @@ public final class LoadGenerator {
             .run(
                 Double.POSITIVE_INFINITY,
                 keys,
-                load.fill(),
-                Driver.async(
-                    load.batch() == 1 ? target.forFilling() : clients,
-                    Math.min(load.inFlight(), inFlight)),
+                OperationSource.fill(load.valueBytes()),
+                Driver.async(load.batch() == 1 ? target.forFilling() : clients, inFlight),
                 oracle,
-                Progress.Listener.untilAnError());
+                LoadProgress.Listener.untilAnError());
     if (!filled.firstErrors().isEmpty()) {
       throw new OpsException(
           ExitCode.UNAVAILABLE, "not every key could be put: " + filled.firstErrors().get(0));
     }
-    oracle.alwaysPresent(load.allKeys());
+    oracle.alwaysPresent(load.keys());
   }
 
   public void begin(Drive drive, boolean extended) {
@@ -168,16 +154,12 @@ public final class LoadGenerator {
     new Thread(running.result, "load").start();
   }
 
-  public void noteFault() {
-    Objects.requireNonNull(running).availability.fault(parent.nanoClock().getAsLong());
-  }
-
-  public Answer end() throws InterruptedException, ExecutionException {
+  public LoadResult end() throws InterruptedException, ExecutionException {
     Running ending = Objects.requireNonNull(running);
     ending.mayEnd = true;
     LoadResult result = ending.result.get();
     nextOperation += result.count();
-    return new Answer(result, ending.availability.figures(), target.facts());
+    return result;
   }
 
   public void useClients(int count) throws IOException, InterruptedException {
@@ -196,17 +178,17 @@ public final class LoadGenerator {
     return new Flood(tally.steps(), result.oracle().mismatches());
   }
 
-  private LoadResult run(Drive drive, double seconds, LoadLimits limits, Progress.Listener listener)
+  private LoadResult run(
+      Drive drive, double seconds, LoadLimits limits, LoadProgress.Listener listener)
       throws InterruptedException {
     OperationSource source = load.operations(drive.op()).startingAt(nextOperation);
     return drive.run(parent.nanoClock(), seconds, limits, source, clients, oracle, listener);
   }
 
   /** A load on its own thread. */
-  private final class Running implements Progress.Listener {
+  private final class Running implements LoadProgress.Listener {
     private final Drive drive;
     private final boolean extended;
-    private final Availability availability;
     private final TailLimit limit;
     private final FutureTask<LoadResult> result = new FutureTask<>(this::call);
     private volatile boolean mayEnd;
@@ -215,20 +197,15 @@ public final class LoadGenerator {
       this.drive = drive;
       this.extended = extended;
       this.limit = new TailLimit(drive);
-      this.availability =
-          new Availability(parent.nanoClock().getAsLong(), extended ? mostSeconds() : 0);
     }
 
     private LoadResult call() throws InterruptedException {
-      return run(drive, mostSeconds(), LoadLimits.DEFAULT, this);
-    }
-
-    private double mostSeconds() {
-      return drive.seconds() + (extended ? MOST_EXTRA_SECONDS : 0);
+      return run(
+          drive, drive.seconds() + (extended ? MAX_EXTRA_SECONDS : 0), LoadLimits.DEFAULT, this);
     }
 
     @Override
-    public void progress(Progress progress) {
+    public void progress(LoadProgress progress) {
       parent.progress(progress);
     }
 
@@ -236,22 +213,12 @@ public final class LoadGenerator {
     public boolean isOver(double elapsedSeconds) {
       boolean over =
           extended && mayEnd && elapsedSeconds > drive.seconds() - (drive.isOpen() ? 1 : 0);
-      if (over) {
-        availability.end(parent.nanoClock().getAsLong());
-      }
       return over || limit.isBroken();
     }
 
     @Override
     public void ended(OpKind kind, long due, long end, @Nullable Throwable error) {
       limit.count(end - due, error == null);
-    }
-
-    @Override
-    public void succeeded(long nanos) {
-      if (extended) {
-        availability.success(nanos);
-      }
     }
   }
 }

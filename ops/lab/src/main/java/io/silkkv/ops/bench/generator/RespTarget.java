@@ -1,14 +1,11 @@
 package io.silkkv.ops.bench.generator;
 
-import io.silkkv.ops.bench.load.EntrySink;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -23,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class RespTarget implements ClusterTarget {
   private static final byte[] SET = "SET".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] GET = "GET".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] DEL = "DEL".getBytes(StandardCharsets.US_ASCII);
 
   private record Call(List<byte[]> words, CompletableFuture<byte @Nullable []> reply) {}
 
@@ -32,13 +28,11 @@ final class RespTarget implements ClusterTarget {
   private final BlockingQueue<Call> unanswered = new LinkedBlockingQueue<>();
 
   private final String endpoint;
-  private final Duration deadline;
   private final RespConnection connection;
   private final ExecutorService threads = Executors.newFixedThreadPool(2);
 
   RespTarget(String endpoint, Duration deadline) throws IOException {
     this.endpoint = endpoint;
-    this.deadline = deadline;
     connection = new RespConnection(endpoint, deadline);
     serve(unsent, this::send);
     serve(unanswered, this::receive);
@@ -99,26 +93,8 @@ final class RespTarget implements ClusterTarget {
   }
 
   @Override
-  public CompletableFuture<Void> delete(byte[] key) {
-    return call(List.of(DEL, key)).thenAccept(count -> {});
-  }
-
-  @Override
-  public CompletableFuture<Integer> scan(byte[] start, int limit, EntrySink sink) {
-    throw new UnsupportedOperationException("Redis has no order of keys");
-  }
-
-  @Override
   public Optional<String> leader() {
     return Optional.of(endpoint);
-  }
-
-  @Override
-  public SortedMap<String, String> facts() {
-    SortedMap<String, String> facts = new TreeMap<>();
-    facts.put("client", "RESP2, pipelined on one connection");
-    facts.put("client_deadline_ms", String.valueOf(deadline.toMillis()));
-    return facts;
   }
 
   @Override

@@ -2,17 +2,14 @@ package io.silkkv.ops.bench.generator;
 
 import com.alipay.sofa.jraft.rhea.client.DefaultRheaKVStore;
 import com.alipay.sofa.jraft.rhea.errors.RouteTableException;
-import com.alipay.sofa.jraft.rhea.options.RheaKVStoreOptions;
 import com.alipay.sofa.jraft.rhea.storage.KVEntry;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.load.EntrySink;
 import io.silkkv.ops.bench.system.RheaOptions;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,9 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RheaTarget implements ClusterTarget {
   private final DefaultRheaKVStore store = new DefaultRheaKVStore();
-  private final RheaKVStoreOptions options;
-  private final Retries retries = Retries.inRealTime();
-  private final ScanThreads scans;
+  private final PeerRetries retries = PeerRetries.inRealTime();
   private final int regions;
   private final Runnable resending;
   private final ExecutorService leaders;
@@ -39,20 +34,14 @@ final class RheaTarget implements ClusterTarget {
   /**
    * @param resending told before a call is sent again, since RheaKV may apply each copy
    */
-  RheaTarget(List<String> endpoints, List<String> splitAt, int inFlight, Runnable resending) {
+  RheaTarget(List<String> endpoints, List<String> splitAt, Runnable resending) {
     this.resending = resending;
 
-    this.scans = new ScanThreads(inFlight);
     this.regions = splitAt.size() + 1;
     this.leaders =
         Executors.newSingleThreadExecutor(
-            task -> {
-              Thread thread = new Thread(task, "rheakv-leaders");
-              thread.setDaemon(true);
-              return thread;
-            });
-    this.options = RheaOptions.client(endpoints, splitAt, Retries.DEADLINE);
-    if (!store.init(options)) {
+            new ThreadFactoryBuilder().setNameFormat("rheakv-leaders").setDaemon(true).build());
+    if (!store.init(RheaOptions.client(endpoints, splitAt, PeerRetries.DEADLINE))) {
       throw new OpsException(
           ExitCode.UNAVAILABLE, "RheaKV's client for " + endpoints + " did not start");
     }
@@ -73,30 +62,6 @@ final class RheaTarget implements ClusterTarget {
   public CompletableFuture<byte @Nullable []> get(byte[] key) {
     boolean readOnlySafe = true;
     return retried(() -> store.get(key, readOnlySafe));
-  }
-
-  /** RheaKV's scans with a limit end at the end of a region; the next one begins where it ended. */
-  @Override
-  public CompletableFuture<Integer> scan(byte[] start, int limit, EntrySink sink) {
-    return scans.submit(
-        () -> {
-          int entries = 0;
-          byte @Nullable [] from = start;
-          while (from != null && entries < limit) {
-            List<KVEntry> found = store.singleRegionScan(from, null, limit - entries, true, true);
-            for (KVEntry entry : found) {
-              sink.entry(entry.getKey(), entry.getValue());
-            }
-            entries += found.size();
-            from = store.getPlacementDriverClient().findStartKeyOfNextRegion(from, false);
-          }
-          return entries;
-        });
-  }
-
-  @Override
-  public CompletableFuture<Void> delete(byte[] key) {
-    return retried(() -> store.delete(key)).thenAccept(RheaTarget::check);
   }
 
   private static void check(@Nullable Boolean answer) {
@@ -144,7 +109,9 @@ final class RheaTarget implements ClusterTarget {
   }
 
   private Endpoint leader(long region) {
-    return store.getPlacementDriverClient().getLeader(region, true, Retries.DEADLINE.toMillis());
+    return store
+        .getPlacementDriverClient()
+        .getLeader(region, true, PeerRetries.DEADLINE.toMillis());
   }
 
   @Override
@@ -157,18 +124,7 @@ final class RheaTarget implements ClusterTarget {
   }
 
   @Override
-  public SortedMap<String, String> facts() {
-    SortedMap<String, String> facts = new TreeMap<>(RheaOptions.facts(options));
-    facts.put("client", "RheaKV's own");
-    facts.put("client_deadline_ms", String.valueOf(Retries.DEADLINE.toMillis()));
-    facts.put("client_attempt_timeout_ms", String.valueOf(Retries.ATTEMPT_TIMEOUT.toMillis()));
-    facts.put("reads", "linearizable: read index (readOnlySafe)");
-    return facts;
-  }
-
-  @Override
   public void close() {
-    scans.close();
     leaders.shutdownNow();
     store.shutdown();
   }

@@ -6,22 +6,15 @@ import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvEntry;
-import io.silkkv.client.KvScan;
-import io.silkkv.client.ReadMode;
-import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.admin.Credentials;
-import io.silkkv.ops.bench.load.EntrySink;
 import io.silkkv.ops.bench.system.PlainChannels;
 import io.silkkv.ops.bench.system.SilkVariants;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -32,57 +25,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class SilkTarget implements ClusterTarget {
 
-  private static final Duration MAX_AGE = Duration.ofSeconds(1);
-
-  private final String system;
-  private final ReadMode reads;
   private final KvClient client;
   private final AsyncKvClient async;
   private final List<String> endpoints;
   private final PlainChannels probes;
-  private final Duration deadline;
-
-  private final ScanThreads scans;
 
   /**
-   * @param endpoints host:port of nodes
    * @param system a name of {@link SilkVariants}
-   * @param deadline of each call, with its retries
-   * @param inFlight most calls under way at a time
    */
-  SilkTarget(
-      List<String> endpoints,
-      Credentials credentials,
-      String system,
-      Duration deadline,
-      int inFlight) {
-    this.system = system;
+  SilkTarget(List<String> endpoints, Credentials credentials, String system) {
     KvClientBuilder builder =
-        credentials.clientBuilder().endpoints(endpoints).maxInFlightCalls(Math.max(2048, inFlight));
+        credentials.clientBuilder().endpoints(endpoints).maxInFlightCalls(Drive.OPEN_IN_FLIGHT);
     if (system.equals(SilkVariants.BACKGROUND)) {
       builder.background(true);
     } else {
-      builder.deadline(deadline).attemptTimeout(Retries.ATTEMPT_TIMEOUT);
-    }
-    if (system.equals(SilkVariants.UNSEPARATED)) {
-      builder.bulkApart(false).largeWindowBytes(Integer.MAX_VALUE);
+      builder.deadline(PeerRetries.DEADLINE).attemptTimeout(PeerRetries.ATTEMPT_TIMEOUT);
     }
     if (system.equals(SilkVariants.THREADS)) {
       builder.ioThreads(Math.max(1, Math.min(16, Runtime.getRuntime().availableProcessors() / 2)));
     }
-    this.reads =
-        switch (system) {
-          case SilkVariants.ANY_REPLICA -> ReadMode.ANY_REPLICA;
-          case SilkVariants.STALE -> ReadMode.stale(MAX_AGE);
-          default -> ReadMode.LEADER;
-        };
-    this.client = builder.build().reading(reads);
+    this.client = builder.build();
     this.async = client.async();
     this.endpoints = endpoints;
     this.probes = new PlainChannels(credentials);
-    this.deadline = deadline;
-
-    this.scans = new ScanThreads(inFlight);
   }
 
   @Override
@@ -98,57 +63,8 @@ final class SilkTarget implements ClusterTarget {
   }
 
   @Override
-  public CompletableFuture<Void> update(byte[] key, byte[] value) {
-    return async
-        .write(KvBatch.create().ifPresent(key).put(key, value))
-        .thenAccept(
-            result -> {
-              if (!result.applied()) {
-                throw new IllegalStateException("a conditional update did not find its key");
-              }
-            });
-  }
-
-  @Override
-  public CompletableFuture<Void> increment(byte[] key) {
-    return async.increment(key, 1).thenAccept(count -> {});
-  }
-
-  @Override
-  public CompletableFuture<Void> putExpiring(byte[] key, byte[] value, Duration ttl) {
-    return async.put(key, value, ttl).thenAccept(version -> {});
-  }
-
-  @Override
   public CompletableFuture<byte @Nullable []> get(byte[] key) {
     return async.get(key).thenApply(found -> found.map(KvEntry::value).orElse(null));
-  }
-
-  @Override
-  public CompletableFuture<Integer> scan(byte[] start, int limit, EntrySink sink) {
-    return scans.submit(
-        () -> {
-          int entries = 0;
-          try (KvScan scan =
-              client.scan(
-                  (system.equals(SilkVariants.SNAPSHOT)
-                          ? ScanOptions.all().snapshot()
-                          : ScanOptions.all())
-                      .from(start)
-                      .limit(limit))) {
-            while (scan.hasNext()) {
-              KvEntry entry = scan.next();
-              sink.entry(entry.key(), entry.value());
-              entries++;
-            }
-          }
-          return entries;
-        });
-  }
-
-  @Override
-  public CompletableFuture<Void> delete(byte[] key) {
-    return async.delete(key).thenAccept(version -> {});
   }
 
   @Override
@@ -178,28 +94,7 @@ final class SilkTarget implements ClusterTarget {
   }
 
   @Override
-  public SortedMap<String, String> facts() {
-    SortedMap<String, String> facts = new TreeMap<>();
-    facts.put(
-        "client",
-        !system.equals(SilkVariants.UNSEPARATED)
-            ? "SilkKV Java client, calls packed, scans and large writes apart"
-            : "SilkKV Java client, one stream per node, calls packed");
-    facts.put(
-        "client_deadline_ms",
-        system.equals(SilkVariants.BACKGROUND)
-            ? "that of a background client"
-            : String.valueOf(deadline.toMillis()));
-    if (!system.equals(SilkVariants.BACKGROUND)) {
-      facts.put("client_attempt_timeout_ms", String.valueOf(Retries.ATTEMPT_TIMEOUT.toMillis()));
-    }
-    facts.put("reads", reads.toString());
-    return facts;
-  }
-
-  @Override
   public void close() {
-    scans.close();
     client.close();
     probes.close();
   }

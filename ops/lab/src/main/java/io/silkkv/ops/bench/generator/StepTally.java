@@ -2,8 +2,8 @@ package io.silkkv.ops.bench.generator;
 
 import com.google.common.base.Throwables;
 import io.silkkv.client.KvException;
+import io.silkkv.ops.bench.load.LoadProgress;
 import io.silkkv.ops.bench.load.Phase;
-import io.silkkv.ops.bench.load.Progress;
 import io.silkkv.ops.bench.load.data.OpKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * Counts what becomes of the calls of an open loop, phase by phase. The first deadline of a phase
  * is left out: until then, calls of the phase before may end, and queues fill. Thread-safe.
  */
-public final class StepTally implements Progress.Listener {
-  private static final long DEADLINE_NANOS = Retries.DEADLINE.toNanos();
+public final class StepTally implements LoadProgress.Listener {
+  private static final long DEADLINE_NANOS = PeerRetries.DEADLINE.toNanos();
 
   /** A later call is not sent: a generator that caught up would spoil the next phase too. */
-  private static final Duration MOST_DELAY = Retries.DEADLINE.dividedBy(10);
+  private static final Duration MAX_DELAY = PeerRetries.DEADLINE.dividedBy(10);
 
   /**
    * The counted part of one phase, in calls per second. A call is <i>good</i> if it succeeds within
@@ -66,13 +66,13 @@ public final class StepTally implements Progress.Listener {
   }
 
   private final List<Window> windows = new ArrayList<>();
-  private final Progress.Listener reader;
+  private final LoadProgress.Listener reader;
 
   /**
    * @param phases each longer than the deadline
    * @param reader is told of the progress
    */
-  StepTally(List<Phase> phases, Progress.Listener reader) {
+  StepTally(List<Phase> phases, LoadProgress.Listener reader) {
     this.reader = reader;
     long start = 0;
     for (Phase phase : phases) {
@@ -83,13 +83,13 @@ public final class StepTally implements Progress.Listener {
   }
 
   @Override
-  public void progress(Progress progress) {
+  public void progress(LoadProgress progress) {
     reader.progress(progress);
   }
 
   @Override
   public boolean skips(long nanosOverdue) {
-    return nanosOverdue > MOST_DELAY.toNanos();
+    return nanosOverdue > MAX_DELAY.toNanos();
   }
 
   /** Counts the call as failed at its deadline, because an overloaded client may never end it. */

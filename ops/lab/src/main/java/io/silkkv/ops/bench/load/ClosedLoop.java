@@ -2,7 +2,7 @@ package io.silkkv.ops.bench.load;
 
 import io.silkkv.ops.bench.load.data.OperationSource;
 import io.silkkv.ops.bench.load.data.Oracle;
-import io.silkkv.ops.bench.load.figures.LoadResult;
+import io.silkkv.ops.bench.load.statistics.LoadResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  */
 public final class ClosedLoop {
   /** A longer run would be cut here. */
-  private static final int MOST_SECONDS = 86_400;
+  private static final int MAX_SECONDS = 86_400;
 
   private static final int TICK_MILLIS = 100;
 
@@ -43,9 +43,9 @@ public final class ClosedLoop {
       OperationSource source,
       Driver driver,
       Oracle oracle,
-      Progress.Listener listener)
+      LoadProgress.Listener listener)
       throws InterruptedException {
-    double bound = Math.min(seconds, MOST_SECONDS);
+    double bound = Math.min(seconds, MAX_SECONDS);
     long overrun = limits.overrun().toNanos();
     int mostSeconds = (int) (bound + limits.overrun().toSeconds()) + 3;
     LoadRun run =
@@ -54,7 +54,7 @@ public final class ClosedLoop {
             nanoClock.getAsLong(),
             source,
             oracle,
-            Recorder.closed(mostSeconds),
+            LatencyRecorder.closed(mostSeconds),
             listener);
     Chains chains = new Chains(run, driver, (long) (bound * 1e9), operations);
     try {
@@ -62,7 +62,7 @@ public final class ClosedLoop {
       while (chains.ended.getCount() > 0
           && !run.stopped()
           && run.now() <= chains.lengthNanos + overrun) {
-        run.tick(chains.ended, TICK_MILLIS, 0);
+        run.tick(chains.ended, TICK_MILLIS);
         if (run.isOver()) {
           chains.lengthNanos = Math.min(chains.lengthNanos, run.now());
         }
@@ -72,7 +72,7 @@ public final class ClosedLoop {
     }
     run.giveUp(chains.slots);
     run.throwFatal();
-    return run.result("closed", null, 0, 0, limits);
+    return run.result(null, 0, limits);
   }
 
   /** The slots of one run, each a chain of operations. */
@@ -115,9 +115,8 @@ public final class ClosedLoop {
       if (number >= operations) {
         return false;
       }
-      Call call = run.prepare(number);
+      LoadCall call = run.prepare(number);
       long now = run.now();
-      run.lateness().sentInClosedLoop(slot.busy(), now);
       slot.send(call, now, now);
       return true;
     }

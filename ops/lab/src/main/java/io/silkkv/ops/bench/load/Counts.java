@@ -17,10 +17,6 @@ final class Counts {
     adders[kind.index()].increment();
   }
 
-  void add(OpKind kind, long amount) {
-    adders[kind.index()].add(amount);
-  }
-
   long get(OpKind kind) {
     return adders[kind.index()].sum();
   }

@@ -13,9 +13,6 @@ public sealed interface Driver {
    * @param threads that send; each waits for its answer before it sends again
    */
   record Blocking(LoadTarget target, int threads) implements Driver {
-    public Blocking {
-      check("threads", threads);
-    }
 
     @Override
     public int atOnce() {
@@ -23,20 +20,11 @@ public sealed interface Driver {
     }
   }
 
-  /**
-   * @param inFlight most operations without answer
-   * @param threads that send in an open loop; one is enough for tens of thousands of operations per
-   *     second. In a closed loop the threads that bring the answers send
-   */
-  record Async(AsyncLoadTarget target, int inFlight, int threads) implements Driver {
-    public Async {
-      check("operations in flight", inFlight);
-      check("threads", threads);
-    }
-
+  /** One thread sends in an open loop; in a closed one, the threads that bring the answers do. */
+  record Async(AsyncLoadTarget target, int atOnce) implements Driver {
     @Override
-    public int atOnce() {
-      return inFlight;
+    public int threads() {
+      return 1;
     }
   }
 
@@ -45,12 +33,6 @@ public sealed interface Driver {
   }
 
   static Driver async(AsyncLoadTarget target, int inFlight) {
-    return new Async(target, inFlight, 1);
-  }
-
-  private static void check(String what, int count) {
-    if (count < 1) {
-      throw new IllegalArgumentException(count + " " + what + ": at least 1 is needed");
-    }
+    return new Async(target, inFlight);
   }
 }

@@ -12,13 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * When the collector of this JVM stopped all threads, as far as {@link #look} was called between
+ * When the collector of this JVM stopped all threads, as far as {@link #poll} was called between
  * one pause and the next. The JVM would tell of each by itself, but works for some 8 ms on that, at
  * a moment when everybody has to catch up. It tells in milliseconds, so that a pause counts as up
  * to two milliseconds longer at both ends.
  *
  * <p>It counts them from a moment during its start that it does not tell: 70 ms after that from
- * which it counts its uptime, and over a second on a busy machine. But who looks just after the end
+ * which it counts its uptime, and over a second on a busy machine. But who polls just after the end
  * of a pause knows that moment, and the earliest that fits all that was seen is nearly the right
  * one. Thread-safe.
  */
@@ -27,7 +27,7 @@ final class JvmPauses {
 
   private final LongSupplier nanoClock;
 
-  /** Collections of each collector at the last look. */
+  /** Collections of each collector at the last poll. */
   @GuardedBy("this")
   private final Map<GarbageCollectorMXBean, Long> collections = new HashMap<>();
 
@@ -58,12 +58,12 @@ final class JvmPauses {
   static JvmPauses watch(LongSupplier nanoClock) {
     JvmPauses pauses = new JvmPauses(nanoClock);
     System.gc();
-    pauses.look();
+    pauses.poll();
     return pauses;
   }
 
-  /** Takes note of the last pause, if there was one since the last look. */
-  synchronized void look() {
+  /** Takes note of the last pause, if there was one since the last poll. */
+  synchronized void poll() {
     for (Map.Entry<GarbageCollectorMXBean, Long> known : collections.entrySet()) {
       long count = known.getKey().getCollectionCount();
       if (count > known.getValue()) {

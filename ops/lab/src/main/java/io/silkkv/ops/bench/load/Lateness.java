@@ -1,10 +1,8 @@
 package io.silkkv.ops.bench.load;
 
-import io.silkkv.ops.bench.load.figures.GeneratorFigures;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 import org.HdrHistogram.AtomicHistogram;
 
@@ -15,21 +13,17 @@ import org.HdrHistogram.AtomicHistogram;
  * Thread-safe.
  */
 final class Lateness {
-  private static final long MOST_NANOS = 3_600_000_000_000L;
+  private static final long MAX_NANOS = 3_600_000_000_000L;
 
   /** What is later may be the fault of a pause of the JVM. */
   private static final long SUSPECT_NANOS = 500_000;
 
   /** Suspects in memory, 100 bytes each; more of them are not excused. */
-  private static final int MOST_SUSPECTS = 250_000;
+  private static final int MAX_SUSPECTS = 250_000;
 
   private final Queue<Suspect> suspects = new ConcurrentLinkedQueue<>();
   private final AtomicInteger suspectCount = new AtomicInteger();
-  private final AtomicHistogram lateness = new AtomicHistogram(100, MOST_NANOS, 3);
-  private final LongAdder sent = new LongAdder();
-  private final LongAdder behind = new LongAdder();
-  private final LongAdder own = new LongAdder();
-  private final LongAdder system = new LongAdder();
+  private final AtomicHistogram lateness = new AtomicHistogram(100, MAX_NANOS, 3);
 
   /** An operation that was so late, due and sent at these times. */
   private record Suspect(long due, long sent, long late) {}
@@ -45,11 +39,9 @@ final class Lateness {
    * @param thread what the sending thread did, and {@code slot}, the place for the operation did;
    *     the same for a thread that waits for its answers
    */
-  void sent(Busy thread, Busy slot, long due, long now) {
+  void sent(BusyTime thread, BusyTime slot, long due, long now) {
     long ready = Math.max(due, Math.max(thread.freeAt(), slot.freeAt()));
     long ownNow = now - ready;
-    sent.increment();
-    own.add(ownNow);
     if (slot != thread) {
       if (due >= slot.freeAt()) {
         slot.begin(ownNow, ready - due);
@@ -67,24 +59,10 @@ final class Lateness {
       return;
     }
     late(due, now, (long) ((now - due) * Math.min(thread.ownShare(), slot.ownShare())));
-    behind.increment();
-  }
-
-  /** In a closed loop an operation is due when its slot becomes free. */
-  void sentInClosedLoop(Busy slot, long now) {
-    sent.increment();
-    if (slot.freeAt() >= 0) {
-      own.add(now - slot.freeAt());
-    }
-  }
-
-  /** An operation took the system so long. */
-  void answered(long nanos) {
-    system.add(nanos);
   }
 
   private void late(long due, long now, long nanos) {
-    if (nanos > SUSPECT_NANOS && suspectCount.incrementAndGet() <= MOST_SUSPECTS) {
+    if (nanos > SUSPECT_NANOS && suspectCount.incrementAndGet() <= MAX_SUSPECTS) {
       suspects.add(new Suspect(due, now, nanos));
     } else {
       count(nanos);
@@ -92,7 +70,7 @@ final class Lateness {
   }
 
   private void count(long nanos) {
-    lateness.recordValue(Math.max(0, Math.min(nanos, MOST_NANOS)));
+    lateness.recordValue(Math.max(0, Math.min(nanos, MAX_NANOS)));
   }
 
   /**
@@ -108,18 +86,8 @@ final class Lateness {
     suspects.clear();
   }
 
-  long sent() {
-    return sent.sum();
-  }
-
-  GeneratorFigures figures(long unsent) {
-    double busy = (double) own.sum() + system.sum();
-    return new GeneratorFigures(
-        lateness.getValueAtPercentile(50),
-        lateness.getValueAtPercentile(99),
-        lateness.getMaxValue(),
-        sent.sum() == 0 ? 0 : behind.sum() / (double) sent.sum(),
-        busy == 0 ? 0 : own.sum() / busy,
-        unsent);
+  /** In nanoseconds; 0 in a closed loop. */
+  long p99() {
+    return lateness.getValueAtPercentile(99);
   }
 }

@@ -6,8 +6,8 @@ import java.time.Duration;
  * When a run is not to be believed, and how long it may overrun.
  *
  * @param lateness a run is invalid when its generator was later than this, and later than {@code
- *     latenessShare} of the latency (both at p99): the figures would show the generator and not the
- *     system
+ *     latenessShare} of the latency (both at p99): the statistics would show the generator and not
+ *     the system
  * @param latenessShare 0 to 1
  * @param overrun how long after the end of the schedule operations are still sent and answers
  *     awaited; what is open then counts as unanswered

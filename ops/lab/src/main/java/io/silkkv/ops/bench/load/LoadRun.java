@@ -3,10 +3,9 @@ package io.silkkv.ops.bench.load;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.bench.load.data.OperationSource;
 import io.silkkv.ops.bench.load.data.Oracle;
-import io.silkkv.ops.bench.load.data.OracleFigures;
-import io.silkkv.ops.bench.load.figures.GeneratorFigures;
-import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.load.figures.SecondFigures;
+import io.silkkv.ops.bench.load.data.OracleStatistics;
+import io.silkkv.ops.bench.load.statistics.LoadResult;
+import io.silkkv.ops.bench.load.statistics.SecondStatistics;
 import io.silkkv.router.Plural;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * which are for the thread that runs the load. Times are nanoseconds since the start.
  */
 final class LoadRun {
-  private static final int MOST_MESSAGES = 5;
+  private static final int MAX_MESSAGES = 5;
   private static final long PROGRESS_NANOS = 1_000_000_000L;
 
   /** How long an answer may take to be counted once it is there, before the run ends without it. */
@@ -35,8 +34,8 @@ final class LoadRun {
   private final long start;
   private final OperationSource source;
   private final Oracle oracle;
-  private final Recorder recorder;
-  private final Progress.Listener listener;
+  private final LatencyRecorder recorder;
+  private final LoadProgress.Listener listener;
   private final Lateness lateness = new Lateness();
   private final AtomicLong next = new AtomicLong();
   private final AtomicLong lastAnswer = new AtomicLong();
@@ -48,7 +47,7 @@ final class LoadRun {
 
   // For the thread that runs the load.
   private long nextProgress = PROGRESS_NANOS;
-  private final List<SecondFigures> untold = new ArrayList<>();
+  private final List<SecondStatistics> untold = new ArrayList<>();
 
   /**
    * @param startNanos on the clock
@@ -58,8 +57,8 @@ final class LoadRun {
       long startNanos,
       OperationSource source,
       Oracle oracle,
-      Recorder recorder,
-      Progress.Listener listener) {
+      LatencyRecorder recorder,
+      LoadProgress.Listener listener) {
     this.listener = listener;
     this.nanoClock = nanoClock;
     this.start = startNanos;
@@ -77,7 +76,7 @@ final class LoadRun {
     return start + sinceStart;
   }
 
-  Progress.Listener listener() {
+  LoadProgress.Listener listener() {
     return listener;
   }
 
@@ -90,12 +89,8 @@ final class LoadRun {
     return next.getAndIncrement();
   }
 
-  long nextNumber() {
-    return next.get();
-  }
-
-  Call prepare(long number) {
-    return Call.prepare(source.operation(number), number, oracle);
+  LoadCall prepare(long number) {
+    return new LoadCall(source.operation(number), number, oracle);
   }
 
   /** An operation that was due is not sent: the run is over at {@code end}. */
@@ -133,16 +128,14 @@ final class LoadRun {
    */
   boolean ended(Slot slot, long end, @Nullable Throwable error) {
     slot.busy().free(slot.sent(), end);
-    lateness.answered(end - slot.sent());
     if (!slot.answer()) {
       return false;
     }
-    Call call = slot.call();
+    LoadCall call = slot.call();
     if (error == null) {
       recorder.answered(call.kind(), slot.due(), end);
       lastAnswer.accumulateAndGet(end, Math::max);
       call.judge();
-      listener.succeeded(clockTime(end));
     } else {
       recorder.failed(call.kind(), slot.due(), end);
       call.failed();
@@ -153,9 +146,9 @@ final class LoadRun {
     return true;
   }
 
-  private void message(Call call, Throwable error) {
+  private void message(LoadCall call, Throwable error) {
     synchronized (messages) {
-      if (messages.size() < MOST_MESSAGES) {
+      if (messages.size() < MAX_MESSAGES) {
         messages.add(call.kind().jsonName() + ": " + error);
       }
     }
@@ -188,25 +181,18 @@ final class LoadRun {
   }
 
   /** Waits, and tells about the progress when it is time. */
-  void tick(CountDownLatch done, int millis, long behind) throws InterruptedException {
+  void tick(CountDownLatch done, int millis) throws InterruptedException {
     boolean unused = done.await(millis, TimeUnit.MILLISECONDS);
     long now = now();
     untold.addAll(recorder.closeSeconds(now));
     if (now >= nextProgress) {
       nextProgress = now - now % PROGRESS_NANOS + PROGRESS_NANOS;
-      tell(now, behind);
+      tell(now);
     }
   }
 
-  private void tell(long now, long behind) {
-    listener.progress(
-        new Progress(
-            now / 1e9,
-            lateness.sent(),
-            recorder.answeredOrFailed(),
-            recorder.failed(),
-            Math.max(0, behind) / 1e9,
-            List.copyOf(untold)));
+  private void tell(long now) {
+    listener.progress(new LoadProgress(now / 1e9, List.copyOf(untold)));
     untold.clear();
   }
 
@@ -223,45 +209,41 @@ final class LoadRun {
       if (waited > COUNTING_MILLIS) {
         throw new IllegalStateException("an answer could not be counted within 5 s");
       }
-      Settling.pause(0.01);
+      Polling.pause(0.01);
     }
   }
 
   /**
-   * The figures; nothing may be under way any more.
+   * The statistics; nothing may be under way any more.
    *
-   * @param mode open or closed
    * @param pauses of this JVM that are the system's and not the generator's; null for none
    * @param offeredNanos length of the schedule; 0 for a closed loop
    */
-  LoadResult result(
-      String mode, @Nullable JvmPauses pauses, long offeredNanos, long unsent, LoadLimits limits) {
+  LoadResult result(@Nullable JvmPauses pauses, long offeredNanos, LoadLimits limits) {
     long end = Math.max(1, Math.max(offeredNanos, lastAnswer.get()));
     untold.addAll(recorder.closeSeconds(now()));
-    tell(now(), 0);
-    List<SecondFigures> seconds = recorder.finish(now());
+    tell(now());
+    List<SecondStatistics> seconds = recorder.finish(now());
     lateness.excuse((from, to) -> pauses != null && pauses.between(clockTime(from), clockTime(to)));
-    GeneratorFigures generator = lateness.figures(unsent);
-    OracleFigures found = oracle.figures();
+
+    OracleStatistics found = oracle.statistics();
     List<String> errors;
     synchronized (messages) {
       errors = List.copyOf(messages);
     }
     return new LoadResult(
-        mode,
+        offeredNanos > 0,
         end / 1e9,
-        recorder.figures((offeredNanos == 0 ? end : offeredNanos) / 1e9, end / 1e9),
+        recorder.statistics((offeredNanos == 0 ? end : offeredNanos) / 1e9, end / 1e9),
         seconds,
-        generator,
         found,
-        invalidBecause(generator, found, limits),
+        invalidBecause(found, limits),
         errors);
   }
 
-  private List<String> invalidBecause(
-      GeneratorFigures generator, OracleFigures found, LoadLimits limits) {
+  private List<String> invalidBecause(OracleStatistics found, LoadLimits limits) {
     List<String> reasons = new ArrayList<>();
-    long late = generator.latenessP99();
+    long late = lateness.p99();
     if (late > limits.lateness().toNanos() && late > limits.latenessShare() * recorder.p99()) {
       reasons.add(
           String.format(

@@ -13,16 +13,6 @@ public interface LoadTarget extends AutoCloseable {
 
   byte @Nullable [] get(byte[] key) throws Exception;
 
-  /**
-   * Reads up to {@code limit} entries upwards from {@code start} (inclusive), and gives every one
-   * of them to the sink, keys and values both, so that no system can save the reading.
-   *
-   * @return how many entries there were
-   */
-  int scan(byte[] start, int limit, EntrySink sink) throws Exception;
-
-  void delete(byte[] key) throws Exception;
-
   @Override
   void close() throws IOException;
 }

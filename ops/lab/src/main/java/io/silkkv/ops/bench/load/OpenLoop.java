@@ -2,11 +2,10 @@ package io.silkkv.ops.bench.load;
 
 import io.silkkv.ops.bench.load.data.OperationSource;
 import io.silkkv.ops.bench.load.data.Oracle;
-import io.silkkv.ops.bench.load.figures.LoadResult;
+import io.silkkv.ops.bench.load.statistics.LoadResult;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -47,7 +46,7 @@ public final class OpenLoop {
       OperationSource source,
       Driver driver,
       Oracle oracle,
-      Progress.Listener listener)
+      LoadProgress.Listener listener)
       throws InterruptedException {
     JvmPauses pauses = JvmPauses.watch(nanoClock);
     long overrun = limits.overrun().toNanos();
@@ -57,22 +56,22 @@ public final class OpenLoop {
             nanoClock.getAsLong() + START_DELAY_NANOS,
             source,
             oracle,
-            Recorder.open(schedule, overrun),
+            LatencyRecorder.open(schedule, overrun),
             listener);
-    Lanes lanes = new Lanes(driver, run);
-    Sending sending = new Sending(schedule, run, lanes, driver.threads(), overrun);
+    Senders senders = new Senders(driver, run);
+    Sending sending = new Sending(schedule, run, senders, driver.threads(), overrun);
     List<Thread> threads = sending.start();
     try {
       while (sending.done.getCount() > 0 && !sending.over()) {
-        run.tick(sending.done, TICK_MILLIS, sending.behind());
-        pauses.look();
+        run.tick(sending.done, TICK_MILLIS);
+        pauses.poll();
         if (run.isOver()) {
           sending.endWithThisSecond();
         }
       }
-      while (lanes.anySent() && !sending.over()) {
-        run.tick(new CountDownLatch(1), TICK_MILLIS, 0);
-        pauses.look();
+      while (senders.anySent() && !sending.over()) {
+        run.tick(new CountDownLatch(1), TICK_MILLIS);
+        pauses.poll();
       }
     } catch (InterruptedException | RuntimeException e) {
       run.stop();
@@ -82,35 +81,30 @@ public final class OpenLoop {
     run.stop();
     // No interrupts: a system might take them amiss. A thread that it does not give back is left.
     boolean unused = sending.done.await(JOIN_MILLIS, TimeUnit.MILLISECONDS);
-    run.giveUp(lanes.slots());
+    run.giveUp(senders.slots());
     run.throwFatal();
+    sending.countUnsent();
     // An engine in this process stands when the process does: its pauses are its own.
-    return run.result(
-        "open",
-        driver instanceof Driver.Blocking ? pauses : null,
-        sending.length,
-        sending.countUnsent(),
-        limits);
+    return run.result(driver instanceof Driver.Blocking ? pauses : null, sending.length, limits);
   }
 
   /** The threads of one run. */
   private final class Sending {
     private final Schedule schedule;
     private final LoadRun run;
-    private final Lanes lanes;
+    private final Senders senders;
     private final int threads;
     private final long overrun;
     private final CountDownLatch done;
-    private final AtomicLong unsent = new AtomicLong();
 
     // Of the schedule, or less; written by the thread that runs the load.
     private volatile long length;
     private volatile long count;
 
-    Sending(Schedule schedule, LoadRun run, Lanes lanes, int threads, long overrun) {
+    Sending(Schedule schedule, LoadRun run, Senders senders, int threads, long overrun) {
       this.schedule = schedule;
       this.run = run;
-      this.lanes = lanes;
+      this.senders = senders;
       this.threads = threads;
       this.overrun = overrun;
       this.length = schedule.lengthNanos();
@@ -119,7 +113,7 @@ public final class OpenLoop {
     }
 
     List<Thread> start() {
-      return LoadThreads.start(threads, index -> sendAll(lanes.lane(index)), run, done);
+      return LoadThreads.start(threads, index -> sendAll(senders.sender(index)), run, done);
     }
 
     void endWithThisSecond() {
@@ -131,7 +125,7 @@ public final class OpenLoop {
       return run.stopped() || run.now() > length + overrun;
     }
 
-    private void sendAll(Lanes.Lane lane) {
+    private void sendAll(Senders.Sender sender) {
       while (!run.stopped()) {
         long number = run.takeNumber();
         if (number >= count) {
@@ -139,7 +133,7 @@ public final class OpenLoop {
         }
         if (run.listener().skips(run.now() - schedule.nanosAt(number))) {
           leaveOut(number, run.now());
-        } else if (!send(lane, number)) {
+        } else if (!send(sender, number)) {
           leaveOut(number, run.now());
           return;
         }
@@ -147,20 +141,19 @@ public final class OpenLoop {
     }
 
     private void leaveOut(long number, long now) {
-      unsent.incrementAndGet();
       run.unsent(number, schedule.nanosAt(number), now);
     }
 
     /**
      * @return false when the run ended before the operation was sent
      */
-    private boolean send(Lanes.Lane lane, long number) {
-      Call call = run.prepare(number);
+    private boolean send(Senders.Sender sender, long number) {
+      LoadCall call = run.prepare(number);
       long due = schedule.nanosAt(number);
       Slot slot;
       try {
         pacer.awaitTime(run.clockTime(due));
-        slot = lane.takeSlot();
+        slot = sender.takeSlot();
       } catch (InterruptedException e) {
         return false;
       }
@@ -168,25 +161,18 @@ public final class OpenLoop {
       if (slot == null || run.stopped() || now > length + overrun) {
         return false;
       }
-      run.lateness().sent(lane.busy(), slot.busy(), due, now);
+      run.lateness().sent(sender.busy(), slot.busy(), due, now);
       run.listener().sent(call.kind(), due, now);
-      lane.send(slot, call, due, now);
+      sender.send(slot, call, due, now);
       return true;
     }
 
-    /** How long the next operation has been due. */
-    long behind() {
-      long number = run.nextNumber();
-      return number >= count ? 0 : run.now() - schedule.nanosAt(number);
-    }
-
     /** Counts the operations that no thread has taken. */
-    long countUnsent() {
+    void countUnsent() {
       long end = run.now();
       for (long number = run.takeNumber(); number < count; number = run.takeNumber()) {
         leaveOut(number, end);
       }
-      return unsent.get();
     }
   }
 }

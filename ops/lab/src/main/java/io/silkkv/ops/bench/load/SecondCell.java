@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SecondCell {
   /** Latencies from a tenth of a microsecond to an hour, exact to 0.1 % or 64 ns: 200 KiB each. */
-  private static final long LEAST_NANOS = 100;
+  private static final long MIN_NANOS = 100;
 
-  private static final long MOST_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long MAX_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final int DIGITS = 3;
 
   private static final int KINDS = OpKind.COUNT;
@@ -30,7 +30,7 @@ final class SecondCell {
   private volatile boolean closed;
 
   static Histogram newTotal() {
-    return new Histogram(LEAST_NANOS, MOST_NANOS, DIGITS);
+    return new Histogram(MIN_NANOS, MAX_NANOS, DIGITS);
   }
 
   /**
@@ -42,7 +42,7 @@ final class SecondCell {
     if (!enter(operations)) {
       return false;
     }
-    histogram(kind).recordValueWithCount(Math.max(0, Math.min(nanos, MOST_NANOS)), operations);
+    histogram(kind).recordValueWithCount(Math.max(0, Math.min(nanos, MAX_NANOS)), operations);
     left.addAndGet(operations);
     return true;
   }
@@ -74,7 +74,7 @@ final class SecondCell {
     if (known != null) {
       return known;
     }
-    AtomicHistogram created = new AtomicHistogram(LEAST_NANOS, MOST_NANOS, DIGITS);
+    AtomicHistogram created = new AtomicHistogram(MIN_NANOS, MAX_NANOS, DIGITS);
     AtomicHistogram before = latencies.compareAndExchange(kind.index(), null, created);
     return before == null ? created : before;
   }
@@ -87,7 +87,7 @@ final class SecondCell {
   /**
    * Lets no more operations in.
    *
-   * @return whether none is inside any more, so that the figures are final
+   * @return whether none is inside any more, so that the statistics are final
    */
   boolean close() {
     closed = true;

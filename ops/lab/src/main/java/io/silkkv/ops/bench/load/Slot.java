@@ -15,19 +15,19 @@ final class Slot {
   private static final int GIVEN_UP = 3;
 
   private final AtomicInteger state = new AtomicInteger(FREE);
-  private final Busy busy = new Busy();
-  private @Nullable Call call;
+  private final BusyTime busy = new BusyTime();
+  private @Nullable LoadCall call;
   private long due;
   private long sent;
 
-  Busy busy() {
+  BusyTime busy() {
     return busy;
   }
 
   /**
    * @param due when it should have been sent
    */
-  void send(Call operation, long due, long sent) {
+  void send(LoadCall operation, long due, long sent) {
     this.call = operation;
     this.due = due;
     this.sent = sent;
@@ -35,8 +35,8 @@ final class Slot {
   }
 
   /** The operation on its way, or the last one. */
-  Call call() {
-    Call known = call;
+  LoadCall call() {
+    LoadCall known = call;
     if (known == null) {
       throw new IllegalStateException("nothing was sent from this slot");
     }
@@ -60,7 +60,7 @@ final class Slot {
     return state.compareAndSet(SENT, COUNTING);
   }
 
-  /** The answer is in the figures. */
+  /** The answer is in the statistics. */
   void counted() {
     state.set(FREE);
   }

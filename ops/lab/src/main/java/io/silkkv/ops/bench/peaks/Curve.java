@@ -1,15 +1,13 @@
 package io.silkkv.ops.bench.peaks;
 
-import io.silkkv.ops.bench.report.Hold;
 import io.silkkv.ops.bench.report.Loads;
 import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.report.RateVerdict;
 import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.bench.report.SystemFacts;
-import io.silkkv.ops.bench.system.SilkVariants;
 import io.silkkv.ops.page.Axis;
 import io.silkkv.ops.page.Cell;
-import io.silkkv.ops.page.Document;
 import io.silkkv.ops.page.Plot;
 import io.silkkv.ops.page.Sheet;
 import java.util.ArrayList;
@@ -17,7 +15,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
@@ -37,7 +34,7 @@ public record Curve(RunReport report, List<Step> steps) {
    * @param megabytes of values that a second of the peak puts
    * @param worst the worst window, in milliseconds
    */
-  record Step(Row run, double megabytes, Cell worst, Hold hold) {}
+  record Step(Row run, double megabytes, Cell worst, RateVerdict verdict) {}
 
   /**
    * @param name begins the names of its workloads
@@ -66,20 +63,7 @@ public record Curve(RunReport report, List<Step> steps) {
         run,
         bytes / 1e6,
         Loads.of(report).only(run.system(), run.workload()).millis(Metric.WORST_P99_US),
-        Hold.of(report, run));
-  }
-
-  /** The tables and plots of a climb. */
-  Document document() {
-    Document document = new Document();
-    if (!steps.isEmpty()) {
-      document.table(table("Peak")).paragraph(LEGEND).append(costs()).plot(plot("curve.svg"));
-    }
-    highestHeld(SilkVariants.DEFAULTS)
-        .ifPresent(
-            step ->
-                document.plot(TimePlot.of(report.only(step.run().workload()), "curve-time.svg")));
-    return document;
+        RateVerdict.of(report, run));
   }
 
   List<String> systems() {
@@ -96,7 +80,7 @@ public record Curve(RunReport report, List<Step> steps) {
    * to show it.
    */
   private boolean isHeld(Step step) {
-    return step.hold().keepsLimit()
+    return step.verdict().keepsLimit()
         && highestHeld(step.run().system())
             .filter(top -> top.megabytes() >= step.megabytes())
             .isPresent();
@@ -108,7 +92,7 @@ public record Curve(RunReport report, List<Step> steps) {
 
   Optional<Step> highestHeld(String system) {
     return of(system)
-        .filter(step -> step.hold() == Hold.HELD && step.worst().isKnown())
+        .filter(step -> step.verdict() == RateVerdict.HELD && step.worst().isKnown())
         .max(Comparator.comparingDouble(Step::megabytes));
   }
 
@@ -124,7 +108,9 @@ public record Curve(RunReport report, List<Step> steps) {
     if (!lowest.worst().isKnown()) {
       return lowest.worst().inWords();
     }
-    return lowest.hold() == Hold.UNPROVEN ? "unproven" : "under " + Cell.number(lowest.megabytes());
+    return lowest.verdict() == RateVerdict.UNPROVEN
+        ? "unproven"
+        : "under " + Cell.number(lowest.megabytes());
   }
 
   /** The worst window of each system at each rate. */
@@ -151,55 +137,14 @@ public record Curve(RunReport report, List<Step> steps) {
 
   private Cell cell(Step step) {
     return step.worst()
-        .with(isHeld(step) ? "" : step.hold() == Hold.SLOW ? " ✗" : " ✗ " + step.hold());
-  }
-
-  /** What each system's highest peak costs. */
-  private Document costs() {
-    Sheet sheet =
-        new Sheet(
-            1,
-            "System",
-            "Highest peak held, MB/s",
-            "Rounds",
-            "Cycles",
-            "Device bytes per byte put",
-            "IOPS",
-            "Tree: mean (highest)",
-            "Volume: mean (highest)",
-            "Idle CPU, %");
-    List<Step> highest =
-        systems().stream().flatMap(system -> highestHeld(system).stream()).toList();
-    for (Step step : highest) {
-      Row run = step.run();
-      Function<Metric, Cell> figure = metric -> Cell.of(run.figure(metric).value(), List.of());
-      sheet.row(
-          SystemFacts.title(run.system()),
-          Cell.number(step.megabytes()) + (report.hasIdleDisk(run) ? " ‡" : ""),
-          run.rounds(),
-          Cell.count(run.figure(Metric.COMPACTION_CYCLES).value()),
-          figure.apply(Metric.DEVICE_AMP),
-          figure.apply(Metric.DEVICE_IOPS),
-          figure
-              .apply(Metric.TREE_MEAN)
-              .with(" (" + figure.apply(Metric.TREE_HIGHEST).text() + ")"),
-          figure
-              .apply(Metric.SPACE_MEAN)
-              .with(" (" + figure.apply(Metric.SPACE_HIGHEST).text() + ")"),
-          figure.apply(Metric.CPU_IDLE_PERCENT));
-    }
-    return new Document()
-        .table(sheet)
-        .paragraph(
-            highest.stream().anyMatch(step -> report.hasIdleDisk(step.run()))
-                ? "‡ " + RunReport.IDLE_DISK
-                : "");
+        .with(
+            isHeld(step) ? "" : step.verdict() == RateVerdict.SLOW ? " ✗" : " ✗ " + step.verdict());
   }
 
   /** A panel for each system: in a single one, the lines would hide each other below the limit. */
   Plot plot(String file) {
     List<Double> rates = rates();
-    double limit = steps.get(0).run().figure(Metric.TAIL_LIMIT_US).value() / 1e3;
+    double limit = steps.get(0).run().statistic(Metric.TAIL_LIMIT_US).value() / 1e3;
     Plot.Trace allowed =
         new Plot.Trace(
             "limit: " + Cell.number(limit) + " ms",

@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** The steps of a {@link Sweep}: goodput and p99 against the offered rate. */
-public final class OverloadCurve {
+/** The steps of an {@link OverloadSweep}: goodput and p99 against the offered rate. */
+final class OverloadCurve {
   /**
    * One system at one rate.
    *
@@ -37,7 +37,7 @@ public final class OverloadCurve {
     }
 
     Cell millis(Metric latency) {
-      return cell(puts.figure(latency).value() / 1e3);
+      return cell(puts.statistic(latency).value() / 1e3);
     }
   }
 
@@ -57,7 +57,7 @@ public final class OverloadCurve {
   }
 
   /** The table, and a plot in a file of this name. */
-  public static Document of(RunReport report, String file) {
+  static Document of(RunReport report, String file) {
     OverloadCurve curve = new OverloadCurve(report);
     return curve.steps.isEmpty()
         ? new Document()
@@ -67,7 +67,7 @@ public final class OverloadCurve {
   private static Step step(RunReport report, Row puts, double offered) {
     List<Double> answers =
         Objects.requireNonNull(report.rounds(puts).get(0).ops().get("put")).finished();
-    double megabytes = offered / puts.figure(Metric.OFFERED_PER_S).value();
+    double megabytes = offered / puts.statistic(Metric.OFFERED_PER_S).value();
     int length = Math.min(Windows.SECONDS, answers.size());
     List<Double> windows =
         IntStream.range(0, answers.size() / length)
@@ -100,7 +100,7 @@ public final class OverloadCurve {
       for (Step step : of(system)) {
         sheet.row(
             SystemFacts.title(system)
-                + (step.puts().figure(Metric.EXITED).value() > 0 ? ", until a node exited" : ""),
+                + (step.puts().statistic(Metric.EXITED).value() > 0 ? ", until a node exited" : ""),
             Cell.number(step.offered()),
             step.cell(step.settled().getAverage()),
             step.cell(step.windows().stream().mapToDouble(x -> x).min().orElseThrow()),
@@ -152,12 +152,12 @@ public final class OverloadCurve {
         .toList();
   }
 
-  /** A figure against the offered rate. */
-  private List<Plot.Trace> against(Function<Step, Double> figure) {
+  /** A statistic against the offered rate. */
+  private List<Plot.Trace> against(Function<Step, Double> statistic) {
     return traces(
         own ->
             own.stream()
-                .map(step -> new Plot.Point(step.offered(), figure.apply(step), Plot.Mark.DOT))
+                .map(step -> new Plot.Point(step.offered(), statistic.apply(step), Plot.Mark.DOT))
                 .toList());
   }
 

@@ -1,52 +1,43 @@
 package io.silkkv.ops.bench.peaks;
 
+import io.silkkv.ops.bench.cluster.BenchCluster;
 import io.silkkv.ops.bench.cluster.ClusterEnvironment;
-import io.silkkv.ops.bench.cluster.Contestant;
-import io.silkkv.ops.bench.cluster.Fault;
 import io.silkkv.ops.bench.cluster.Hardware;
 import io.silkkv.ops.bench.cluster.Prefill;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Result;
 import io.silkkv.ops.bench.generator.ClusterLoad;
-import io.silkkv.ops.bench.report.LoadReport;
+import io.silkkv.ops.bench.generator.PeerRetries;
 import io.silkkv.ops.bench.report.Loads;
-import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.bench.scenario.Benchmark;
 import io.silkkv.ops.bench.scenario.Environment;
 import io.silkkv.ops.bench.scenario.Scenario;
+import io.silkkv.ops.bench.scenario.ScenarioFile;
+import io.silkkv.ops.bench.system.ClusterSystem;
 import io.silkkv.ops.bench.system.SilkVariants;
+import io.silkkv.ops.device.ControlGroup;
 import io.silkkv.ops.device.ScheduledThreads;
 import io.silkkv.ops.page.Document;
-import io.silkkv.ops.page.Unit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 /**
- * Clusters under peaks and valleys, with limited disks. Systems run one after another, each alone
- * on the machine: what one leaves to do after a peak would be in the next one's tail.
+ * The kinds of scenario {@code peaks}, {@code slice} and {@code overload}: clusters under peaks,
+ * with limited disks. Systems run one after another, each alone on the machine: what one leaves to
+ * do after a peak would be in the next one's tail.
  *
- * @param systems names out of the variants and {@link ClusterSystem#PEERS}
  * @param load the data that is there before the peaks, which overwrite it
  * @param hardware its disks have no size, if that is to follow from the load
- * @param fault none, or one that {@link Fault#isReturn}
- * @param bothOrders whether the systems run once more, the last one first
- * @param slice whether the data is aged, and the search is {@link Climb#throughSlice} or a {@link
- *     Sweep}
+ * @param slice whether the data is aged, and the search is {@link RateSearch#throughSlice} or a
+ *     {@link OverloadSweep}
  */
 public record PeakPlan(
-    List<String> systems,
-    SilkVariants variants,
-    Peaks peaks,
-    ClusterLoad load,
-    Hardware hardware,
-    Fault fault,
-    boolean bothOrders,
-    boolean slice) {
-  /** Follows the name of the workload in the second pass of {@link #bothOrders}. */
+    SilkVariants variants, Peaks peaks, ClusterLoad load, Hardware hardware, boolean slice) {
+  /** Follows the name of the workload in the second pass of {@code both-orders}. */
   static final String REVERSED = "-reversed";
 
   private static final long SPARE_BYTES = 512L << 20;
@@ -57,13 +48,88 @@ public record PeakPlan(
   /** A node skips its warm-up on a disk with less than 1 GiB free. */
   private static final long WARM_UP_BYTES = 1280L << 20;
 
-  public Benchmark<?, ?> benchmark() {
-    List<Scenario<Contestant, Measurement>> scenarios = new ArrayList<>();
-    systems.forEach(name -> scenarios.add(scenario(name, "")));
-    for (int i = systems.size() - 1; bothOrders && i >= 0; i--) {
-      scenarios.add(scenario(systems.get(i), REVERSED).in("reversed"));
+  /** How often Kubernetes compacts the history of its etcd. */
+  private static final int SLICE_UPKEEP_SECONDS = 300;
+
+  private static final double PEAK_TO_IDLE = 20;
+
+  /** Reads a scenario of one of the three kinds. */
+  public static Benchmark<?, ?> read(ScenarioFile file) {
+    String kind = file.text("kind");
+    boolean slice = !kind.equals("peaks");
+    Peaks peaks = peaks(file, kind);
+    var devices =
+        new Hardware.Devices(
+            file.bytes("device-size", 0, 1L << 40),
+            ControlGroup.rate("device-limit", file.text("device-limit")));
+    long memory = file.bytes("memory", 0, 1L << 40);
+    if (memory > 0 && memory < 512 << 20) {
+      throw ScenarioFile.refused("memory must be at least 512MiB, or 0 for no limit");
     }
-    return new Benchmark<>(scenarios, this::result, true);
+    var scale =
+        new ClusterSystem.Scale(
+            memory,
+            file.bytes("memtable", 64 << 10, 1L << 32),
+            slice ? SLICE_UPKEEP_SECONDS : peaks.round().seconds(),
+            slice);
+    int busy =
+        slice ? 0 : file.count("busy-threads", 0, Runtime.getRuntime().availableProcessors());
+    var plan =
+        new PeakPlan(
+            SilkVariants.read(file),
+            peaks,
+            load(file),
+            new Hardware(devices, null, scale, 0, busy),
+            slice);
+    List<String> systems = plan.variants.systems(file, ClusterSystem.PEERS);
+    if (systems.contains(SilkVariants.RESP)) {
+      throw ScenarioFile.refused("silkkv-resp takes no peaks: leave it out of the systems");
+    }
+    List<Scenario<BenchCluster, Measurement>> scenarios = new ArrayList<>();
+    systems.forEach(name -> scenarios.add(plan.scenario(name, "")));
+    boolean bothOrders = !slice && file.flag("both-orders");
+    for (int i = systems.size() - 1; bothOrders && i >= 0; i--) {
+      scenarios.add(plan.scenario(systems.get(i), REVERSED).in("reversed"));
+    }
+    String plot = slice ? file.text("plot") : "";
+    Function<RunReport, Document> table =
+        switch (kind) {
+          case Peaks.OVERLOAD -> report -> OverloadCurve.of(report, plot);
+          case "slice" -> report -> SliceRates.of(report).document(plot);
+          default -> bothOrders ? PeakTable::of : report -> Loads.of(report).tails();
+        };
+    return new Benchmark<>(scenarios, (bench, rounds) -> plan.result(bench, rounds, table), true);
+  }
+
+  private static Peaks peaks(ScenarioFile file, String kind) {
+    boolean overload = kind.equals(Peaks.OVERLOAD);
+    boolean climbs = kind.equals("slice");
+    int rate = file.count("rate", 1, 10_000_000);
+    int rounds = file.count("rounds", 1, 100);
+    return new Peaks(
+        overload ? Peaks.OVERLOAD : Peaks.BURST,
+        rate,
+        file.wholeSeconds("peak-seconds", 1),
+        Math.max(1, rate / PEAK_TO_IDLE),
+        overload ? 0 : file.wholeSeconds("idle-seconds", climbs ? 1 : 0),
+        file.wholeSeconds("warm-up-seconds", 0),
+        rounds,
+        overload || climbs ? file.count("max-rounds", rounds, 100) : rounds,
+        climbs ? file.number("climb", 1.1, 10) : 1,
+        overload ? (int) PeerRetries.DEADLINE.toMillis() : file.millis("tail-limit"));
+  }
+
+  /** Each key of the load stands for a batch. */
+  private static ClusterLoad load(ScenarioFile file) {
+    int batch = file.count("batch", 1, ClusterLoad.MAX_BATCH_KEYS);
+    long value = file.bytes("value", 1, ClusterLoad.MAX_VALUE_BYTES / batch);
+    long data = file.bytes("prefill", value * batch, value * batch * ClusterLoad.MAX_KEYS);
+    return new ClusterLoad(
+        (int) value,
+        (int) (data / value / batch),
+        file.count("shards", 1, 256),
+        batch,
+        ClusterEnvironment.profile(file));
   }
 
   /** The loads that a new cluster gets before its rounds. */
@@ -71,7 +137,7 @@ public record PeakPlan(
     List<PeakStep> warmUp = new ArrayList<>();
     // Peers have been running since before the pre-fill.
     String first = SilkVariants.isSilkKv(name) ? Loads.START : Loads.WARM_UP;
-    Peaks rate = peaks.isOverload() ? Sweep.steps(peaks).get(0) : peaks;
+    Peaks rate = peaks.isOverload() ? OverloadSweep.steps(peaks).get(0) : peaks;
     peaks.start().ifPresent(start -> warmUp.add(new PeakStep(this, rate, start, pass + first, 1)));
     peaks
         .warmUp()
@@ -82,25 +148,25 @@ public record PeakPlan(
     return warmUp;
   }
 
-  private Scenario<Contestant, Measurement> scenario(String name, String pass) {
-    Environment<Contestant> environment =
-        (site, system) -> {
-          Contestant cluster = environment(system).start(site, system);
+  private Scenario<BenchCluster, Measurement> scenario(String name, String pass) {
+    Environment<BenchCluster> environment =
+        (testbed, system) -> {
+          BenchCluster cluster = environment(system).start(testbed, system);
           cluster.skipSchedulerCounts();
-          cluster.schedule("device_threads_run", site.deviceThreads());
+          cluster.schedule("device_threads_run", testbed.deviceThreads());
           cluster.schedule(
               "generator_compiler_threads_run",
-              site.keepArranged(ScheduledThreads.ofOptimizer(cluster.generatorTasks())));
+              testbed.keepArranged(ScheduledThreads.ofOptimizer(cluster.generatorTasks())));
           cluster.schedule(
               "generator_sender_threads_run",
-              site.keepArranged(ScheduledThreads.ofSenders(cluster.generatorTasks())));
+              testbed.keepArranged(ScheduledThreads.ofSenders(cluster.generatorTasks())));
           return cluster;
         };
     return Scenario.of(List.of(name), environment, warmUp(name, pass))
         .then(
             runner -> {
               if (peaks.isOverload()) {
-                Sweep.run(this, pass, runner, runner.system(name));
+                OverloadSweep.run(this, pass, runner, runner.system(name));
               } else {
                 new PeakRounds(this, pass, runner, runner.system(name)).search();
               }
@@ -121,9 +187,6 @@ public record PeakPlan(
     if (variants.libraries(system).isEmpty()) {
       settings.add("node.warm-up-after-outage=true");
     }
-    if (fault == Fault.CHECKPOINT) {
-      settings.add("raft.keep-log-millis=2s");
-    }
     Hardware.Devices devices = hardware.devices();
     long bytes = devices.bytes() > 0 ? devices.bytes() : neededBytes(system);
     return new ClusterEnvironment(
@@ -132,21 +195,17 @@ public record PeakPlan(
         load,
         load.splitAt(),
         slice ? Prefill.AGED : Prefill.SETTLED,
-        hardware.with(
-            new Hardware.Devices(bytes, devices.volumes(), devices.limit(), devices.iops())));
+        hardware.with(new Hardware.Devices(bytes, devices.limit())));
   }
 
   /**
-   * SilkKV has its pre-fill twice while it settles, and its data twice while it fetches a
-   * checkpoint. Peers keep all that was put in their log, and in their store.
+   * SilkKV has its pre-fill twice while it settles. Peers keep all that was put in their log, and
+   * in their store.
    */
   private long neededBytes(String system) {
     long data = load.dataBytes();
     double put = peaks.puts() * load.putBytes() * (peaks.climb() > 1 ? CLIMB_TIMES : 1);
-    double bytes =
-        SilkVariants.isSilkKv(system) && fault == Fault.NONE
-            ? 2.0 * data + 1.25 * put
-            : 2.5 * (data + put);
+    double bytes = SilkVariants.isSilkKv(system) ? 2.0 * data + 1.25 * put : 2.5 * (data + put);
     // A volume of the profile takes memory only as it is filled.
     long least = load.cloud() != null || peaks.start().isPresent() ? data + WARM_UP_BYTES : 0;
     return Math.max(least, (long) bytes + SPARE_BYTES);
@@ -162,51 +221,14 @@ public record PeakPlan(
     return (int) Math.min(step.mostRounds(), Math.ceil(rounds));
   }
 
-  /** Names a rate in a report: figures of different loads must not be compared. */
+  /** Names a rate in a report: statistics of different loads must not be compared. */
   String workload(Peaks step) {
-    Hardware.Devices devices = hardware.devices();
-    long mib = hardware.scale().memoryBytes() >> 20;
-    return String.format(Locale.ROOT, "%s-%.0f/s-%dB", step.name(), step.rate(), load.valueBytes())
-        + (load.batch() == 1 ? "" : "-batch" + load.batch())
-        + (load.shards() == 1 ? "" : "-" + load.shards() + "shards")
-        + load.profileSuffix()
-        + (devices.iops() == 0 ? "" : "-" + devices.iops() + "iops")
-        + (devices.volumes() == 1 ? "" : "-" + devices.volumes() + "volumes")
-        + (mib == 0 ? "" : "-" + mib + "MiB")
-        + (hardware.busyThreads() == 0 ? "" : "-" + hardware.busyThreads() + "busy")
-        + fault.suffix();
+    return String.format(Locale.ROOT, "%s-%.0f/s", step.name(), step.rate()) + load.suffix();
   }
 
-  private Result result(Bench bench, List<Measurement> rounds) {
-    double limit = (double) hardware.devices().limit();
-    RunReport report =
-        bench.report(
-            new MachineFacts.DeviceFacts("ram", "", limit, Double.NaN, Double.NaN),
-            // The rounds stand before the warm-up.
-            rounds.stream()
-                .sorted(Comparator.comparing(round -> !round.workload().equals(workload(peaks))))
-                .toList());
-    Document document =
-        new Document()
-            .paragraph(ClusterEnvironment.conditions(load.cloud(), systems))
-            .paragraph(
-                String.format(
-                    Locale.ROOT,
-                    "%s per node, %d s of warm-up, then at least %d x %s",
-                    Unit.BYTES_PER_SECOND.text(limit),
-                    peaks.warmUpSeconds(),
-                    peaks.rounds(),
-                    peaks.text()));
-    LoadReport.of(document, report, Loads::isMeasured);
-    if (peaks.isOverload()) {
-      document
-          .heading("Goodput against the offered rate")
-          .append(OverloadCurve.of(report, "overload.svg"));
-    } else if (peaks.climb() > 1) {
-      document
-          .heading("The highest rates")
-          .append(slice ? SliceRates.of(report).document() : Curve.of(report, "").document());
-    }
-    return Result.of(report, document);
+  private Result result(
+      Bench bench, List<Measurement> rounds, Function<RunReport, Document> table) {
+    RunReport report = bench.report(hardware.devices().limit(), rounds);
+    return Result.of(report, table.apply(report));
   }
 }

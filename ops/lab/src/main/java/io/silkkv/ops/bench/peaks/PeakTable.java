@@ -1,8 +1,8 @@
 package io.silkkv.ops.bench.peaks;
 
-import io.silkkv.ops.bench.report.Hold;
 import io.silkkv.ops.bench.report.Loads;
 import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.report.RateVerdict;
 import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.bench.report.SystemFacts;
@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Clusters under peaks, with a column for each run of a system, in the order in which they ran. */
-public final class PeakTable {
+final class PeakTable {
 
   private static final double MIB = 1 << 20;
   private static final double WANTED_IDLE_PERCENT = 100.0 / 3;
@@ -36,7 +36,7 @@ public final class PeakTable {
                 Stream.of(""), runs.stream().map(run -> SystemFacts.title(run.system()))));
   }
 
-  public static Document of(RunReport report) {
+  static Document of(RunReport report) {
     return new PeakTable(report).filled();
   }
 
@@ -47,13 +47,12 @@ public final class PeakTable {
         "p99 of the first 30 s after the start, ms",
         run -> loads(run, Loads.START).millis(Metric.P99_US));
     line("Failed calls", run -> loads(run, "").failed());
-    median("Time to catch up, s", Metric.CATCH_UP_S, 1);
     highest("Highest follower lag, entries", Metric.FOLLOWER_LAG, 1);
     line("Rounds", run -> Cell.count(run.rounds()));
     line(
         "Highest backlog after a round, MiB",
         run ->
-            cell(run, run.figure(Metric.DEBT_BYTES_END).max() / MIB)
+            cell(run, run.statistic(Metric.DEBT_BYTES_END).max() / MIB)
                 .with(isRising(run) ? ", rising" : ""));
     median("Flushes and compactions, MB/s", Metric.BACKGROUND_BYTES_PER_S, 1e6);
     median("Write amplification", Metric.WRITE_AMP, 1);
@@ -64,7 +63,7 @@ public final class PeakTable {
     highest("Highest stolen CPU, %", Metric.CPU_STOLEN_PERCENT, 1);
     boolean scarce =
         runs.stream()
-            .anyMatch(run -> run.figure(Metric.CPU_IDLE_PERCENT).value() < WANTED_IDLE_PERCENT);
+            .anyMatch(run -> run.statistic(Metric.CPU_IDLE_PERCENT).value() < WANTED_IDLE_PERCENT);
     return new Document()
         .table(sheet)
         .paragraph(runs.stream().anyMatch(report::hasIdleDisk) ? RunReport.IDLE_DISK : "")
@@ -80,15 +79,15 @@ public final class PeakTable {
   }
 
   private boolean isRising(Row run) {
-    return Hold.of(report, run) == Hold.RISING;
+    return RateVerdict.of(report, run) == RateVerdict.RISING;
   }
 
   private void median(String title, Metric metric, double unit) {
-    line(title, run -> cell(run, run.figure(metric).value() / unit));
+    line(title, run -> cell(run, run.statistic(metric).value() / unit));
   }
 
   private void highest(String title, Metric metric, double unit) {
-    line(title, run -> cell(run, run.figure(metric).max() / unit));
+    line(title, run -> cell(run, run.statistic(metric).max() / unit));
   }
 
   private static Cell cell(Row run, double value) {
@@ -96,8 +95,8 @@ public final class PeakTable {
   }
 
   /** Leaves out a line that no run has measured. */
-  private void line(String title, Function<Row, Cell> figure) {
-    List<Cell> cells = runs.stream().map(figure).toList();
+  private void line(String title, Function<Row, Cell> statistic) {
+    List<Cell> cells = runs.stream().map(statistic).toList();
     if (!cells.stream().allMatch(Cell.NONE::equals)) {
       sheet.row(title, cells);
     }

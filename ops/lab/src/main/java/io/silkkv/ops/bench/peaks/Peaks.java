@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Half puts and half gets of uniform keys, in peaks and valleys. A round is one of each.
+ * Half puts and half gets of uniform keys, in peaks and idle periods. A round is one of each.
  *
- * @param name on the command line
+ * @param name begins those of its workloads
  * @param rate calls per second of a peak
- * @param valleyRate those of a valley
- * @param valleySeconds 0 makes all rounds one peak
+ * @param idleRate those of an idle period
+ * @param idleSeconds 0 makes all rounds one peak
  * @param warmUpSeconds of the same load before the rounds
  * @param mostRounds further rounds follow until the backlog is seen to be level, up to this many in
  *     all
@@ -25,37 +25,37 @@ public record Peaks(
     String name,
     double rate,
     int peakSeconds,
-    double valleyRate,
-    int valleySeconds,
+    double idleRate,
+    int idleSeconds,
     int warmUpSeconds,
     int rounds,
     int mostRounds,
     double climb,
     int limitMillis) {
-  /** The name of peaks with valleys between them. */
+  /** The name of peaks with idle periods between them. */
   public static final String BURST = "burst";
 
-  /** The name of a slice's load without valleys. */
+  /** The name of a slice's load without idle periods. */
   static final String STEADY = "steady";
 
-  /** The name of the loads of a {@link Sweep}. */
+  /** The name of the loads of an {@link OverloadSweep}. */
   public static final String OVERLOAD = "overload";
 
   private static final int START_SECONDS = 30;
 
   /** The next step of a climb. */
   Peaks higher() {
-    return at(name, Math.ceil(rate * climb), valleyRate * climb, valleySeconds);
+    return at(name, Math.ceil(rate * climb), idleRate * climb, idleSeconds);
   }
 
   /** The step below. Its rate is 0 where there is none. */
   Peaks lower() {
-    return at(name, Math.floor(rate / climb), Math.max(1, valleyRate / climb), valleySeconds);
+    return at(name, Math.floor(rate / climb), Math.max(1, idleRate / climb), idleSeconds);
   }
 
   /** Rounds of the same length that are all peak. */
   Peaks steady() {
-    return at(STEADY, rate, valleyRate, 0);
+    return at(STEADY, rate, idleRate, 0);
   }
 
   /** So many rounds as one, at a multiple of the rate. */
@@ -64,7 +64,7 @@ public record Peaks(
         name,
         Math.ceil(rate * times),
         length * peakSeconds,
-        valleyRate,
+        idleRate,
         0,
         warmUpSeconds,
         1,
@@ -77,13 +77,13 @@ public record Peaks(
     return name.equals(OVERLOAD);
   }
 
-  private Peaks at(String called, double peak, double valley, int inValley) {
+  private Peaks at(String called, double peak, double idle, int idleFor) {
     return new Peaks(
         called,
         peak,
-        round().seconds() - inValley,
-        valley,
-        inValley,
+        round().seconds() - idleFor,
+        idle,
+        idleFor,
         warmUpSeconds,
         rounds,
         mostRounds,
@@ -91,43 +91,33 @@ public record Peaks(
         limitMillis);
   }
 
-  Stretch round() {
-    return new Stretch(peakSeconds, valleySeconds);
+  PeakPeriod round() {
+    return new PeakPeriod(peakSeconds, idleSeconds);
   }
 
   /**
    * The first half minute of the warm-up, which shows cold nodes; empty if the warm-up is shorter.
    */
-  Optional<Stretch> start() {
-    int valley = round().seconds() < START_SECONDS ? 0 : Math.max(0, START_SECONDS - peakSeconds);
+  Optional<PeakPeriod> start() {
+    int idle = round().seconds() < START_SECONDS ? 0 : Math.max(0, START_SECONDS - peakSeconds);
     return warmUpSeconds < START_SECONDS
         ? Optional.empty()
-        : Optional.of(new Stretch(START_SECONDS - valley, valley));
+        : Optional.of(new PeakPeriod(START_SECONDS - idle, idle));
   }
 
   /**
    * The rest of the warm-up: rounds, of which the first lacks its beginning, so that a measured
-   * peak follows a whole valley.
+   * peak follows a whole idle period.
    */
-  List<Stretch> warmUp() {
-    List<Stretch> stretches = new ArrayList<>();
-    int seconds = warmUpSeconds - start().map(Stretch::seconds).orElse(0);
+  List<PeakPeriod> warmUp() {
+    List<PeakPeriod> periods = new ArrayList<>();
+    int seconds = warmUpSeconds - start().map(PeakPeriod::seconds).orElse(0);
     int rest = seconds % round().seconds();
     if (rest > 0) {
-      stretches.add(new Stretch(Math.max(0, rest - valleySeconds), Math.min(rest, valleySeconds)));
+      periods.add(new PeakPeriod(Math.max(0, rest - idleSeconds), Math.min(rest, idleSeconds)));
     }
-    stretches.addAll(Collections.nCopies(seconds / round().seconds(), round()));
-    return stretches;
-  }
-
-  /** The beginning of a round, in which a follower is stopped. */
-  Stretch absence() {
-    return new Stretch(peakSeconds * 2 / 5, 0);
-  }
-
-  /** The rest of that round. */
-  Stretch afterAbsence() {
-    return new Stretch(peakSeconds - absence().peakSeconds(), valleySeconds);
+    periods.addAll(Collections.nCopies(seconds / round().seconds(), round()));
+    return periods;
   }
 
   /** Of the warm-up and all rounds of the first rate, at most. */
@@ -137,21 +127,21 @@ public record Peaks(
                 warmUp(),
                 Collections.nCopies(mostRounds + Reruns.limit(rounds), round()))
             .flatMap(List::stream)
-            .mapToDouble(each -> each.peakSeconds() * rate + each.valleySeconds() * valleyRate)
+            .mapToDouble(each -> each.peakSeconds() * rate + each.idleSeconds() * idleRate)
             .sum()
         / 2;
   }
 
   /** Of one round. */
   double roundPuts() {
-    return (peakSeconds * rate + valleySeconds * valleyRate) / 2;
+    return (peakSeconds * rate + idleSeconds * idleRate) / 2;
   }
 
   /** For people. */
   public String text() {
     String peak = String.format(Locale.ROOT, "%d s at %.0f op/s", peakSeconds, rate);
-    return valleySeconds == 0
+    return idleSeconds == 0
         ? peak
-        : String.format(Locale.ROOT, "%s and %d s at %.0f op/s", peak, valleySeconds, valleyRate);
+        : String.format(Locale.ROOT, "%s and %d s at %.0f op/s", peak, idleSeconds, idleRate);
   }
 }

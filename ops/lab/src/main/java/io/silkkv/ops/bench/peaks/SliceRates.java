@@ -6,8 +6,8 @@ import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.bench.report.SystemFacts;
 import io.silkkv.ops.page.Cell;
 import io.silkkv.ops.page.Document;
-import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.Sheet;
+import io.silkkv.ops.page.Statistic;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -31,18 +31,15 @@ public record SliceRates(Curve bursts, Curve steady) {
   }
 
   /** The results, and then the worst window at each rate that was tried. */
-  public Document tables() {
+  Document document(String plot) {
     Document document =
         new Document()
             .table(results())
             .table(steady.table("Steady rate"))
             .table(bursts.table("Burst"));
-    return bursts.steps().isEmpty() ? document : document.paragraph(Curve.LEGEND);
-  }
-
-  /** The tables, and a plot of the bursts. */
-  public Document document() {
-    return bursts.steps().isEmpty() ? tables() : tables().plot(bursts.plot("slice.svg"));
+    return bursts.steps().isEmpty()
+        ? document
+        : document.paragraph(Curve.LEGEND).plot(bursts.plot(plot));
   }
 
   private Sheet results() {
@@ -62,7 +59,7 @@ public record SliceRates(Curve bursts, Curve steady) {
           highestBurst(system),
           steady
               .highestHeld(system)
-              .map(step -> Cell.of(step.run().figure(Metric.DEVICE_AMP).value(), List.of()))
+              .map(step -> Cell.of(step.run().statistic(Metric.DEVICE_AMP).value(), List.of()))
               .orElse(Cell.NONE),
           Cell.count(highest(system, Metric.MEMORY_LIMIT_BYTES) / (1 << 20)),
           Cell.number(highest(system, Metric.SPACE_HIGHEST)));
@@ -73,6 +70,6 @@ public record SliceRates(Curve bursts, Curve steady) {
   /** Of any round of both searches. */
   private double highest(String system, Metric metric) {
     Stream<Row> runs = Stream.concat(bursts.of(system), steady.of(system)).map(Curve.Step::run);
-    return Figure.worst(runs.map(run -> run.figure(metric).max()).toList()).value();
+    return Statistic.worst(runs.map(run -> run.statistic(metric).max()).toList()).value();
   }
 }

@@ -1,6 +1,4 @@
-/**
- * {@code bench cluster --workload}: peaks and valleys on limited disks, and the slices of a node.
- */
+/** Peaks of load on limited disks, and the slices of a node. */
 @NullMarked
 package io.silkkv.ops.bench.peaks;
 

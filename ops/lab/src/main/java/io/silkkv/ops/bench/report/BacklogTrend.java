@@ -20,7 +20,7 @@ public record BacklogTrend(double cycles, double growthPercent) {
   public static final BacklogTrend UNKNOWN = new BacklogTrend(Double.NaN, Double.NaN);
 
   /** The fewest cycles that show a trend. */
-  private static final int LEAST_CYCLES = 3;
+  private static final int MIN_CYCLES = 3;
 
   /**
    * The growth that still counts as level, since a cycle's mean depends on where the peaks fall in
@@ -48,19 +48,19 @@ public record BacklogTrend(double cycles, double growthPercent) {
   public static BacklogTrend of(List<Point> points) {
     List<List<Point>> cycles = wholeCycles(points);
     int count = cycles.size();
-    if (count < LEAST_CYCLES) {
+    if (count < MIN_CYCLES) {
       return new BacklogTrend(count, Double.NaN);
     }
     // After a change of rate, a backlog first moves to its new level.
-    int settling = Math.min(count / 3, count - LEAST_CYCLES);
+    int settling = Math.min(count / 3, count - MIN_CYCLES);
     return new BacklogTrend(count, 100 * slope(cycles.subList(settling, count)));
   }
 
   /** Of the rounds of a row. */
   static BacklogTrend of(Row run) {
     return new BacklogTrend(
-        run.figure(Metric.COMPACTION_CYCLES).value(),
-        run.figure(Metric.BACKLOG_GROWTH_PERCENT).value());
+        run.statistic(Metric.COMPACTION_CYCLES).value(),
+        run.statistic(Metric.BACKLOG_GROWTH_PERCENT).value());
   }
 
   /** The first one begins with the first write into the last level. */
@@ -93,8 +93,8 @@ public record BacklogTrend(double cycles, double growthPercent) {
     return covariance / variance;
   }
 
-  private static <T> double mean(List<T> items, ToDoubleFunction<T> figure) {
-    return items.stream().mapToDouble(figure).average().orElseThrow();
+  private static <T> double mean(List<T> items, ToDoubleFunction<T> statistic) {
+    return items.stream().mapToDouble(statistic).average().orElseThrow();
   }
 
   /** Of two nodes together: the fewer cycles, and the higher growth. */
@@ -106,14 +106,14 @@ public record BacklogTrend(double cycles, double growthPercent) {
   /**
    * What this says of a rate whose calls were fast enough. A system that does not tell is believed.
    */
-  public Hold hold() {
+  public RateVerdict verdict() {
     if (Double.isNaN(cycles) || growthPercent <= LEVEL_PERCENT) {
-      return Hold.HELD;
+      return RateVerdict.HELD;
     }
-    return Double.isNaN(growthPercent) ? Hold.UNPROVEN : Hold.RISING;
+    return Double.isNaN(growthPercent) ? RateVerdict.UNPROVEN : RateVerdict.RISING;
   }
 
-  public Map<Metric, Double> figures() {
+  public Map<Metric, Double> statistics() {
     return Map.of(Metric.COMPACTION_CYCLES, cycles, Metric.BACKLOG_GROWTH_PERCENT, growthPercent);
   }
 }

@@ -1,16 +1,18 @@
 package io.silkkv.ops.bench.report;
 
-import io.silkkv.ops.page.Figure;
+import com.google.common.collect.Maps;
 import io.silkkv.ops.page.Sheet;
-import java.util.ArrayList;
+import io.silkkv.ops.page.Statistic;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Two reports side by side: for every figure that both have, new over old, and what that is worth.
- * Single rounds have no range; then the note says that one round decides nothing.
+ * Two reports side by side: for every statistic that both have, new over old, and what that is
+ * worth. Single rounds have no range; then the note says that one round decides nothing.
  */
 public final class Comparison {
   private static final List<Metric> SHOWN =
@@ -67,8 +69,8 @@ public final class Comparison {
   private static Sheet table(Row old, Row now) {
     Sheet table = new Sheet(1, "figure", "old", "new", "new/old", "note");
     for (Metric metric : SHOWN) {
-      Figure before = old.figure(metric);
-      Figure after = now.figure(metric);
+      Statistic before = old.statistic(metric);
+      Statistic after = now.statistic(metric);
       if (before.isKnown() && after.isKnown()) {
         table.row(
             metric.title(),
@@ -89,7 +91,7 @@ public final class Comparison {
   }
 
   /** What the difference is worth. */
-  static String note(Metric metric, Figure before, Figure after, int rounds) {
+  static String note(Metric metric, Statistic before, Statistic after, int rounds) {
     if (before.value() == after.value()) {
       return "equal";
     }
@@ -104,37 +106,32 @@ public final class Comparison {
     return before.overlaps(after) ? "ranges overlap" : direction;
   }
 
-  /** What differs between the runs apart from the systems. */
+  /** What differs between the runs: their machines, and the options of their systems. */
   private static List<String> differences(RunReport old, RunReport now) {
-    List<String> lines = new ArrayList<>();
-    MachineFacts before = old.machine();
-    MachineFacts after = now.machine();
-    differs(lines, "processors", String.valueOf(before.cores()), String.valueOf(after.cores()));
-    differs(lines, "processor", before.cpu(), after.cpu());
-    differs(lines, "kernel", before.kernel(), after.kernel());
-    differs(lines, "Java", before.jdk(), after.jdk());
-    differs(lines, "device", String.valueOf(before.device()), String.valueOf(after.device()));
-    for (SystemFacts system : now.systems()) {
-      old.systems().stream()
-          .filter(one -> one.system().equals(system.system()))
-          .findFirst()
-          .ifPresent(
-              one ->
-                  one.options()
-                      .forEach(
-                          (name, value) ->
-                              differs(
-                                  lines,
-                                  system.system() + " " + name,
-                                  value,
-                                  system.options().getOrDefault(name, "(unset)"))));
-    }
-    return lines;
+    return Maps.difference(facts(old), facts(now)).entriesDiffering().entrySet().stream()
+        .map(
+            fact ->
+                fact.getKey()
+                    + " was "
+                    + fact.getValue().leftValue()
+                    + ", is "
+                    + fact.getValue().rightValue())
+        .toList();
   }
 
-  private static void differs(List<String> lines, String what, String before, String after) {
-    if (!before.equals(after)) {
-      lines.add(what + " was " + before + ", is " + after);
+  private static Map<String, Object> facts(RunReport report) {
+    MachineFacts machine = report.machine();
+    Map<String, Object> facts =
+        new TreeMap<>(
+            Map.of(
+                "processors",
+                machine.cores() + " " + machine.cpu(),
+                "software",
+                machine.kernel() + ", " + machine.jdk()));
+    facts.put("device limit", machine.deviceBytesPerS());
+    for (SystemFacts system : report.systems()) {
+      system.options().forEach((name, value) -> facts.put(system.system() + " " + name, value));
     }
+    return facts;
   }
 }

@@ -4,6 +4,8 @@ import io.silkkv.ops.page.Cell;
 import io.silkkv.ops.page.Document;
 import io.silkkv.ops.page.Plot;
 import io.silkkv.ops.page.Sheet;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -19,13 +21,10 @@ public record Loads(List<Row> rows) {
   /** Ends the name of a workload for the rest of the warm-up. */
   public static final String WARM_UP = "-warm-up";
 
-  /** Ends the name of a workload for the time in which a follower is stopped. */
-  public static final String AWAY = "-away";
-
   /** Ends the name of a workload for the rounds that were run again. */
   public static final String DROPPED = "-dropped";
 
-  /** Ends the name of a workload for the valleys in which a system recovers from a rate. */
+  /** Ends the name of a workload for the idle periods in which a system recovers from a rate. */
   public static final String REST = "-rest";
 
   private static final List<String> OPS = List.of("put", "get");
@@ -37,7 +36,7 @@ public record Loads(List<Row> rows) {
 
   /** False for the workloads that come before or between the rounds. */
   public static boolean isMeasured(String workload) {
-    return Stream.of(START, WARM_UP, AWAY, DROPPED, REST).noneMatch(workload::endsWith);
+    return Stream.of(START, WARM_UP, DROPPED, REST).noneMatch(workload::endsWith);
   }
 
   public Loads only(String system, String workload) {
@@ -59,7 +58,7 @@ public record Loads(List<Row> rows) {
   /** A latency in milliseconds, of the row in which it is highest. */
   public Cell millis(Metric latency) {
     return rows.stream()
-        .map(row -> Cell.of(row.figure(latency).value() / 1e3, row.invalid()))
+        .map(row -> Cell.of(row.statistic(latency).value() / 1e3, row.invalid()))
         .filter(cell -> !cell.equals(Cell.NONE))
         .max(Comparator.comparingDouble(Cell::value))
         .orElse(Cell.NONE);
@@ -69,7 +68,7 @@ public record Loads(List<Row> rows) {
   public Cell rate() {
     return rows.stream()
         .findFirst()
-        .map(row -> Cell.range(row.figure(Metric.OPS_PER_S), row.invalid()))
+        .map(row -> Cell.range(row.statistic(Metric.OPS_PER_S), row.invalid()))
         .orElse(Cell.NONE);
   }
 
@@ -77,7 +76,8 @@ public record Loads(List<Row> rows) {
     return Cell.count(
         rows.stream()
             .mapToDouble(
-                row -> row.figure(Metric.ERRORS).value() + row.figure(Metric.UNANSWERED).value())
+                row ->
+                    row.statistic(Metric.ERRORS).value() + row.statistic(Metric.UNANSWERED).value())
             .sum());
   }
 
@@ -105,7 +105,7 @@ public record Loads(List<Row> rows) {
                     TAIL.stream().map(own::millis).toList(),
                     own.millis(Metric.WORST_P99_US),
                     own.failed(),
-                    Cell.count(row.figure(Metric.DEBT_BYTES_END).max() / (1 << 20))));
+                    Cell.count(row.statistic(Metric.DEBT_BYTES_END).max() / (1 << 20))));
       }
     }
     return new Document().table(sheet);
@@ -125,31 +125,25 @@ public record Loads(List<Row> rows) {
                 .millis(TAIL.get(line % TAIL.size())));
   }
 
-  /** The table of closed loops with 1 and 64 calls in flight. */
-  public Document throughput() {
-    Sheet sheet =
-        new Sheet(
-            2,
-            "Call",
-            "System",
-            "1 in flight: calls/s",
-            "p99, ms",
-            "64 in flight: calls/s",
-            "p99, ms",
-            "Rate to SilkKV's, with 64",
-            "Failed");
+  /** The table of closed loops, with two columns for each number of calls in flight. */
+  public Document throughput(List<Integer> inFlight) {
+    int most = Collections.max(inFlight);
+    List<String> titles = new ArrayList<>(List.of("Call", "System"));
+    inFlight.forEach(calls -> titles.addAll(List.of(calls + " in flight: calls/s", "p99, ms")));
+    titles.addAll(List.of("Rate to SilkKV's, with " + most, "Failed"));
+    Sheet sheet = new Sheet(2, titles.stream());
     for (String op : OPS) {
-      for (String system : systems()) {
-        Loads lone = inFlight(1, system, op);
-        Loads many = inFlight(64, system, op);
+      for (String system : where(row -> row.op().equals(op)).systems()) {
         sheet.row(
             op,
             SystemFacts.title(system),
-            lone.rate(),
-            lone.millis(Metric.P99_US),
-            many.rate(),
-            many.millis(Metric.P99_US),
-            Cell.number(many.rate().value() / inFlight(64, "silkkv", op).rate().value()),
+            inFlight.stream()
+                .map(calls -> inFlight(calls, system, op))
+                .flatMap(own -> Stream.of(own.rate(), own.millis(Metric.P99_US)))
+                .toList(),
+            Cell.number(
+                inFlight(most, system, op).rate().value()
+                    / inFlight(most, "silkkv", op).rate().value()),
             of(system, op).failed());
       }
     }
@@ -161,8 +155,8 @@ public record Loads(List<Row> rows) {
     return of(system, op).where(row -> row.workload().contains("-inflight" + calls + "-"));
   }
 
-  /** A figure of the first row; NaN without one. */
-  public double figure(Metric metric) {
-    return rows.isEmpty() ? Double.NaN : rows.get(0).figure(metric).value();
+  /** A statistic of the first row; NaN without one. */
+  public double statistic(Metric metric) {
+    return rows.isEmpty() ? Double.NaN : rows.get(0).statistic(metric).value();
   }
 }

@@ -11,9 +11,8 @@ import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.load.figures.GeneratorFigures;
-import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.JsonNumbers;
+import io.silkkv.ops.page.Statistic;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,43 +32,24 @@ import java.util.stream.Collectors;
  * file    := {"format": "silkkv-bench-1", "command": text, "started": ISO 8601,
  *             "machine": machine, "systems": [system*], "results": [result*], "series": [series*]}
  * machine := {"cores": n, "memory_bytes": n, "cpu": text, "kernel": text, "jdk": text,
- *             "device": null | {"kind": text, "path": text, "limit_bytes_per_s": n,
- *                               "probe_write_bytes_per_s": n, "probe_read_bytes_per_s": n}}
+ *             "device_bytes_per_s": n}
  * system  := {"system": name, "options": {name: text, ...}}
- * result  := {"system": name, "workload": name, "op": name, figures of {@link Metric} by name,
+ * result  := {"system": name, "workload": name, "op": name, statistics of {@link Metric} by name,
  *             "valid": boolean, "rounds": n, "invalid_because": [text*],
- *             "range": {figure: [smallest round, largest round], ...}}
- * series  := {"system": name, "workload": name, "round": n, "mode": "open" | "closed",
- *             "offered": [n*], "ops": {op: {"finished": [n*], "p50_us": [n*], "p99_us": [n*],
- *             "max_us": [n*]}, ...}, "io": {class or bandwidth: [bytes*], ...},
- *             "standstill_us": [n*], "generator": {"lateness_p50_us": n, "lateness_p99_us": n,
- *             "lateness_max_us": n, "behind": share, "own_share": share, "unsent": n},
- *             "reads_checked": n, "notes": [text*], "backlog": backlog (of replicas under peaks only)}
- * backlog := {"peak_seconds": n, "debt_bytes": {node: [n*], ...}, "level0_bytes": {node: [n*], ...}}
+ *             "range": {statistic: [smallest round, largest round], ...}}
+ * series  := {"system": name, "workload": name, "round": n,
+ *             "ops": {op: {"finished": [n*], "p99_us": [n*]}, ...}, "notes": [text*]}
  * </pre>
  *
- * {@code range} names only figures whose rounds differ. All lists of a series have one value per
+ * {@code range} names only statistics whose rounds differ. All lists of a series have one value per
  * second. Fields that a reader does not know are passed over; a reader refuses a format that it
  * does not know.
  */
 public final class ReportJson {
   static final String FORMAT = "silkkv-bench-1";
 
-  private static final double NANOS_PER_MICRO = 1e3;
-
   /** Components whose name in the file is not their own with underscores. */
-  private static final Map<String, String> NAMES =
-      Map.of(
-          "rows", "results",
-          "limitBytesPerSecond", "limit_bytes_per_s",
-          "probeWriteBytesPerSecond", "probe_write_bytes_per_s",
-          "probeReadBytesPerSecond", "probe_read_bytes_per_s",
-          "standstills", "standstill_us",
-          "p50", "p50_us",
-          "p99", "p99_us",
-          "max", "max_us",
-          "debt", "debt_bytes",
-          "levelZero", "level0_bytes");
+  private static final Map<String, String> NAMES = Map.of("rows", "results");
 
   private static final Gson GSON =
       JsonNumbers.gson()
@@ -83,44 +63,7 @@ public final class ReportJson {
           .registerTypeAdapter(
               Row.class,
               (JsonDeserializer<Row>) (json, type, unused) -> row(json.getAsJsonObject()))
-          .registerTypeAdapter(
-              GeneratorFigures.class,
-              (JsonSerializer<GeneratorFigures>)
-                  (figures, type, json) -> json.serialize(Generator.of(figures)))
-          .registerTypeAdapter(
-              GeneratorFigures.class,
-              (JsonDeserializer<GeneratorFigures>)
-                  (tree, type, json) ->
-                      json.<Generator>deserialize(tree, Generator.class).figures())
           .create();
-
-  private record Generator(
-      double latenessP50Us,
-      double latenessP99Us,
-      double latenessMaxUs,
-      double behind,
-      double ownShare,
-      long unsent) {
-    static Generator of(GeneratorFigures figures) {
-      return new Generator(
-          figures.latenessP50() / NANOS_PER_MICRO,
-          figures.latenessP99() / NANOS_PER_MICRO,
-          figures.latenessMax() / NANOS_PER_MICRO,
-          figures.behind(),
-          figures.ownShare(),
-          figures.unsent());
-    }
-
-    GeneratorFigures figures() {
-      return new GeneratorFigures(
-          Math.round(latenessP50Us * NANOS_PER_MICRO),
-          Math.round(latenessP99Us * NANOS_PER_MICRO),
-          Math.round(latenessMaxUs * NANOS_PER_MICRO),
-          behind,
-          ownShare,
-          unsent);
-    }
-  }
 
   private ReportJson() {}
 
@@ -152,9 +95,6 @@ public final class ReportJson {
   /** One line per result and series, so that people and diff find their way. */
   public static String encode(RunReport report) {
     JsonObject json = GSON.toJsonTree(report).getAsJsonObject();
-    for (JsonElement series : json.getAsJsonArray("series")) {
-      series.getAsJsonObject().asMap().remove("backlog", GSON.toJsonTree(Backlog.UNKNOWN));
-    }
     StringJoiner fields =
         new StringJoiner(",\n", "{\n", "\n}\n").add("\"format\": \"" + FORMAT + "\"");
     json.asMap().forEach((name, value) -> fields.add("\"" + name + "\": " + lines(value)));
@@ -173,13 +113,8 @@ public final class ReportJson {
     if (!format.equals(FORMAT)) {
       throw new IllegalArgumentException("its format is " + format + ", not " + FORMAT);
     }
-    for (String name : List.of("command", "started", "machine", "systems", "results")) {
+    for (String name : List.of("command", "started", "machine", "systems", "results", "series")) {
       JsonElement unused = at(json, name);
-    }
-    for (JsonElement series : at(json, "series").getAsJsonArray()) {
-      Map<String, JsonElement> fields = series.getAsJsonObject().asMap();
-      fields.putIfAbsent("backlog", GSON.toJsonTree(Backlog.UNKNOWN));
-      fields.putIfAbsent("standstill_us", new JsonArray());
     }
     return GSON.fromJson(json, RunReport.class);
   }
@@ -191,10 +126,10 @@ public final class ReportJson {
     fields.put("workload", row.workload());
     fields.put("op", row.op());
     for (Metric metric : Metric.values()) {
-      Figure figure = row.figure(metric);
-      fields.put(metric.json(), figure.value());
-      if (figure.isKnown() && !figure.equals(Figure.of(figure.value()))) {
-        ranges.put(metric.json(), List.of(figure.min(), figure.max()));
+      Statistic statistic = row.statistic(metric);
+      fields.put(metric.json(), statistic.value());
+      if (statistic.isKnown() && !statistic.equals(Statistic.of(statistic.value()))) {
+        ranges.put(metric.json(), List.of(statistic.min(), statistic.max()));
       }
     }
     fields.put("valid", row.valid());
@@ -205,17 +140,17 @@ public final class ReportJson {
   }
 
   private static Row row(JsonObject json) {
-    Map<Metric, Figure> figures = new EnumMap<>(Metric.class);
+    Map<Metric, Statistic> statistics = new EnumMap<>(Metric.class);
     JsonObject ranges = at(json, "range").getAsJsonObject();
     for (Metric metric : Metric.values()) {
       if (json.get(metric.json()) instanceof JsonPrimitive known) {
         double value = known.getAsDouble();
         JsonArray range = ranges.getAsJsonArray(metric.json());
-        figures.put(
+        statistics.put(
             metric,
             range == null
-                ? Figure.of(value)
-                : new Figure(value, range.get(0).getAsDouble(), range.get(1).getAsDouble()));
+                ? Statistic.of(value)
+                : new Statistic(value, range.get(0).getAsDouble(), range.get(1).getAsDouble()));
       }
     }
     return new Row(
@@ -224,7 +159,7 @@ public final class ReportJson {
         at(json, "op").getAsString(),
         at(json, "rounds").getAsInt(),
         List.of(GSON.fromJson(at(json, "invalid_because"), String[].class)),
-        figures);
+        statistics);
   }
 
   private static JsonElement at(JsonObject json, String name) {

@@ -1,8 +1,6 @@
 package io.silkkv.ops.bench.report;
 
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +19,7 @@ public record RunReport(
     MachineFacts machine,
     List<SystemFacts> systems,
     List<Row> rows,
-    List<Series> series) {
+    List<RoundSeries> series) {
 
   /** What follows from {@link #hasIdleDisk}. */
   public static final String IDLE_DISK =
@@ -35,13 +33,13 @@ public record RunReport(
     series = List.copyOf(series);
   }
 
-  /** The same with more rows at its end. */
+  /** A copy with more rows at its end. */
   public RunReport with(List<Row> more) {
     List<Row> all = Stream.concat(rows.stream(), more.stream()).toList();
     return new RunReport(command, started, machine, systems, all, series);
   }
 
-  /** The same with the rows of one workload. */
+  /** A copy with the rows of one workload. */
   public RunReport only(String workload) {
     List<Row> own = rows.stream().filter(row -> row.workload().equals(workload)).toList();
     return new RunReport(command, started, machine, systems, own, series);
@@ -49,13 +47,11 @@ public record RunReport(
 
   /** Workloads in the order of their first row. */
   List<String> workloads() {
-    Set<String> names = new LinkedHashSet<>();
-    rows.forEach(row -> names.add(row.workload()));
-    return List.copyOf(names);
+    return rows.stream().map(Row::workload).distinct().toList();
   }
 
   /** The seconds behind a row, round by round. */
-  public List<Series> rounds(Row row) {
+  public List<RoundSeries> rounds(Row row) {
     return series.stream()
         .filter(one -> one.system().equals(row.system()) && one.workload().equals(row.workload()))
         .toList();
@@ -63,12 +59,7 @@ public record RunReport(
 
   /** Whether any read returned what it must not. */
   public boolean hasWrongReads() {
-    return rows.stream().anyMatch(row -> row.figure(Metric.ORACLE_MISMATCHES).value() > 0);
-  }
-
-  /** Whether every figure may be quoted. */
-  public boolean valid() {
-    return rows.stream().allMatch(Row::valid);
+    return rows.stream().anyMatch(row -> row.statistic(Metric.ORACLE_MISMATCHES).value() > 0);
   }
 
   /**
@@ -76,9 +67,7 @@ public record RunReport(
    * matter.
    */
   public boolean hasIdleDisk(Row run) {
-    MachineFacts.DeviceFacts device = machine.device();
-    return device != null
-        && run.figure(Metric.BACKGROUND_BYTES_PER_S).value()
-            < BUSY_SHARE * device.limitBytesPerSecond();
+    return run.statistic(Metric.BACKGROUND_BYTES_PER_S).value()
+        < BUSY_SHARE * machine.deviceBytesPerS();
   }
 }

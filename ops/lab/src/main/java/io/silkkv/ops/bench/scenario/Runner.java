@@ -2,9 +2,8 @@ package io.silkkv.ops.bench.scenario;
 
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Result;
-import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Testbed;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +13,7 @@ import java.util.function.UnaryOperator;
 
 /** Plays a scenario, and is what its {@link Search} works with. For one thread. */
 public final class Runner<S, R> {
-  private record Running<S>(Site site, S system) {}
+  private record Running<S>(Testbed testbed, S system) {}
 
   private final Bench bench;
   private final Scenario<S, R> scenario;
@@ -76,23 +75,19 @@ public final class Runner<S, R> {
       }
       scenario.search().run(this);
     } finally {
-      running.values().forEach(each -> each.site().close());
+      running.values().forEach(each -> each.testbed().close());
     }
   }
 
   private S start(String name) throws IOException, InterruptedException {
-    Path disk = scenario.environment().disk();
-    Site site =
-        disk == null
-            ? bench.siteNamed(scenario.directory() + (retired == 0 ? "" : "-" + retired))
-            : bench.site(disk);
+    Testbed testbed = bench.testbed(scenario.directory() + (retired == 0 ? "" : "-" + retired));
     try {
-      S system = scenario.environment().start(site, name);
-      running.put(name, new Running<>(site, system));
+      S system = scenario.environment().start(testbed, name);
+      running.put(name, new Running<>(testbed, system));
       return system;
     } finally {
       if (!running.containsKey(name)) {
-        site.close();
+        testbed.close();
       }
     }
   }
@@ -113,20 +108,20 @@ public final class Runner<S, R> {
 
   /** Ends a running system. */
   public void retire(String name) {
-    Objects.requireNonNull(running.remove(name)).site().close();
+    Objects.requireNonNull(running.remove(name)).testbed().close();
     retired++;
   }
 
-  public void report(R figures) {
-    measured.add(figures);
+  public void report(R statistics) {
+    measured.add(statistics);
   }
 
-  /** Changes all that was reported, for figures that are known only afterwards. */
+  /** Changes all that was reported, for statistics that are known only afterwards. */
   public void amend(UnaryOperator<R> change) {
     measured.replaceAll(change);
   }
 
-  /** Writes the files of the result, so that a run that is stopped keeps its figures. */
+  /** Writes the files of the result, so that a run that is stopped keeps its statistics. */
   public void save() throws IOException {
     bench.write(summary.of(bench, measured));
   }

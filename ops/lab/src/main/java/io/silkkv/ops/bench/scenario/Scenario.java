@@ -5,13 +5,13 @@ import java.util.List;
 
 /**
  * Systems that are up at the same time, and what they go through. Each is started and warmed up.
- * Then they take turns at each step of each round, so that all meet the same moods of the machine.
- * The search comes last.
+ * Then they take turns at each step of each round, so that all see the same variations of the
+ * machine. The search comes last.
  *
  * @param <S> a running system
  * @param <R> what a step measures
  * @param directory below {@code --dir}
- * @param warmUp steps whose figures are dropped
+ * @param warmUp steps whose statistics are dropped
  */
 public record Scenario<S, R>(
     String directory,
@@ -36,7 +36,7 @@ public record Scenario<S, R>(
     return new Scenario<>(directory, systems, environment, before, count, steps, search);
   }
 
-  /** With rounds whose figures are dropped, and then rounds that count. */
+  /** With rounds whose statistics are dropped, and then rounds that count. */
   public Scenario<S, R> repeated(int dropped, int count) {
     return repeated(
         Collections.nCopies(dropped, steps).stream().<Step<S, R>>flatMap(List::stream).toList(),

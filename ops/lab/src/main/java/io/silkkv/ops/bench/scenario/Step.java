@@ -11,12 +11,4 @@ public interface Step<S, R> {
 
   /** Runs before each turn, with all systems of the scenario. */
   default void prepare(List<S> systems) throws IOException, InterruptedException {}
-
-  /** A step that does the same, and reports nothing. */
-  default <T> Step<S, T> unreported() {
-    return (system, round) -> {
-      List<R> unused = play(system, round);
-      return List.of();
-    };
-  }
 }

@@ -30,7 +30,7 @@ public record CallTimes(NavigableMap<Double, Double> atMost) {
     return new CallTimes(atMost);
   }
 
-  /** Without the writes of an earlier look. */
+  /** Without the writes of an earlier sample. */
   public CallTimes since(CallTimes before) {
     NavigableMap<Double, Double> more = new TreeMap<>(atMost);
     more.replaceAll((bound, count) -> count - before.atMost.getOrDefault(bound, 0.0));

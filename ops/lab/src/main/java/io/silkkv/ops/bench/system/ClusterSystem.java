@@ -1,9 +1,7 @@
 package io.silkkv.ops.bench.system;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.ops.base.Console;
-import io.silkkv.ops.bench.frame.Flags;
-import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Testbed;
 import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.network.LoopbackProxy;
 import io.silkkv.testkit.internal.network.TcpProxy;
@@ -14,8 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -27,8 +23,8 @@ import java.util.stream.Stream;
  * come from any and ends the processes without asking.
  */
 public interface ClusterSystem extends AutoCloseable {
-  /** The systems beside SilkKV. */
-  List<String> PEERS = List.of("etcd", EtcdSystem.UNCOMPACTED, "rheakv", RedisSystem.NAME);
+  /** The replicated systems beside SilkKV. */
+  List<String> PEERS = List.of("etcd", EtcdSystem.UNCOMPACTED, "rheakv");
 
   /** The systems that are reached by Redis' protocol. */
   List<String> OVER_RESP = List.of(SilkVariants.RESP, RedisSystem.NAME);
@@ -38,9 +34,6 @@ public interface ClusterSystem extends AutoCloseable {
 
   /** How long the servers of a system may take to start. */
   Duration START_LIMIT = Duration.ofMinutes(2);
-
-  /** Where the search for free ports begins, unless the user says otherwise. */
-  int FIRST_PORT = 7600;
 
   /** Ports that a system uses, from its first one on. */
   int PORTS = 50;
@@ -54,33 +47,24 @@ public interface ClusterSystem extends AutoCloseable {
    *     the load
    */
   static ClusterSystem of(
-      Site site,
+      Testbed testbed,
       String name,
       SilkVariants variants,
       List<String> settings,
       List<String> splitAt,
-      boolean withRoles,
-      int firstPort)
+      boolean withRoles)
       throws IOException {
-    int port = FreePorts.from(firstPort, PORTS);
+    int port = FreePorts.from(testbed.bench().basePort(), PORTS);
     return switch (name) {
-      case "etcd", EtcdSystem.UNCOMPACTED -> new EtcdSystem(site, name, port);
-      case "rheakv" -> new RheaSystem(site, port, splitAt);
-      case RedisSystem.NAME -> new RedisSystem(site, port);
-      default -> new SilkSystem(site, name, variants, settings, splitAt, withRoles, port);
+      case "etcd", EtcdSystem.UNCOMPACTED -> new EtcdSystem(testbed, name, port);
+      case "rheakv" -> new RheaSystem(testbed, port, splitAt);
+      case RedisSystem.NAME -> new RedisSystem(testbed, port);
+      default -> new SilkSystem(testbed, name, variants, settings, splitAt, withRoles, port);
     };
   }
 
-  /**
-   * @throws OpsException when a name stands for no system that this machine has
-   */
-  static void check(List<String> names, SilkVariants variants, Console console) {
-    List<String> known = Stream.concat(variants.names().stream(), PEERS.stream()).toList();
-    for (String name : names) {
-      if (!known.contains(name)) {
-        throw Flags.bad("'" + name + "' is not a system: choose from " + String.join(", ", known));
-      }
-    }
+  /** Refuses systems whose programs are not installed. */
+  static void checkInstalled(List<String> names, Console console) {
     for (PeerProgram program : List.of(PeerProgram.ETCD, PeerProgram.REDIS)) {
       if (names.stream().anyMatch(name -> name.startsWith(program.system()))) {
         Path unused = program.find(console.environment());
@@ -169,7 +153,14 @@ public interface ClusterSystem extends AutoCloseable {
   }
 
   /** Ends a member without asking (SIGKILL). */
-  void kill(int member) throws InterruptedException;
+  default void kill(int member) throws InterruptedException {
+    ProcessHandle.of(pid(member))
+        .ifPresent(
+            process -> {
+              process.destroyForcibly();
+              process.onExit().join();
+            });
+  }
 
   /** Asks a member to end (SIGTERM), and waits for that. */
   default void stop(int member) throws InterruptedException {
@@ -181,8 +172,10 @@ public interface ClusterSystem extends AutoCloseable {
             });
   }
 
-  /** Starts a killed member again with its data, and waits until it serves. */
-  void restart(int member) throws IOException, InterruptedException;
+  /** Starts a stopped member again with its data, and waits until it serves. */
+  default void restart(int member) throws IOException, InterruptedException {
+    throw new UnsupportedOperationException(name() + " cannot restart");
+  }
 
   /** The members whose process is gone. */
   default List<Integer> exited() {
@@ -192,26 +185,8 @@ public interface ClusterSystem extends AutoCloseable {
         .toList();
   }
 
-  /** Starts the members whose process is gone, and returns them. */
-  @CanIgnoreReturnValue
-  default List<Integer> restartKilled() throws IOException, InterruptedException {
-    List<Integer> gone = exited();
-    for (int member : gone) {
-      restart(member);
-    }
-    return gone;
-  }
-
   /** What the servers run with, for the report. */
-  SortedMap<String, String> facts();
-
-  /**
-   * Bytes that all members have moved so far between memory, disk and each other, by class of
-   * traffic; empty for a system that does not tell. Allowed from any thread.
-   */
-  default SortedMap<String, Double> ioBytes() throws InterruptedException {
-    return new TreeMap<>();
-  }
+  Map<String, String> facts();
 
   @Override
   void close() throws IOException;

@@ -2,7 +2,7 @@ package io.silkkv.ops.bench.system;
 
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Testbed;
 import io.silkkv.ops.bench.frame.Worker;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -55,12 +55,12 @@ public final class EtcdSystem implements ClusterSystem {
   private Scale scale = Scale.DEFAULTS;
   private String listenHost = HOST;
 
-  EtcdSystem(Site site, String name, int basePort) {
+  EtcdSystem(Testbed testbed, String name, int basePort) {
     this.name = name;
-    this.binary = PeerProgram.ETCD.find(site.bench().console().environment());
-    this.root = site.directory().resolve(name);
+    this.binary = PeerProgram.ETCD.find(testbed.bench().console().environment());
+    this.root = testbed.directory().resolve(name);
     this.basePort = basePort;
-    this.nanoClock = site.bench().console().nanoClock();
+    this.nanoClock = testbed.bench().console().nanoClock();
     this.version = PeerProgram.version(binary);
   }
 
@@ -183,17 +183,6 @@ public final class EtcdSystem implements ClusterSystem {
     return directory(member).resolve("data");
   }
 
-  @Override
-  public void kill(int member) throws InterruptedException {
-    member(member).destroyForcibly().waitFor();
-  }
-
-  @Override
-  public void stop(int member) throws InterruptedException {
-    member(member).destroy();
-    member(member).waitFor();
-  }
-
   /** Also starts a fourth member, once the others expect it. */
   @Override
   public void restart(int member) throws IOException, InterruptedException {
@@ -202,17 +191,8 @@ public final class EtcdSystem implements ClusterSystem {
   }
 
   @Override
-  public SortedMap<String, String> facts() {
-    SortedMap<String, String> facts = new TreeMap<>();
-    facts.put("version", version);
-    facts.put("members", String.valueOf(MEMBERS));
-    facts.put("shards", "1 (etcd has no others)");
-    facts.put("quota_backend_bytes", String.valueOf(QUOTA_BYTES));
-    facts.put(
-        "settings",
-        "defaults but the quota and max-txn-ops" + (tuning().isEmpty() ? "" : " and " + tuning()));
-    facts.put("log_fsync", "true");
-    return facts;
+  public Map<String, String> facts() {
+    return Map.of("version", version, "environment", tuning().toString());
   }
 
   private Path directory(int index) {

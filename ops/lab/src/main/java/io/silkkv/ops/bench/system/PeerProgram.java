@@ -40,7 +40,7 @@ record PeerProgram(String system, String name, String debianPackage) {
             + name
             + " stop'), or leave "
             + system
-            + " out of --systems");
+            + " out of the systems");
   }
 
   static String version(Path binary) {

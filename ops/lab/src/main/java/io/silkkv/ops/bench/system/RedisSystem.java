@@ -2,16 +2,15 @@ package io.silkkv.ops.bench.system;
 
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Testbed;
 import io.silkkv.ops.bench.frame.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +31,11 @@ final class RedisSystem implements ClusterSystem {
   /** Read by whoever closes. */
   private volatile @Nullable Process server;
 
-  RedisSystem(Site site, int port) {
-    this.binary = PeerProgram.REDIS.find(site.bench().console().environment());
+  RedisSystem(Testbed testbed, int port) {
+    this.binary = PeerProgram.REDIS.find(testbed.bench().console().environment());
     this.port = port;
-    this.root = site.directory().resolve(NAME);
-    this.nanoClock = site.bench().console().nanoClock();
+    this.root = testbed.directory().resolve(NAME);
+    this.nanoClock = testbed.bench().console().nanoClock();
     this.version = PeerProgram.version(binary);
   }
 
@@ -92,23 +91,8 @@ final class RedisSystem implements ClusterSystem {
   }
 
   @Override
-  public void kill(int member) {
-    close();
-  }
-
-  @Override
-  public void restart(int member) throws IOException, InterruptedException {
-    start();
-  }
-
-  @Override
-  public SortedMap<String, String> facts() {
-    SortedMap<String, String> facts = new TreeMap<>();
-    facts.put("version", version);
-    facts.put("members", "1 (no replicas)");
-    facts.put("settings", "defaults but appendonly yes, appendfsync always, and no snapshots");
-    facts.put("log_fsync", "true");
-    return facts;
+  public Map<String, String> facts() {
+    return Map.of("version", version, "settings", String.join(" ", SETTINGS));
   }
 
   @Override

@@ -14,10 +14,8 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * RheaKV as it is measured: its own defaults, without a placement driver. What our promise needs is
@@ -54,22 +52,14 @@ public final class RheaOptions {
     for (int i = 0; i <= splitAt.size(); i++) {
       RegionEngineOptions region = new RegionEngineOptions();
       region.setRegionId(FIRST_REGION + i);
-      @Nullable String start = start(splitAt, i);
-      if (start != null) {
-        region.setStartKey(start);
-      }
-      @Nullable String end = start(splitAt, i + 1);
-      if (end != null) {
-        region.setEndKey(end);
-      }
+      start(splitAt, i).ifPresent(region::setStartKey);
+      start(splitAt, i + 1).ifPresent(region::setEndKey);
       regions.add(region);
     }
     store.setRegionEngineOptionsList(regions);
     RheaKVStoreOptions options = common(members);
     options.setStoreEngineOptions(store);
-    PlacementDriverOptions placement = new PlacementDriverOptions();
-    placement.setFake(true);
-    options.setPlacementDriverOptions(placement);
+
     return options;
   }
 
@@ -80,43 +70,22 @@ public final class RheaOptions {
     for (int i = 0; i <= splitAt.size(); i++) {
       RegionRouteTableOptions route = new RegionRouteTableOptions();
       route.setRegionId(FIRST_REGION + i);
-      @Nullable String start = start(splitAt, i);
-      if (start != null) {
-        route.setStartKey(start);
-      }
-      @Nullable String end = start(splitAt, i + 1);
-      if (end != null) {
-        route.setEndKey(end);
-      }
+      start(splitAt, i).ifPresent(route::setStartKey);
+      start(splitAt, i + 1).ifPresent(route::setEndKey);
       route.setInitialServerList(String.join(",", members));
       routes.add(route);
     }
-    PlacementDriverOptions placement = new PlacementDriverOptions();
-    placement.setFake(true);
-    placement.setRegionRouteTableOptionsList(routes);
     RheaKVStoreOptions options = common(members);
-    options.setPlacementDriverOptions(placement);
+    options.getPlacementDriverOptions().setRegionRouteTableOptionsList(routes);
     options.setFutureTimeoutMillis(deadline.toMillis());
     options.getBatchingOptions().setAllowBatching(true);
     return options;
   }
 
-  /** What is worth knowing about a comparison, for the report. */
-  public static Map<String, String> facts(RheaKVStoreOptions client) {
-    RaftOptions raft = node().getRaftOptions();
-    Map<String, String> facts = new LinkedHashMap<>();
-    facts.put("log_fsync", String.valueOf(raft.isSync()));
-    facts.put("read_only_option", String.valueOf(raft.getReadOnlyOptions()));
-    facts.put("election_timeout_ms", String.valueOf(node().getElectionTimeoutMs()));
-    facts.put("client_batching", String.valueOf(client.getBatchingOptions().isAllowBatching()));
-    facts.put("client_batch_size", String.valueOf(client.getBatchingOptions().getBatchSize()));
-    facts.put("client_failover_retries", String.valueOf(client.getFailoverRetries()));
-    facts.put("only_leader_read", String.valueOf(client.isOnlyLeaderRead()));
-    return facts;
-  }
-
   private static RheaKVStoreOptions common(List<String> members) {
     RheaKVStoreOptions options = new RheaKVStoreOptions();
+    options.setPlacementDriverOptions(new PlacementDriverOptions());
+    options.getPlacementDriverOptions().setFake(true);
     options.setClusterName(CLUSTER);
     options.setInitialServerList(String.join(",", members));
     return options;
@@ -131,9 +100,11 @@ public final class RheaOptions {
     return node;
   }
 
-  /** First key of region number {@code index}; null for the first region and beyond the last. */
-  private static @Nullable String start(List<String> splitAt, int index) {
-    return index == 0 || index > splitAt.size() ? null : splitAt.get(index - 1);
+  /** First key of region number {@code index}; none for the first region and beyond the last. */
+  private static Optional<String> start(List<String> splitAt, int index) {
+    return index == 0 || index > splitAt.size()
+        ? Optional.empty()
+        : Optional.of(splitAt.get(index - 1));
   }
 
   private static Endpoint endpoint(String address) {

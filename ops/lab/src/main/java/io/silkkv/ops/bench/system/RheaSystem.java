@@ -1,16 +1,14 @@
 package io.silkkv.ops.bench.system;
 
-import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Testbed;
 import io.silkkv.ops.bench.frame.Worker;
-import io.silkkv.ops.bench.load.Progress;
+import io.silkkv.ops.bench.load.LoadProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -20,7 +18,7 @@ public final class RheaSystem implements ClusterSystem {
 
   private static final int PORTS_PER_MEMBER = 10;
 
-  private final Site site;
+  private final Testbed testbed;
   private final int basePort;
   private final List<String> splitAt;
   private final Map<Integer, Worker> members = new ConcurrentHashMap<>();
@@ -31,8 +29,8 @@ public final class RheaSystem implements ClusterSystem {
   /**
    * @param splitAt first keys of all regions but the first
    */
-  RheaSystem(Site site, int basePort, List<String> splitAt) {
-    this.site = site;
+  RheaSystem(Testbed testbed, int basePort, List<String> splitAt) {
+    this.testbed = testbed;
     this.basePort = basePort;
     this.splitAt = List.copyOf(splitAt);
   }
@@ -69,10 +67,11 @@ public final class RheaSystem implements ClusterSystem {
     Path log = Files.createDirectories(directory(index)).resolve("rheakv.log");
     // An overloaded RheaKV writes thread dumps into its working directory.
     var launch =
-        new Worker.Launch("rheakv-node", Map.of(), log, Progress.Listener.none(), directory(index));
+        new Worker.Launch(
+            "rheakv-node", Map.of(), log, LoadProgress.Listener.none(), directory(index));
     members.put(
         index,
-        site.worker(
+        testbed.worker(
             launch,
             RheaNode.class,
             dataDirectory(index),
@@ -105,34 +104,16 @@ public final class RheaSystem implements ClusterSystem {
   }
 
   @Override
-  public void kill(int member) throws InterruptedException {
-    member(member).kill();
-  }
-
-  @Override
-  public void restart(int member) throws IOException, InterruptedException {
-    launch(member);
-    member(member).awaitStart();
-  }
-
-  @Override
-  public SortedMap<String, String> facts() {
-    SortedMap<String, String> facts = new TreeMap<>();
-    facts.put("version", "jraft-rheakv-core 1.3.14");
-    facts.put("members", String.valueOf(MEMBERS));
-    facts.put("shards", String.valueOf(splitAt.size() + 1));
-    if (!scale.equals(Scale.DEFAULTS)) {
-      facts.put("memtable_bytes", String.valueOf(scale.memtableBytes()));
-    }
-    return facts;
+  public Map<String, String> facts() {
+    return Map.of("version", "jraft-rheakv-core 1.3.14");
   }
 
   private Path directory(int index) {
-    return site.directory().resolve("rheakv/r" + index);
+    return testbed.directory().resolve("rheakv/r" + index);
   }
 
   @Override
   public void close() {
-    // Workers end with their site.
+    // Workers end with their testbed.
   }
 }

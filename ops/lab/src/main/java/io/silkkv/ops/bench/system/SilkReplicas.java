@@ -4,15 +4,13 @@ import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.load.Settling;
+import io.silkkv.ops.bench.load.Polling;
 import io.silkkv.ops.bench.report.BacklogTrend;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.IoStatus;
 import io.silkkv.v1.LevelStatus;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.ReplicaStatus;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -22,40 +20,38 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * SilkKV's replicas, seen through the nodes' admin service. Figures are the sums of a node's data
- * shards, and all else is about the first of them. For one thread.
+ * SilkKV's replicas, seen through the nodes' admin service. Statistics are the sums of a node's
+ * data shards. For one thread.
  */
 public final class SilkReplicas implements AutoCloseable {
-  /** Three nodes that do not answer must not take longer than the second between two looks. */
-  private static final Duration LOOK_LIMIT = Duration.ofMillis(300);
+  /** The setting with which level 0 is never due, and never full. */
+  public static final String NO_COMPACTION =
+      "engine.options=l0-compaction-trigger=1000,l0-stop-writes=10000,level-base-bytes=1024GiB";
+
+  /** Three nodes that do not answer must not take longer than the second between two samples. */
+  private static final Duration SAMPLE_LIMIT = Duration.ofMillis(300);
 
   private static final Duration CALL_LIMIT = Duration.ofMinutes(1);
   private static final double SETTLE_SECONDS = 600;
-  private static final double ANSWER_SECONDS = 30;
-  private static final long SHARD = 2;
 
   private final LocalCluster cluster;
   private final AdminClient admin;
   private final AdminClient quick;
   private final LongSupplier nanoClock;
 
-  /** The follower that is stopped and not asked; empty for none. Read by the thread of a watch. */
-  private volatile String stopped = "";
-
   SilkReplicas(LocalCluster cluster, LongSupplier nanoClock) {
     this.cluster = cluster;
     this.nanoClock = nanoClock;
     this.admin = new AdminClient(cluster.spec().endpoints(), CALL_LIMIT, cluster.credentials());
-    this.quick = new AdminClient(cluster.spec().endpoints(), LOOK_LIMIT, cluster.credentials());
+    this.quick = new AdminClient(cluster.spec().endpoints(), SAMPLE_LIMIT, cluster.credentials());
   }
 
   /**
    * Moves all data into the last level, in one pass: a shape that no setting and no timing changes.
-   * The nodes must run with {@link SilkVariants#NO_COMPACTION}.
+   * The nodes must run with {@link #NO_COMPACTION}.
    */
   public void compactAll() throws InterruptedException {
     List<String> nodes = cluster.spec().endpoints();
@@ -86,10 +82,10 @@ public final class SilkReplicas implements AutoCloseable {
                 .allMatch(node -> sum(admin.status(node), ReplicaStatus::getDebtBytes) == 0));
   }
 
-  private void await(String what, Settling.Look look) throws InterruptedException {
+  private void await(String what, Polling.Condition sample) throws InterruptedException {
     Double seconds;
     try {
-      seconds = Settling.await(look, nanoClock, SETTLE_SECONDS);
+      seconds = Polling.await(sample, nanoClock, SETTLE_SECONDS);
     } catch (InterruptedException e) {
       throw e;
     } catch (Exception e) {
@@ -97,7 +93,7 @@ public final class SilkReplicas implements AutoCloseable {
     }
     if (seconds == null) {
       throw new OpsException(
-          ExitCode.UNAVAILABLE, "the nodes did not " + what + " in ten minutes; lower --prefill");
+          ExitCode.UNAVAILABLE, "the nodes did not " + what + " in ten minutes; lower prefill");
     }
   }
 
@@ -106,12 +102,8 @@ public final class SilkReplicas implements AutoCloseable {
         .filter(replica -> replica.getShardId() != ShardMap.META_SHARD_ID);
   }
 
-  private static Optional<ReplicaStatus> replica(NodeStatus status) {
-    return replicas(status).findFirst();
-  }
-
-  private static long sum(NodeStatus status, ToLongFunction<ReplicaStatus> figure) {
-    return replicas(status).mapToLong(figure).sum();
+  private static long sum(NodeStatus status, ToLongFunction<ReplicaStatus> statistic) {
+    return replicas(status).mapToLong(statistic).sum();
   }
 
   private static long levelZero(ReplicaStatus replica) {
@@ -119,45 +111,6 @@ public final class SilkReplicas implements AutoCloseable {
         .filter(level -> level.getLevel() == 0)
         .mapToLong(LevelStatus::getBytes)
         .sum();
-  }
-
-  /** The node that leads the shard; waits for one. */
-  public String leader() throws InterruptedException {
-    return Settling.find(
-        "a leader",
-        () -> admin.leader(SHARD).filter(node -> cluster.node(node).isAlive()),
-        nanoClock,
-        ANSWER_SECONDS);
-  }
-
-  /** The node after another one. */
-  public String after(String node) {
-    List<String> nodes = cluster.spec().nodeIds();
-    return nodes.get((nodes.indexOf(node) + 1) % nodes.size());
-  }
-
-  public void transferLeadership(String from, String to) {
-    admin.transferLeadership(cluster.spec().address(from), SHARD, to);
-  }
-
-  /** What a node says about its replica; waits until it answers. */
-  public ReplicaStatus replicaOn(int member) throws InterruptedException {
-    String node = cluster.spec().nodeIds().get(member);
-    return Settling.find(
-        node, () -> status(node).flatMap(SilkReplicas::replica), nanoClock, ANSWER_SECONDS);
-  }
-
-  /** Waits until the leader's log begins after an index. */
-  public void awaitLogStart(long index) throws InterruptedException {
-    String leader = leader();
-    Settling.find(
-        "the leader to cut its log: raise the load, or lower engine.memtable-bytes",
-        () ->
-            status(leader)
-                .flatMap(SilkReplicas::replica)
-                .filter(replica -> replica.getLogStartIndex() > index),
-        nanoClock,
-        SETTLE_SECONDS);
   }
 
   /** Empty while a node starts or is busy. */
@@ -169,46 +122,26 @@ public final class SilkReplicas implements AutoCloseable {
     }
   }
 
-  /** Freezes a follower, and returns its id. A restart would measure the start of a JVM. */
-  public String stopFollower() throws IOException, InterruptedException {
-    String follower = after(leader());
-    stopped = follower;
-    cluster.node(follower).pause();
-    return follower;
-  }
-
-  public void resumeFollower() throws IOException, InterruptedException {
-    cluster.node(stopped).resume();
-    stopped = "";
-  }
-
   /** What the nodes say now. Allowed from any thread. */
-  public Map<String, ReplicaLooks.Replica> look() {
-    Map<String, ReplicaLooks.Replica> look = new TreeMap<>();
+  public Map<String, ReplicaSamples.Replica> sample() {
+    Map<String, ReplicaSamples.Replica> sample = new TreeMap<>();
     for (String id : cluster.spec().nodeIds()) {
-      if (!id.equals(stopped)) {
-        status(id).flatMap(SilkReplicas::figures).ifPresent(replica -> look.put(id, replica));
-      }
+      status(id)
+          .filter(node -> replicas(node).findAny().isPresent())
+          .ifPresent(node -> sample.put(id, statistics(node)));
     }
-    return look;
+    return sample;
   }
 
-  private static Optional<ReplicaLooks.Replica> figures(NodeStatus status) {
-    return replica(status)
-        .map(
-            any ->
-                new ReplicaLooks.Replica(
-                    sum(status, ReplicaStatus::getTerm),
-                    sum(status, ReplicaStatus::getAppliedIndex),
-                    sum(status, ReplicaStatus::getDebtBytes),
-                    sum(status, SilkReplicas::levelZero),
-                    sum(status, ReplicaStatus::getInstalledCheckpoints),
-                    trees(status),
-                    moved(status.getIo()),
-                    bandwidths(status.getIo())));
+  private static ReplicaSamples.Replica statistics(NodeStatus status) {
+    return new ReplicaSamples.Replica(
+        sum(status, ReplicaStatus::getAppliedIndex),
+        sum(status, ReplicaStatus::getDebtBytes),
+        moved(status, "flush", "l0", "deep"),
+        levels(status));
   }
 
-  private static ReplicaLooks.Trees trees(NodeStatus status) {
+  private static BacklogTrend.Point levels(NodeStatus status) {
     long all =
         sum(
             status,
@@ -221,10 +154,7 @@ public final class SilkReplicas implements AutoCloseable {
             .mapToLong(
                 level -> level.getFreshBytes() + level.getUpdatedBytes() + level.getCopiedBytes())
             .sum();
-    return new ReplicaLooks.Trees(
-        new BacklogTrend.Point(
-            all - last + garbage, last, moved(status.getIo()).getOrDefault("flush", 0L), rewritten),
-        sum(status, ReplicaStatus::getBlobBytes) - garbage);
+    return new BacklogTrend.Point(all - last + garbage, last, moved(status, "flush"), rewritten);
   }
 
   private static LevelStatus lastLevel(ReplicaStatus replica) {
@@ -234,22 +164,12 @@ public final class SilkReplicas implements AutoCloseable {
         .orElse(LevelStatus.getDefaultInstance());
   }
 
-  private static Map<String, Long> moved(IoStatus io) {
-    return io.getTrafficList().stream()
-        .collect(
-            Collectors.toMap(
-                traffic -> traffic.getName().toLowerCase(Locale.ROOT).replace('_', '-'),
-                traffic -> traffic.getReadBytes() + traffic.getWrittenBytes()));
-  }
-
-  private static Map<String, Long> bandwidths(IoStatus io) {
-    return io.getDeviceRate() == 0
-        ? Map.of()
-        : Map.of(
-            "T", io.getTrustedRate(),
-            "C", io.getClientRate(),
-            "I", io.getInternalRate(),
-            "floors", io.getFlushFloor() + io.getL0Floor());
+  /** The bytes that these classes of traffic have read and written. */
+  private static long moved(NodeStatus status, String... classes) {
+    return status.getIo().getTrafficList().stream()
+        .filter(traffic -> List.of(classes).contains(traffic.getName().toLowerCase(Locale.ROOT)))
+        .mapToLong(traffic -> traffic.getReadBytes() + traffic.getWrittenBytes())
+        .sum();
   }
 
   @Override

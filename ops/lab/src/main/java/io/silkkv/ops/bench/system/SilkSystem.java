@@ -1,11 +1,12 @@
 package io.silkkv.ops.bench.system;
 
+import java.net.URI;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Bench;
-import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Testbed;
 import io.silkkv.ops.environment.ApplicationUser;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
@@ -13,8 +14,11 @@ import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
 import io.silkkv.ops.network.LoopbackProxy;
 import io.silkkv.router.Shard;
+import io.silkkv.router.tls.ClientTls;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,8 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -34,17 +36,17 @@ import org.jspecify.annotations.Nullable;
 /** SilkKV with the settings of {@code silkkv up}, but for those that a variant is about. */
 public final class SilkSystem implements ClusterSystem {
   private static final Duration LEADER_LIMIT = Duration.ofSeconds(15);
+  private static final Duration METRICS_LIMIT = Duration.ofSeconds(10);
 
   private final Bench bench;
   private final Launcher launcher;
   private final LocalCluster cluster;
   private final List<String> nodeIds;
-  private final NodeIo io;
+  private final HttpClient http;
   private final Optional<ApplicationUser> user;
   private final String name;
   private final LongSupplier nanoClock;
   private final Map<String, String> clientEnvironment;
-  private final Map<String, List<Path>> volumes = new HashMap<>();
   private List<String> settings;
 
   /** The setting by which nodes leave their addresses to a proxy, if they do. */
@@ -54,7 +56,7 @@ public final class SilkSystem implements ClusterSystem {
   private @Nullable NodeProcess gateway;
 
   SilkSystem(
-      Site site,
+      Testbed testbed,
       String name,
       SilkVariants variants,
       List<String> settings,
@@ -63,16 +65,16 @@ public final class SilkSystem implements ClusterSystem {
       int basePort)
       throws IOException {
     this.name = name;
-    this.nanoClock = site.bench().console().nanoClock();
+    this.nanoClock = testbed.bench().console().nanoClock();
     this.settings = List.copyOf(settings);
-    this.bench = site.bench();
+    this.bench = testbed.bench();
     this.launcher = variants.launcher(name);
     ClusterWish wish =
         new ClusterWish(MEMBERS, basePort, splitAt.size() + 1, splitAt, UUID::randomUUID);
     this.cluster =
         LocalCluster.open(
-            site.directory().resolve(name),
-            withRoles || SilkVariants.isSecure(name) ? wish.withTls() : wish,
+            testbed.directory().resolve(name),
+            withRoles || name.equals(SilkVariants.TLS) ? wish.withTls() : wish,
             launcher,
             nanoClock);
     this.user = withRoles ? Optional.of(new ApplicationUser(cluster)) : Optional.empty();
@@ -83,7 +85,9 @@ public final class SilkSystem implements ClusterSystem {
     variants
         .libraries(name)
         .ifPresent(jars -> clientEnvironment.put("_SILKKV_CLIENT_LIB", jars.toString()));
-    this.io = new NodeIo(cluster.credentials());
+    HttpClient.Builder builder = HttpClient.newBuilder();
+    cluster.credentials().tls().map(ClientTls::sslContext).ifPresent(builder::sslContext);
+    this.http = builder.build();
     this.nodeIds = cluster.spec().nodeIds();
   }
 
@@ -176,20 +180,39 @@ public final class SilkSystem implements ClusterSystem {
 
   /** The sum of all series of a metric, on all nodes that answer. */
   public double sum(String metric) throws InterruptedException {
-    double sum = 0;
-    for (String id : nodeIds) {
-      sum += io.sum(httpAddress(id), metric);
-    }
-    return sum;
+    // Making all metrics would take a processor from requests for milliseconds.
+    return metrics("?name%5B%5D=" + metric)
+        .lines()
+        .filter(line -> line.startsWith(metric))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
   }
 
   /** Of all nodes that answer, since their start. */
   public CallTimes writeTimes() throws InterruptedException {
-    StringBuilder metrics = new StringBuilder();
+    return CallTimes.ofWrites(metrics(""));
+  }
+
+  private String metrics(String query) throws InterruptedException {
+    StringBuilder text = new StringBuilder();
     for (String id : nodeIds) {
-      metrics.append(io.all(httpAddress(id)));
+      URI uri =
+          URI.create(
+              (cluster.spec().tls() ? "https://" : "http://")
+                  + httpAddress(id)
+                  + "/metrics"
+                  + query);
+      try {
+        text.append(
+            http.send(
+                    HttpRequest.newBuilder(uri).timeout(METRICS_LIMIT).build(),
+                    HttpResponse.BodyHandlers.ofString())
+                .body());
+      } catch (IOException e) {
+        bench.note("  %s has no metrics: %s", id, e);
+      }
     }
-    return CallTimes.ofWrites(metrics.toString());
+    return text.toString();
   }
 
   public LocalCluster cluster() {
@@ -204,13 +227,6 @@ public final class SilkSystem implements ClusterSystem {
   @Override
   public Path dataDirectory(int member) {
     return cluster.directory().dataDirectory(nodeIds.get(member));
-  }
-
-  @Override
-  public List<Path> dataDirectories() {
-    return volumes.isEmpty()
-        ? ClusterSystem.super.dataDirectories()
-        : volumes.values().stream().flatMap(List::stream).toList();
   }
 
   @Override
@@ -234,18 +250,7 @@ public final class SilkSystem implements ClusterSystem {
 
   /** Variables of the members that are started from now on, besides this process's own. */
   public void setEnvironment(Map<String, String> variables) {
-    for (NodeProcess node : cluster.nodes()) {
-      Map<String, String> own = new HashMap<>(variables);
-      Optional.ofNullable(volumes.get(node.id()))
-          .map(dirs -> dirs.stream().map(Path::toString).collect(Collectors.joining(",")))
-          .ifPresent(dirs -> own.put("SILKKV_NODE_DATA_DIRS", dirs));
-      node.setEnvironment(own);
-    }
-  }
-
-  /** Holds from the next {@link #setEnvironment} on. */
-  public void setVolumes(int member, List<Path> directories) {
-    volumes.put(nodeIds.get(member), List.copyOf(directories));
+    cluster.nodes().forEach(node -> node.setEnvironment(variables));
   }
 
   /** Kills all members, and starts them with other settings. */
@@ -262,32 +267,9 @@ public final class SilkSystem implements ClusterSystem {
     return new SilkReplicas(cluster, nanoClock);
   }
 
-  /** Writes all metrics of each node into a file of this name beside its log. */
-  public void scrape(String file) throws IOException, InterruptedException {
-    for (String id : nodeIds) {
-      Files.writeString(
-          cluster.directory().logDirectory(id).resolve(file), io.all(httpAddress(id)));
-    }
-  }
-
   @Override
-  public SortedMap<String, String> facts() {
-    SortedMap<String, String> facts = new TreeMap<>();
-    facts.put("members", String.valueOf(MEMBERS));
-    facts.put("shards", String.valueOf(cluster.spec().shards()));
-    facts.put(
-        "settings",
-        settings.isEmpty()
-            ? "defaults (docs/configuration.md)"
-            : "defaults (docs/configuration.md) but " + String.join("; ", settings));
-    facts.put("log_fsync", "true");
-    facts.put("tls", cluster.spec().tls() ? "mutual, with access control" : "off");
-    return facts;
-  }
-
-  @Override
-  public SortedMap<String, Double> ioBytes() throws InterruptedException {
-    return io.read(nodeIds.stream().map(this::httpAddress).toList());
+  public Map<String, String> facts() {
+    return Map.of("settings", String.join("; ", settings), "tls", "" + cluster.spec().tls());
   }
 
   /** No proxy stands before this port. */

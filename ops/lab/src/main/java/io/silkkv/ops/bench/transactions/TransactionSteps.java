@@ -12,15 +12,16 @@ import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Result;
 import io.silkkv.ops.bench.generator.ClusterLoad.ClusterOp;
 import io.silkkv.ops.bench.generator.Drive;
-import io.silkkv.ops.bench.load.figures.ProcessFigures;
-import io.silkkv.ops.bench.report.LoadReport;
 import io.silkkv.ops.bench.report.Loads;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.bench.report.RunReport;
+import io.silkkv.ops.bench.scenario.Benchmark;
 import io.silkkv.ops.bench.scenario.Runner;
+import io.silkkv.ops.bench.scenario.Scenario;
+import io.silkkv.ops.bench.scenario.ScenarioFile;
 import io.silkkv.ops.bench.scenario.Step;
 import io.silkkv.ops.bench.system.SilkVariants;
 import io.silkkv.ops.page.Cell;
@@ -32,22 +33,22 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Puts and commits of two keys, alone and many at a time, on four shards in two groups.
+ * The kind of scenario {@code transactions}: puts and commits of two keys, alone and many at a
+ * time, on four shards in two groups.
  *
  * @param accounts keys in each shard; the fewer, the more conflicts
  * @param seconds of each step
  */
 public record TransactionSteps(int inFlight, int accounts, int seconds) {
   /** One in each shard. */
-  public static final List<String> PREFIXES = List.of("a/", "b/", "c/", "d/");
+  static final List<String> PREFIXES = List.of("a/", "b/", "c/", "d/");
 
   /** The deadline of a call. */
-  public static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final String HOME = PREFIXES.get(0);
   private static final String WRONG_SUM = "the accounts add up to ";
@@ -58,7 +59,26 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
     TRANSFER
   }
 
-  public List<Step<OwnClients, Measurement>> round() {
+  public static Benchmark<?, ?> read(ScenarioFile file) {
+    var steps =
+        new TransactionSteps(
+            file.count("inflight", 1, 1024),
+            file.count("accounts", 1, 100_000_000),
+            file.wholeSeconds("seconds", 1));
+    var environment =
+        OwnClients.environment(
+            SilkVariants.read(file),
+            List.of("cluster.groups=2"),
+            PREFIXES.subList(1, PREFIXES.size()),
+            TIMEOUT);
+    return Benchmark.of(
+        Scenario.of(List.of(SilkVariants.DEFAULTS), environment, steps.round())
+            .repeated(file.count("warm-up-rounds", 0, 1000), file.count("rounds", 1, 1000))
+            .then(TransactionSteps::audit),
+        TransactionSteps::result);
+  }
+
+  private List<Step<OwnClients, Measurement>> round() {
     var writes =
         Stream.of(
             step("put", 1, Kind.PUT, true),
@@ -106,15 +126,13 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
             workload,
             round,
             cluster.drive(workload, drive, calls),
-            new ProcessFigures(Double.NaN, -1, -1, -1, Double.NaN),
             Map.of(),
-            new TreeMap<>(),
-            Measurement.Watched.of(new TreeMap<>())));
+            Map.of()));
   }
 
   /** The prefix of another shard than the first, in its group or not. */
   private static String partner(OwnClients cluster, boolean sameGroup) {
-    try (AdminClient admin = new AdminClient(cluster.endpoints(), PATIENCE)) {
+    try (AdminClient admin = new AdminClient(cluster.endpoints(), TIMEOUT)) {
       List<Shard> shards = admin.map().shards().shards();
       return IntStream.range(1, PREFIXES.size())
           .filter(i -> shards.get(i).groupId().equals(shards.get(0).groupId()) == sameGroup)
@@ -129,7 +147,7 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
   }
 
   /** Makes all rounds invalid unless the accounts add up to 0. */
-  public static void audit(Runner<OwnClients, Measurement> runner)
+  private static void audit(Runner<OwnClients, Measurement> runner)
       throws IOException, InterruptedException {
     KvClient client = runner.system(SilkVariants.DEFAULTS).client(0);
     long sum =
@@ -140,21 +158,22 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
     runner.amend(round -> round.doubted(sum == 0 ? List.of() : List.of(WRONG_SUM + sum)));
   }
 
-  public static Result result(Bench bench, List<Measurement> rounds) {
-    RunReport report = bench.report(null, rounds);
-    boolean met =
+  private static Result result(Bench bench, List<Measurement> rounds) {
+    RunReport report = bench.report(0, rounds);
+    boolean correct =
         Loads.of(report).failed().value() == 0
             && report.rows().stream()
                 .flatMap(row -> row.invalid().stream())
                 .noneMatch(reason -> reason.startsWith(WRONG_SUM));
     return new Result(
-        LoadReport.of(new Document().table(table(report)), report, workload -> false),
+        new Document().table(table(report)),
         () -> ReportJson.encode(report),
-        met);
+        report.systems(),
+        correct);
   }
 
   /** Each step, and its ratios to the puts before it. */
-  public static Sheet table(RunReport report) {
+  private static Sheet table(RunReport report) {
     Sheet sheet =
         new Sheet(
             1,
@@ -175,7 +194,7 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
           own.millis(Metric.P50_US),
           own.millis(Metric.P99_US),
           own.failed(),
-          Cell.number(own.figure(Metric.P50_US) / puts.figure(Metric.P50_US)),
+          Cell.number(own.statistic(Metric.P50_US) / puts.statistic(Metric.P50_US)),
           Cell.number(own.rate().value() / puts.rate().value()));
     }
     return sheet;

@@ -60,7 +60,7 @@ public final class BackupCheck implements SideCheck {
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration CALL_DEADLINE = Duration.ofSeconds(4);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration RESTORE_LIMIT = Duration.ofMinutes(3);
   private static final int FIRST_PORT = 24_600;
 
@@ -73,7 +73,7 @@ public final class BackupCheck implements SideCheck {
   private final ExecutorService threads =
       Executors.newCachedThreadPool(task -> new Thread(task, "chaos-backup"));
   private final CountDownLatch faultsOver = new CountDownLatch(1);
-  private final List<TurnWriter> writers = new CopyOnWriteArrayList<>();
+  private final List<StridedWriter> writers = new CopyOnWriteArrayList<>();
   private final List<Incident> incidents = new CopyOnWriteArrayList<>();
   private final Histogram heldMillis = new SynchronizedHistogram(2);
   private final AtomicInteger failed = new AtomicInteger();
@@ -85,7 +85,7 @@ public final class BackupCheck implements SideCheck {
 
   /** A backup, and the last step of each writer and the transfers that it must have. */
   private record Taken(
-      Backup backup, long began, Map<Turns, Long> acknowledged, Bank.Audit audit) {}
+      Backup backup, long began, Map<StridedWrites, Long> acknowledged, Bank.Audit audit) {}
 
   /**
    * @param directory exists; gets the backups and the restored cluster
@@ -110,10 +110,10 @@ public final class BackupCheck implements SideCheck {
             .deadline(CALL_DEADLINE)
             .attemptTimeout(Duration.ofSeconds(1))
             .build();
-    writers.add(new TurnWriter(client, new Turns(11), Duration.ZERO));
-    writers.add(new TurnWriter(client, new Turns(19), Duration.ZERO));
+    writers.add(new StridedWriter(client, new StridedWrites(11), Duration.ZERO));
+    writers.add(new StridedWriter(client, new StridedWrites(19), Duration.ZERO));
     // Its values live long enough to be in the tables that backups share.
-    writers.add(new TurnWriter(client, new Turns(7), PAUSE));
+    writers.add(new StridedWriter(client, new StridedWrites(7), PAUSE));
     writers.forEach(threads::execute);
     backups = threads.submit(this::takeUntilFaultsEnd);
   }
@@ -134,13 +134,14 @@ public final class BackupCheck implements SideCheck {
 
   private Taken takeAndRead() throws IOException, InterruptedException {
     long began = nanoClock.getAsLong();
-    Map<Turns, Long> acknowledged =
-        writers.stream().collect(Collectors.toMap(TurnWriter::turns, TurnWriter::acknowledged));
+    Map<StridedWrites, Long> acknowledged =
+        writers.stream()
+            .collect(Collectors.toMap(StridedWriter::turns, StridedWriter::acknowledged));
     Bank.Audit audit = bank.audit();
     BackupRun.Result result;
     try (AdminClient admin =
         new AdminClient(cluster.endpoints(), CALL_DEADLINE, cluster.adminCredentials())) {
-      var options = new BackupRun.Options(PATIENCE, Long.MAX_VALUE);
+      var options = new BackupRun.Options(TIMEOUT, Long.MAX_VALUE);
       result =
           new BackupRun(admin, options, nanoClock, InstantSource.system(), note -> {})
               .into(catalog);
@@ -162,7 +163,7 @@ public final class BackupCheck implements SideCheck {
   }
 
   private static void keep(Map<String, String> content, String key, String value) {
-    if (Turns.owns(key) || Bank.KEYS.contains(key)) {
+    if (StridedWrites.owns(key) || Bank.KEYS.contains(key)) {
       content.put(key, value);
     }
   }
@@ -230,7 +231,7 @@ public final class BackupCheck implements SideCheck {
         restore.destroyForcibly();
       }
       Map<String, String> content = new HashMap<>();
-      try (KvClient reader = KvClient.builder().endpoints(endpoints).deadline(PATIENCE).build();
+      try (KvClient reader = KvClient.builder().endpoints(endpoints).deadline(TIMEOUT).build();
           KvScan scan = reader.scan(ScanOptions.all())) {
         scan.forEachRemaining(entry -> keep(content, entry.keyText(), entry.valueText()));
       }
@@ -266,7 +267,7 @@ public final class BackupCheck implements SideCheck {
     }
     try {
       // The caller may delete the directory next.
-      threads.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      threads.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

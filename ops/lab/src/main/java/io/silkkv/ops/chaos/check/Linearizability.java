@@ -40,7 +40,7 @@ import java.util.TreeSet;
  */
 public final class Linearizability {
   /** Operations under way at one time: one bit of a mask each. */
-  static final int MOST_CONCURRENT = 64;
+  static final int MAX_CONCURRENT = 64;
 
   /** What can have happened: the state, and the bits of operations under way that took effect. */
   private record Configuration(int state, long done) {}
@@ -50,7 +50,7 @@ public final class Linearizability {
 
   private final long limit;
   private final List<Operation> operations;
-  private final Operation[] slots = new Operation[MOST_CONCURRENT];
+  private final Operation[] slots = new Operation[MAX_CONCURRENT];
   private long used;
   private long open;
   private long looked;
@@ -105,7 +105,7 @@ public final class Linearizability {
       if (event.isCall()) {
         if (used == -1) {
           return new Verdict.Undecided(
-              "more than " + MOST_CONCURRENT + " operations under way at one time");
+              "more than " + MAX_CONCURRENT + " operations under way at one time");
         }
         int slot = Long.numberOfTrailingZeros(~used);
         slotOf[event.operation()] = slot;
@@ -232,7 +232,7 @@ public final class Linearizability {
 
   private Verdict violated(Operation at, int slot, Set<Configuration> before) {
     List<Operation> around = new ArrayList<>();
-    for (int i = 0; i < MOST_CONCURRENT; i++) {
+    for (int i = 0; i < MAX_CONCURRENT; i++) {
       if (i != slot && (used >>> i & 1) != 0) {
         around.add(slots[i]);
       }

@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds shards of which no node has a whole copy, and groups whose replicas can elect nobody. Their
- * clients only see timeouts, which break no promise by themselves. For one thread.
+ * Finds shards of which no node has an intact copy, and groups whose replicas can elect nobody.
+ * Their clients only see timeouts, which break no promise by themselves. For one thread.
  */
 public final class LostShards {
   /** A shard that is new in its group is not held until it is built and flushed. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Far longer than any partition lasts. */
   private static final Duration LEADERLESS = Duration.ofSeconds(90);
@@ -28,14 +28,14 @@ public final class LostShards {
   private final Map<Long, Long> since = new TreeMap<>();
 
   /**
-   * Takes the next look.
+   * Takes the next sample.
    *
    * @param groups of all nodes; none when a node does not answer, because it may have a copy
    */
   public List<Finding> look(List<GroupStatus> groups, long nanos) {
     String noCopy = "no node has had a whole copy of shard ";
     return Stream.concat(
-            lasting(noCopy, lacking(groups), since, PATIENCE, nanos),
+            lasting(noCopy, lacking(groups), since, TIMEOUT, nanos),
             lasting(
                 "no node has led group ", leaderless(groups), leaderlessSince, LEADERLESS, nanos))
         .toList();
@@ -65,12 +65,12 @@ public final class LostShards {
   }
 
   private static Stream<Finding> lasting(
-      String what, Set<Long> now, Map<Long, Long> since, Duration patience, long nanos) {
+      String what, Set<Long> now, Map<Long, Long> since, Duration timeout, long nanos) {
     since.keySet().retainAll(now);
     now.forEach(id -> since.putIfAbsent(id, nanos));
-    String howLong = " for " + patience.toSeconds() + " s, though all nodes run";
+    String howLong = " for " + timeout.toSeconds() + " s, though all nodes run";
     return since.entrySet().stream()
-        .filter(first -> nanos - first.getValue() >= patience.toNanos())
+        .filter(first -> nanos - first.getValue() >= timeout.toNanos())
         .map(first -> Finding.of("lost shards", what + first.getKey() + howLong));
   }
 }

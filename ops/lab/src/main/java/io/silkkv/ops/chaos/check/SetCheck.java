@@ -1,7 +1,7 @@
 package io.silkkv.ops.chaos.check;
 
 import io.silkkv.ops.chaos.history.Element;
-import io.silkkv.ops.chaos.history.Look;
+import io.silkkv.ops.chaos.history.ScanResult;
 import io.silkkv.router.Plural;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,26 +32,26 @@ public final class SetCheck {
   }
 
   /** Judges one scan. */
-  public List<Finding> check(Look look) {
+  public List<Finding> check(ScanResult result) {
     List<Finding> findings = new ArrayList<>();
-    List<String> problems = new ArrayList<>(order(look));
-    for (String key : look.found()) {
+    List<String> problems = new ArrayList<>(order(result));
+    for (String key : result.found()) {
       Element element = elements.get(key);
       if (element == null) {
         problems.add(key + " was found, but nobody ever added it");
-      } else if (!element.mayShow(look.called(), look.ended())) {
+      } else if (!element.mayShow(result.called(), result.ended())) {
         problems.add(
             key
                 + " was found, but "
-                + (element.removedAt() < look.called()
+                + (element.removedAt() < result.called()
                     ? "had been removed before"
                     : "was not added then: it was refused, or came later"));
       }
     }
-    Set<String> found = Set.copyOf(look.found());
-    Map<String, Element> range = elements.subMap(look.from(), look.to());
+    Set<String> found = Set.copyOf(result.found());
+    Map<String, Element> range = elements.subMap(result.from(), result.to());
     for (Element element : range.values()) {
-      if (element.mustShow(look.called(), look.ended()) && !found.contains(element.key())) {
+      if (element.mustShow(result.called(), result.ended()) && !found.contains(element.key())) {
         problems.add(element.key() + " is missing, though its addition was acknowledged before");
       }
     }
@@ -60,13 +60,13 @@ public final class SetCheck {
           new Finding(
               NAME,
               "a "
-                  + (look.reverse() ? "reverse " : "")
+                  + (result.reverse() ? "reverse " : "")
                   + "scan from "
-                  + look.from()
+                  + result.from()
                   + " to "
-                  + look.to()
+                  + result.to()
                   + " with "
-                  + Plural.of(look.found().size(), "key")
+                  + Plural.of(result.found().size(), "key")
                   + " has "
                   + problems.size()
                   + (problems.size() == 1 ? " fault: " : " faults, first: ")
@@ -76,17 +76,17 @@ public final class SetCheck {
     return findings;
   }
 
-  private static List<String> order(Look look) {
+  private static List<String> order(ScanResult result) {
     List<String> problems = new ArrayList<>();
-    for (int i = 1; i < look.found().size(); i++) {
-      int order = look.found().get(i - 1).compareTo(look.found().get(i));
-      if (look.reverse() ? order <= 0 : order >= 0) {
+    for (int i = 1; i < result.found().size(); i++) {
+      int order = result.found().get(i - 1).compareTo(result.found().get(i));
+      if (result.reverse() ? order <= 0 : order >= 0) {
         problems.add(
-            look.found().get(i) + " came after " + look.found().get(i - 1) + ": wrong order");
+            result.found().get(i) + " came after " + result.found().get(i - 1) + ": wrong order");
       }
     }
-    for (String key : look.found()) {
-      if (key.compareTo(look.from()) < 0 || key.compareTo(look.to()) >= 0) {
+    for (String key : result.found()) {
+      if (key.compareTo(result.from()) < 0 || key.compareTo(result.to()) >= 0) {
         problems.add(key + " was found outside of the range");
       }
     }

@@ -11,7 +11,7 @@ import java.util.OptionalDouble;
  */
 public final class Trend {
   /** Most points that are compared with each other: more are thinned out evenly. */
-  private static final int MOST_POINTS = 300;
+  private static final int MAX_POINTS = 300;
 
   private static final int FEWEST_POINTS = 8;
 
@@ -29,7 +29,7 @@ public final class Trend {
     if (points.size() < FEWEST_POINTS) {
       return OptionalDouble.empty();
     }
-    int step = Math.max(1, (points.size() + MOST_POINTS - 1) / MOST_POINTS);
+    int step = Math.max(1, (points.size() + MAX_POINTS - 1) / MAX_POINTS);
     List<Point> thin = new ArrayList<>();
     for (int i = 0; i < points.size(); i += step) {
       thin.add(points.get(i));

@@ -95,20 +95,28 @@ public interface ChaosCluster extends AutoCloseable {
   /** Faults of the network between nodes, and between clients and nodes. */
   Optional<Network> network();
 
-  /** A slow and lossy network. */
-  Optional<Delays> delays();
+  /** A slow and lossy network. The kernel of containers rarely delays packets. */
+  default Optional<Delays> delays() {
+    return Optional.empty();
+  }
 
   /** Disks of the nodes' own, which can fail and be filled. */
   Optional<Disks> disks();
 
   /** Starts of nodes that have lost their data. */
-  Optional<Joins> joins();
+  default Optional<Joins> joins() {
+    return Optional.empty();
+  }
 
   /** Wall clocks that can be wrong. */
-  Optional<Clocks> clocks();
+  default Optional<Clocks> clocks() {
+    return Optional.empty();
+  }
 
   /** Limits on what a node may use. */
-  Optional<Limits> limits();
+  default Optional<NodeLimits> limits() {
+    return Optional.empty();
+  }
 
   /** Ends all nodes without asking and removes what was made for them, but not their data. */
   @Override

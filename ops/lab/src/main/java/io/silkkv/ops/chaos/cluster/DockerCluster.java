@@ -12,7 +12,6 @@ import io.silkkv.ops.environment.Hosts;
 import io.silkkv.ops.local.ThreadDump;
 import io.silkkv.router.Plural;
 import io.silkkv.testkit.cluster.SilkKvCluster;
-import io.silkkv.testkit.internal.network.Delays;
 import io.silkkv.testkit.internal.network.Network;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,9 +92,6 @@ public final class DockerCluster implements ChaosCluster {
             .withContainers(this::equip);
     for (String setting : options.settings()) {
       String[] parts = setting.split("=", 2);
-      if (parts.length < 2) {
-        throw new OpsException(ExitCode.BAD_INPUT, "--set '" + setting + "' must be KEY=VALUE");
-      }
       containers.withSetting(parts[0], parts[1]);
     }
     this.network = new DockerNetwork(this, containers);
@@ -304,30 +300,13 @@ public final class DockerCluster implements ChaosCluster {
     return Optional.of(network);
   }
 
-  /** The kernel of containers rarely delays packets: process clusters do that. */
-  @Override
-  public Optional<Delays> delays() {
-    return Optional.empty();
-  }
-
   @Override
   public Optional<Disks> disks() {
     return Optional.of(hosts);
   }
 
-  /** The settings of a container are fixed. */
   @Override
-  public Optional<Joins> joins() {
-    return Optional.empty();
-  }
-
-  @Override
-  public Optional<Clocks> clocks() {
-    return Optional.empty();
-  }
-
-  @Override
-  public Optional<Limits> limits() {
+  public Optional<NodeLimits> limits() {
     return Optional.of(limits);
   }
 

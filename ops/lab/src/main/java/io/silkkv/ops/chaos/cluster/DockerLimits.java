@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Limits of containers: the engine's own, and for disks the control group that it made. */
-final class DockerLimits implements Limits {
+final class DockerLimits implements NodeLimits {
   private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
 
   private final DockerCluster cluster;

@@ -61,7 +61,7 @@ final class FakeClocks implements Clocks {
     return Map.of(
         "LD_PRELOAD", library.toString(),
         "FAKETIME_TIMESTAMP_FILE", file(node).toString(),
-        // Seconds between two looks into the file.
+        // Seconds between two reads of the file.
         "FAKETIME_CACHE_DURATION", "1",
         "FAKETIME_DONT_FAKE_MONOTONIC", "1",
         // The library's own waiting on a condition, which costs a JVM all its processor time.

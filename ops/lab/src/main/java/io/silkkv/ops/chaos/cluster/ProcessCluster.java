@@ -297,11 +297,6 @@ public final class ProcessCluster implements ChaosCluster {
   }
 
   @Override
-  public Optional<Limits> limits() {
-    return Optional.empty();
-  }
-
-  @Override
   public void close() throws IOException {
     try (hosts;
         cluster) {

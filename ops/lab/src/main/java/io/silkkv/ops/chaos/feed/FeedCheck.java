@@ -17,12 +17,12 @@ import java.util.function.LongSupplier;
 
 /**
  * Increments, expiring keys, and watchers of both, for the whole run. About 100 calls per second.
- * {@link #incidents} and {@link #figures} are thread-safe.
+ * {@link #incidents} and {@link #statistics} are thread-safe.
  */
 public final class FeedCheck implements AutoCloseable {
   private static final int CLIENTS = 2;
-  private static final int MOST_AT_ONCE = 4;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final int MAX_AT_ONCE = 4;
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /**
    * What was checked.
@@ -31,7 +31,7 @@ public final class FeedCheck implements AutoCloseable {
    * @param resumes of watches, by token or by scan
    * @param lostHistories how often a watcher was told that its history is gone
    */
-  public record Figures(
+  public record Statistics(
       long increments, long leases, long changes, long resumes, long lostHistories) {}
 
   private final Ledger ledger;
@@ -87,9 +87,9 @@ public final class FeedCheck implements AutoCloseable {
 
   /** Several at once, which the client then sends in order, and partly as one batch. */
   private void increment(KvClient client, Random random) {
-    Tally tally = ledger.tallies.get(random.nextInt(ledger.tallies.size()));
+    FeedCounter tally = ledger.tallies.get(random.nextInt(ledger.tallies.size()));
     List<CompletableFuture<Boolean>> calls = new ArrayList<>();
-    for (int i = random.nextInt(MOST_AT_ONCE); i >= 0; i--) {
+    for (int i = random.nextInt(MAX_AT_ONCE); i >= 0; i--) {
       long before = tally.calling();
       calls.add(
           client
@@ -135,9 +135,9 @@ public final class FeedCheck implements AutoCloseable {
   }
 
   /** What was checked so far. */
-  public Figures figures() {
-    return new Figures(
-        ledger.tallies.stream().mapToLong(Tally::acknowledged).sum(),
+  public Statistics statistics() {
+    return new Statistics(
+        ledger.tallies.stream().mapToLong(FeedCounter::acknowledged).sum(),
         ledger.leases.size(),
         ledger.changes.sum(),
         ledger.resumes.sum(),
@@ -152,7 +152,7 @@ public final class FeedCheck implements AutoCloseable {
     clients.forEach(KvClient::close);
   }
 
-  private long value(Tally tally) {
+  private long value(FeedCounter tally) {
     return clients.get(0).get(tally.key()).map(e -> Long.parseLong(e.valueText())).orElse(0L);
   }
 
@@ -160,9 +160,9 @@ public final class FeedCheck implements AutoCloseable {
     return new Random(seeds.nextLong());
   }
 
-  /** Tries until it succeeds. Running out of patience is a finding. */
+  /** Tries until it succeeds. Running out of time is a finding. */
   private boolean persist(BooleanSupplier attempt) throws InterruptedException {
-    long end = ledger.now() + PATIENCE.toNanos();
+    long end = ledger.now() + TIMEOUT.toNanos();
     String why = "leases or watches did not end";
     while (ledger.now() - end < 0) {
       try {

@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * A key that was put once, with a lifetime. Times are nanoseconds of the recorder's monotonic
- * clock. One thread makes all its calls, and watchers only ask {@link #expiredAt}.
+ * A key that was put once, with a TTL. Times are nanoseconds of the recorder's monotonic clock. One
+ * thread makes all its calls, and watchers only ask {@link #expiredAt}.
  */
 final class Lease {
   static final String NAME = "expiry";
@@ -16,7 +16,7 @@ final class Lease {
   private static final Duration LATEST = Duration.ofMinutes(2);
 
   private final String key;
-  private final Duration lifetime;
+  private final Duration ttl;
   private final Consumer<Finding> findings;
 
   /** Also read by watchers. */
@@ -26,20 +26,20 @@ final class Lease {
   private boolean gone;
 
   /** After a put that was acknowledged. */
-  Lease(String key, Duration lifetime, long called, long ended, Consumer<Finding> findings) {
+  Lease(String key, Duration ttl, long called, long ended, Consumer<Finding> findings) {
     this.key = key;
-    this.lifetime = lifetime;
+    this.ttl = ttl;
     this.findings = findings;
-    this.notBefore = called + lifetime.toNanos();
-    this.due = ended + lifetime.toNanos();
+    this.notBefore = called + ttl.toNanos();
+    this.due = ended + ttl.toNanos();
   }
 
   String key() {
     return key;
   }
 
-  Duration lifetime() {
-    return lifetime;
+  Duration ttl() {
+    return ttl;
   }
 
   boolean isGone() {
@@ -58,17 +58,17 @@ final class Lease {
     }
   }
 
-  /** A touch with the same lifetime had an answer. */
+  /** A touch with the same TTL had an answer. */
   void touched(long called, long ended, boolean present) {
     read(called, ended, present);
     if (present) {
-      notBefore = called + lifetime.toNanos();
+      notBefore = called + ttl.toNanos();
       mayBeTouched(ended);
     }
   }
 
   void mayBeTouched(long ended) {
-    due = ended + lifetime.toNanos();
+    due = ended + ttl.toNanos();
   }
 
   /** Somebody knows by now that it has expired. */

@@ -2,11 +2,11 @@ package io.silkkv.ops.chaos.feed;
 
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
+import io.silkkv.ops.chaos.check.IncidentLog;
 import io.silkkv.ops.chaos.load.ChaosLoad;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -15,15 +15,14 @@ import java.util.stream.IntStream;
  * What writers and watchers know together. Takes about 200 bytes per lease. Thread-safe.
  *
  * <pre>
- * key := lane '/fc'            a tally
- *      | lane '/fe' number     a lease
+ * key := prefix '/fc'            a tally
+ *      | prefix '/fe' number     a lease
  * </pre>
  */
 final class Ledger {
-  private static final int MOST_FINDINGS = 50;
-  private static final int LANES_PER_TALLY = 4;
+  private static final int PREFIXES_PER_TALLY = 4;
 
-  final List<Tally> tallies;
+  final List<FeedCounter> tallies;
 
   /** Those whose put was acknowledged, by number. */
   final Map<Integer, Lease> leases = new ConcurrentHashMap<>();
@@ -33,18 +32,19 @@ final class Ledger {
   final LongAdder lostHistories = new LongAdder();
 
   private final LongSupplier nanoClock;
-  private final List<Incident> incidents = new CopyOnWriteArrayList<>();
+  private final IncidentLog incidents;
 
   Ledger(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
+    this.incidents = new IncidentLog(nanoClock);
     this.tallies =
-        IntStream.range(0, ChaosLoad.LANES.length() / LANES_PER_TALLY)
-            .mapToObj(i -> new Tally(lane(i * LANES_PER_TALLY) + "/fc", this::found))
+        IntStream.range(0, ChaosLoad.PREFIXES.length() / PREFIXES_PER_TALLY)
+            .mapToObj(i -> new FeedCounter(prefix(i * PREFIXES_PER_TALLY) + "/fc", this::found))
             .toList();
   }
 
   static String leaseKey(int number) {
-    return lane(number) + "/fe" + number;
+    return prefix(number) + "/fe" + number;
   }
 
   /** Negative for a key that is no lease. */
@@ -56,8 +56,8 @@ final class Ledger {
     return key.startsWith("/fc", 1);
   }
 
-  private static char lane(int index) {
-    return ChaosLoad.LANES.charAt(index % ChaosLoad.LANES.length());
+  private static char prefix(int index) {
+    return ChaosLoad.PREFIXES.charAt(index % ChaosLoad.PREFIXES.length());
   }
 
   long now() {
@@ -65,12 +65,10 @@ final class Ledger {
   }
 
   void found(Finding finding) {
-    if (incidents.size() < MOST_FINDINGS) {
-      incidents.add(new Incident(now(), finding));
-    }
+    incidents.add(finding);
   }
 
   List<Incident> incidents() {
-    return List.copyOf(incidents);
+    return incidents.all();
   }
 }

@@ -12,12 +12,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 
-/** Puts keys with a lifetime, touches some, and reads them around their end. For one thread. */
+/** Puts keys with a TTL, touches some, and reads them around their end. For one thread. */
 final class Lessor {
   /** Far less than clocks jump, and more than most runs last: these end up in the digests. */
-  static final Duration LONG_LIFETIME = Duration.ofHours(1);
+  static final Duration LONG_TTL = Duration.ofHours(1);
 
-  private static final int MOST_PENDING = 16;
+  private static final int MAX_PENDING = 16;
   private static final int READS_PER_STEP = 3;
 
   private final Ledger ledger;
@@ -36,7 +36,7 @@ final class Lessor {
   }
 
   void step() {
-    if (pending.size() < MOST_PENDING) {
+    if (pending.size() < MAX_PENDING) {
       put(next++);
     }
     for (int i = 0; i < READS_PER_STEP && !pending.isEmpty(); i++) {
@@ -73,19 +73,19 @@ final class Lessor {
   }
 
   private void put(int number) {
-    Duration lifetime =
-        random.nextInt(10) == 0 ? LONG_LIFETIME : Duration.ofMillis(300 + random.nextInt(3_000));
+    Duration ttl =
+        random.nextInt(10) == 0 ? LONG_TTL : Duration.ofMillis(300 + random.nextInt(3_000));
     String key = Ledger.leaseKey(number);
     long called = ledger.now();
     try {
-      client.put(key, "lease", lifetime);
+      client.put(key, "lease", ttl);
     } catch (KvException failure) {
       // Nothing can be said about a key that may not be there.
       return;
     }
-    Lease lease = new Lease(key, lifetime, called, ledger.now(), ledger::found);
+    Lease lease = new Lease(key, ttl, called, ledger.now(), ledger::found);
     ledger.leases.put(number, lease);
-    if (!lifetime.equals(LONG_LIFETIME)) {
+    if (!ttl.equals(LONG_TTL)) {
       pending.add(lease);
     }
   }
@@ -93,7 +93,7 @@ final class Lessor {
   private void touch(Lease lease) {
     long called = ledger.now();
     try {
-      boolean present = client.touch(lease.key(), lease.lifetime());
+      boolean present = client.touch(lease.key(), lease.ttl());
       lease.touched(called, ledger.now(), present);
     } catch (KvException failure) {
       lease.mayBeTouched(ledger.now());
@@ -107,7 +107,7 @@ final class Lessor {
       var entry = client.reading(mode).get(lease.key());
       lease.read(called, ledger.now(), entry.isPresent());
       if (entry.isPresent() && entry.get().timeLeft().isEmpty()) {
-        ledger.found(Finding.of(Lease.NAME, lease.key() + " has lost its lifetime"));
+        ledger.found(Finding.of(Lease.NAME, lease.key() + " has lost its TTL"));
       }
     } catch (KvException failure) {
       // A read without an answer says nothing.

@@ -84,7 +84,7 @@ final class Watcher {
     Map<String, Long> reached =
         ledger.tallies.stream()
             .filter(tally -> tally.key().startsWith(prefix))
-            .collect(Collectors.toMap(Tally::key, Tally::highest));
+            .collect(Collectors.toMap(FeedCounter::key, FeedCounter::highest));
     WatchOptions range = WatchOptions.prefix(prefix);
     WatchOptions options = token == null ? range.withScan() : range.after(WatchToken.parse(token));
     boolean caughtUp = false;

@@ -62,12 +62,12 @@ public final class Element {
     removeCalled = NEVER;
   }
 
-  /** Whether a look from one time to another must see it. */
+  /** Whether a scan from one time to another must see it. */
   public boolean mustShow(long from, long to) {
     return addDone < from && removeCalled > to;
   }
 
-  /** Whether a look from one time to another may see it. */
+  /** Whether a scan from one time to another may see it. */
   public boolean mayShow(long from, long to) {
     return addCalled <= to && removeDone >= from;
   }

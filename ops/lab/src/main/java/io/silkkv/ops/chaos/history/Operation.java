@@ -64,7 +64,7 @@ public record Operation(int worker, long called, long ended, Guard guard, int ex
     return ended == OPEN;
   }
 
-  /** The same operation with another end. */
+  /** A copy with another end. */
   public Operation until(long end) {
     return new Operation(worker, called, end, guard, expected, next);
   }

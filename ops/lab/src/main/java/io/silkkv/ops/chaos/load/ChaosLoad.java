@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  */
 public final class ChaosLoad implements AutoCloseable {
   /** Each key of the load begins with one of these characters. */
-  public static final String LANES = "0123456789abcdefghijklmnopqrstuvwxyz";
+  public static final String PREFIXES = "0123456789abcdefghijklmnopqrstuvwxyz";
 
   private static final int CLIENTS = 4;
   private static final Duration CALL_DEADLINE = Duration.ofSeconds(4);
@@ -29,7 +29,7 @@ public final class ChaosLoad implements AutoCloseable {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
   /** Generations that wait for the judge; beyond, the present one goes on. */
-  private static final int MOST_WAITING = 32;
+  private static final int MAX_WAITING = 32;
 
   /**
    * What the load does.
@@ -54,8 +54,8 @@ public final class ChaosLoad implements AutoCloseable {
 
   private final Options options;
   private final LongSupplier nanoClock;
-  private final Pulse pulse;
-  private final Judge judge;
+  private final SuccessTimes successTimes;
+  private final GenerationChecker judge;
   private final List<KvClient> clients = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicInteger numbers = new AtomicInteger();
@@ -71,7 +71,7 @@ public final class ChaosLoad implements AutoCloseable {
   public ChaosLoad(Options options, LongSupplier nanoClock) {
     this.options = options;
     this.nanoClock = nanoClock;
-    this.pulse = new Pulse(nanoClock);
+    this.successTimes = new SuccessTimes(nanoClock);
     this.current = new Generation(0, nanoClock.getAsLong());
     Random random = new Random(options.seed());
     for (int i = 0; i < CLIENTS; i++) {
@@ -88,11 +88,11 @@ public final class ChaosLoad implements AutoCloseable {
               .ioThreads(Runtime.getRuntime().availableProcessors() < 4 ? 1 : 3)
               .build());
     }
-    this.judge = new Judge(clients.get(CLIENTS - 1), nanoClock);
+    this.judge = new GenerationChecker(clients.get(CLIENTS - 1), nanoClock);
     for (int i = 0; i < options.workers(); i++) {
       boolean reader = i % CLIENTS == 0;
-      Worker worker =
-          new Worker(i, this, clients.get(i % CLIENTS), new Random(random.nextLong()), reader);
+      ChaosWorker worker =
+          new ChaosWorker(i, this, clients.get(i % CLIENTS), new Random(random.nextLong()), reader);
       Thread thread = new Thread(worker, "chaos-worker-" + i);
       thread.setDaemon(true);
       threads.add(thread);
@@ -105,12 +105,12 @@ public final class ChaosLoad implements AutoCloseable {
   }
 
   /** What succeeded when. */
-  public Pulse pulse() {
-    return pulse;
+  public SuccessTimes successTimes() {
+    return successTimes;
   }
 
   /** Who judges the generations. */
-  public Judge judge() {
+  public GenerationChecker judge() {
     return judge;
   }
 
@@ -141,7 +141,6 @@ public final class ChaosLoad implements AutoCloseable {
 
   /** Records a failure; whether its outcome is unknown. */
   boolean failed(KvException failure) {
-    pulse.failed(now(), failure.maybeApplied());
     failures.merge(failure.reason(), 1, Integer::sum);
     return failure.maybeApplied();
   }
@@ -169,7 +168,7 @@ public final class ChaosLoad implements AutoCloseable {
   }
 
   private synchronized void roll(Generation old) {
-    if (current == old && judge.waiting() < MOST_WAITING) {
+    if (current == old && judge.waiting() < MAX_WAITING) {
       current = new Generation(old.number() + 1, now());
       judge.take(old, current.beganAt());
     }
@@ -181,7 +180,7 @@ public final class ChaosLoad implements AutoCloseable {
     for (Thread thread : threads) {
       thread.join(STOP_LIMIT.toMillis());
     }
-    pulse.end();
+    successTimes.end();
     judge.take(current, now());
     judge.finish();
   }

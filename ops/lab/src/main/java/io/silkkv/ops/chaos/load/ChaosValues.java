@@ -14,7 +14,7 @@ import java.util.Arrays;
  * </pre>
  */
 final class ChaosValues {
-  private static final int MOST_FILLING = 2048;
+  private static final int MAX_FILLING = 2048;
   private static final int LARGE_BYTES = 4096;
   private static final int LARGE_ONE_IN = 16;
 
@@ -24,7 +24,7 @@ final class ChaosValues {
   static byte[] of(long number) {
     byte[] head = (number + ":").getBytes(StandardCharsets.US_ASCII);
     long state = number * 0x9E3779B97F4A7C15L + 1;
-    int filling = (int) Math.floorMod(state >>> 17, (long) MOST_FILLING);
+    int filling = (int) Math.floorMod(state >>> 17, (long) MAX_FILLING);
     filling += (state >>> 40) % LARGE_ONE_IN == 0 ? LARGE_BYTES : 0;
     byte[] value = Arrays.copyOf(head, head.length + filling);
     for (int i = head.length; i < value.length; i++) {

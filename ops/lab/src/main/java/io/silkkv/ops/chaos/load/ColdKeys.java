@@ -1,5 +1,6 @@
 package io.silkkv.ops.chaos.load;
 
+import com.google.common.collect.Lists;
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
@@ -10,6 +11,7 @@ import io.silkkv.client.ReadMode;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
+import io.silkkv.ops.chaos.check.IncidentLog;
 import io.silkkv.ops.chaos.check.SideCheck;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -17,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -31,69 +31,62 @@ import java.util.stream.IntStream;
  */
 public final class ColdKeys implements SideCheck {
   /** The first characters of the keys, which spread them over the shards. One thread has each. */
-  private static final String LANES = "1ahqy";
+  private static final String PREFIXES = "1ahqy";
 
   /** Follows that character. */
   static final String INFIX = "/cold/";
 
-  private static final int KEYS_PER_LANE = 2048;
+  private static final int KEYS_PER_PREFIX = 2048;
 
   /** Of all values. */
-  public static final long DATA_BYTES = (long) LANES.length() * KEYS_PER_LANE * ColdKey.VALUE_BYTES;
+  public static final long DATA_BYTES =
+      (long) PREFIXES.length() * KEYS_PER_PREFIX * ColdKey.VALUE_BYTES;
 
   private static final String NAME = "cold keys";
   private static final int KEYS_PER_BATCH = 512;
-  private static final int MOST_INCIDENTS = 20;
   private static final int REST_MILLIS = 100;
   private static final Duration CALL_DEADLINE = Duration.ofSeconds(4);
 
-  /** The deadline of the first puts and the last reads, which no fault meets. */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  /** The deadline of the first puts and the last reads, which run without faults. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final KvClient client;
   private final SplittableRandom seeds;
-  private final LongSupplier nanoClock;
   private final CountDownLatch over = new CountDownLatch(1);
-  private final BlockingQueue<Incident> incidents = new ArrayBlockingQueue<>(MOST_INCIDENTS);
+  private final IncidentLog incidents;
   private final LongAdder answers = new LongAdder();
 
   /** Confined to the calling thread. The keys belong to their thread while it runs. */
-  private final Map<Thread, List<ColdKey>> lanes = new LinkedHashMap<>();
+  private final Map<Thread, List<ColdKey>> prefixes = new LinkedHashMap<>();
 
   /** Starts nothing yet. */
   public ColdKeys(KvClientBuilder cluster, long seed, LongSupplier nanoClock) {
-    this.client = cluster.deadline(PATIENCE).build();
+    this.client = cluster.deadline(TIMEOUT).build();
     this.seeds = new SplittableRandom(seed);
-    this.nanoClock = nanoClock;
+    this.incidents = new IncidentLog(nanoClock);
   }
 
   @Override
   public void fill() {
-    for (int lane = 0; lane < LANES.length(); lane++) {
-      String prefix = LANES.charAt(lane) + INFIX;
+    for (int prefix = 0; prefix < PREFIXES.length(); prefix++) {
+      String start = PREFIXES.charAt(prefix) + INFIX;
       List<ColdKey> keys =
-          IntStream.range(KEYS_PER_LANE, 2 * KEYS_PER_LANE)
-              .mapToObj(number -> new ColdKey(prefix + number))
+          IntStream.range(KEYS_PER_PREFIX, 2 * KEYS_PER_PREFIX)
+              .mapToObj(number -> new ColdKey(start + number))
               .toList();
-      for (List<ColdKey> some : batches(keys)) {
+      for (List<ColdKey> some : Lists.partition(keys, KEYS_PER_BATCH)) {
         KvBatch batch = KvBatch.create();
         some.forEach(key -> batch.put(key.name(), key.value()));
         client.write(batch);
       }
       SplittableRandom random = seeds.split();
-      lanes.put(new Thread(() -> work(keys, random), "chaos-cold-" + lane), keys);
+      prefixes.put(new Thread(() -> work(keys, random), "chaos-cold-" + prefix), keys);
     }
   }
 
   @Override
   public void start() {
-    lanes.keySet().forEach(Thread::start);
-  }
-
-  private static List<List<ColdKey>> batches(List<ColdKey> keys) {
-    return IntStream.range(0, keys.size() / KEYS_PER_BATCH)
-        .mapToObj(i -> keys.subList(i * KEYS_PER_BATCH, (i + 1) * KEYS_PER_BATCH))
-        .toList();
+    prefixes.keySet().forEach(Thread::start);
   }
 
   private void work(List<ColdKey> keys, SplittableRandom random) {
@@ -134,15 +127,15 @@ public final class ColdKeys implements SideCheck {
   }
 
   private void found(String text) {
-    boolean unused = incidents.offer(new Incident(nanoClock.getAsLong(), Finding.of(NAME, text)));
+    incidents.add(Finding.of(NAME, text));
   }
 
   @Override
   public void finish() throws InterruptedException {
     over.countDown();
-    for (var lane : lanes.entrySet()) {
-      lane.getKey().join();
-      List<ColdKey> keys = lane.getValue();
+    for (var prefix : prefixes.entrySet()) {
+      prefix.getKey().join();
+      List<ColdKey> keys = prefix.getValue();
       try (KvScan scan =
           client.scan(ScanOptions.all().from(keys.get(0).name()).limit(keys.size()))) {
         keys.forEach(
@@ -155,7 +148,7 @@ public final class ColdKeys implements SideCheck {
 
   @Override
   public List<Incident> incidents() {
-    return List.copyOf(incidents);
+    return incidents.all();
   }
 
   @Override
@@ -164,7 +157,7 @@ public final class ColdKeys implements SideCheck {
         + ": "
         + answers.sum()
         + " gets and conditional updates of "
-        + LANES.length() * KEYS_PER_LANE
+        + PREFIXES.length() * KEYS_PER_PREFIX
         + " keys";
   }
 

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.history.Counter;
 import io.silkkv.ops.chaos.history.Element;
-import io.silkkv.ops.chaos.history.Look;
+import io.silkkv.ops.chaos.history.ScanResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -17,16 +17,17 @@ import org.jspecify.annotations.Nullable;
  * by the generations that are not judged yet. Thread-safe.
  *
  * <pre>
- * key  := lane '/' kind generation '/' number
- * lane := one of {@link #LANES}, spread over all shards
+ * key  := prefix '/' kind generation '/' number
+ * prefix := one of {@link #PREFIXES}, spread over all shards
  * kind := 'r' register | 'c' counter | 's' element of the set
  * </pre>
  */
 final class Generation {
   /** First characters of keys; each of up to 36 evenly cut shards has some. */
-  static final List<String> LANES = ChaosLoad.LANES.chars().mapToObj(Character::toString).toList();
+  static final List<String> PREFIXES =
+      ChaosLoad.PREFIXES.chars().mapToObj(Character::toString).toList();
 
-  /** Few, so that workers meet in them. They move on by one lane with each generation. */
+  /** Few, so that workers contend for them. They move on by one prefix with each generation. */
   private static final int REGISTERS = 12;
 
   private static final int COUNTERS = 4;
@@ -45,7 +46,7 @@ final class Generation {
   private final List<Element> removable = new ArrayList<>();
 
   @GuardedBy("this")
-  private final List<Look> looks = new ArrayList<>();
+  private final List<ScanResult> scans = new ArrayList<>();
 
   @GuardedBy("this")
   private final List<Finding> findings = new ArrayList<>();
@@ -54,15 +55,15 @@ final class Generation {
     this.number = number;
     this.beganAt = beganAt;
     for (int i = 0; i < REGISTERS; i++) {
-      registers.add(new Register(lane(i, REGISTERS) + "/r" + number + "/" + i));
+      registers.add(new Register(prefix(i, REGISTERS) + "/r" + number + "/" + i));
     }
     for (int i = 0; i < COUNTERS; i++) {
-      counters.add(new Counter(lane(i, COUNTERS) + "/c" + number + "/" + i));
+      counters.add(new Counter(prefix(i, COUNTERS) + "/c" + number + "/" + i));
     }
   }
 
-  private String lane(int index, int count) {
-    return LANES.get((number + index * LANES.size() / count) % LANES.size());
+  private String prefix(int index, int count) {
+    return PREFIXES.get((number + index * PREFIXES.size() / count) % PREFIXES.size());
   }
 
   int number() {
@@ -97,9 +98,9 @@ final class Generation {
     return users.get() > 0;
   }
 
-  /** First characters of the keys of all its elements in a lane. */
-  String setPrefix(String lane) {
-    return lane + "/s" + number + "/";
+  /** First characters of the keys of all its elements in a prefix. */
+  String setPrefix(String prefix) {
+    return prefix + "/s" + number + "/";
   }
 
   /** Whether a key is one of an element of this generation. */
@@ -109,8 +110,8 @@ final class Generation {
 
   /** A new element that nobody tried to add yet. */
   Element newElement(Random random, int value) {
-    String lane = LANES.get(random.nextInt(LANES.size()));
-    Element element = new Element(setPrefix(lane) + value, value);
+    String prefix = PREFIXES.get(random.nextInt(PREFIXES.size()));
+    Element element = new Element(setPrefix(prefix) + value, value);
     synchronized (this) {
       elements.add(element);
     }
@@ -134,8 +135,8 @@ final class Generation {
     return taken;
   }
 
-  synchronized void look(Look look) {
-    looks.add(look);
+  synchronized void addScan(ScanResult result) {
+    scans.add(result);
   }
 
   synchronized List<Element> elements() {
@@ -153,8 +154,8 @@ final class Generation {
     return count;
   }
 
-  synchronized List<Look> looks() {
-    return List.copyOf(looks);
+  synchronized List<ScanResult> scans() {
+    return List.copyOf(scans);
   }
 
   /** Something is wrong that a single answer shows. */

@@ -27,11 +27,11 @@ final class AdminFaults {
     int asked = 0;
     int refused = 0;
     while (scene.now() - end < 0) {
-      List<Long> shards = scene.crew().shards();
+      List<Long> shards = scene.supervisor().shards();
       if (!shards.isEmpty()) {
         long shard = shards.get(scene.random().nextInt(shards.size()));
         String target = scene.nodes().get(scene.random().nextInt(scene.nodes().size()));
-        Optional<String> leader = scene.crew().leader(shard);
+        Optional<String> leader = scene.supervisor().leader(shard);
         if (leader.isPresent() && !leader.get().equals(target)) {
           asked++;
           refused += transfer(scene, leader.get(), shard, target) ? 0 : 1;
@@ -45,7 +45,10 @@ final class AdminFaults {
 
   private static boolean transfer(Scene scene, String leader, long shard, String target) {
     try {
-      scene.crew().admin().transferLeadership(scene.cluster().adminAddress(leader), shard, target);
+      scene
+          .supervisor()
+          .admin()
+          .transferLeadership(scene.cluster().adminAddress(leader), shard, target);
       return true;
     } catch (StatusRuntimeException e) {
       // The leader may have changed, or the target may be away: refusing is right then.
@@ -56,7 +59,7 @@ final class AdminFaults {
   /** Otherwise the other nemeses would soon hold every shard in place. */
   static void release(Scene scene) throws InterruptedException {
     try {
-      scene.crew().admin().releasePlacement(List.of());
+      scene.supervisor().admin().releasePlacement(List.of());
       scene.note("all shards released");
     } catch (OpsException e) {
       scene.note("refused (" + e.getMessage() + ")");
@@ -75,7 +78,7 @@ final class AdminFaults {
       }
       String node = next.remove();
       try {
-        scene.crew().admin().flush(scene.cluster().adminAddress(node));
+        scene.supervisor().admin().flush(scene.cluster().adminAddress(node));
         asked++;
       } catch (StatusRuntimeException e) {
         // It is down or slow; the next one may not be.
@@ -97,11 +100,11 @@ final class AdminFaults {
     scene.note(Plural.of(decided, "change") + " of replicas");
     // Other faults count on a majority that survives them.
     long limit = scene.now() + RESTORE_LIMIT.toNanos();
-    // One look decides: the planner may begin its next move at once.
+    // One poll decides: the planner may begin its next move at once.
     while (!restored(scene)) {
       if (scene.now() - limit > 0) {
         scene
-            .crew()
+            .supervisor()
             .finding(
                 "replicas that were to come back did not within "
                     + RESTORE_LIMIT.toSeconds()
@@ -136,14 +139,14 @@ final class AdminFaults {
       boolean adds = misses(scene, shard);
       boolean moves = !without.isEmpty() && scene.random().nextInt(4) > 0;
       scene
-          .crew()
+          .supervisor()
           .admin()
           .changeReplicas(
               shard.shardId(), adds || moves ? without.get(0) : null, adds ? null : with.get(0));
       if (!onlyBack && scene.random().nextInt(3) == 0) {
         // Races with the end of the change.
         Scene.sleep(TimeUnit.MILLISECONDS.toNanos(scene.random().nextInt(800)));
-        scene.crew().admin().cancelChange(shard.shardId());
+        scene.supervisor().admin().cancelChange(shard.shardId());
       }
       return true;
     } catch (OpsException e) {
@@ -158,7 +161,7 @@ final class AdminFaults {
 
   private static boolean restored(Scene scene) {
     try {
-      return scene.crew().admin().map().shards().all().stream()
+      return scene.supervisor().admin().map().shards().all().stream()
           .noneMatch(shard -> shard.changing() || misses(scene, shard));
     } catch (OpsException e) {
       return false;

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * Damages files of one stopped node, lets it run with them for a while, and mends them. The other
- * nodes are whole, so nothing may be lost and no wrong value may be seen; that the node refuses to
+ * nodes are intact, so nothing may be lost and no wrong value may be seen; that the node refuses to
  * start, or answers that its data is damaged, is right.
  */
 final class DataFaults {
@@ -59,7 +59,7 @@ final class DataFaults {
           Damage damage = flip(scene, file);
           scene.note(victim + ": a bit flipped in " + data.relativize(file));
           try {
-            scene.crew().begin(victim);
+            scene.supervisor().begin(victim);
             scene.hold(RUN_MILLIS / 2, RUN_MILLIS);
             scene.note(isReady(scene, victim) ? "it ran with it" : "it did not run with it");
           } finally {
@@ -78,7 +78,7 @@ final class DataFaults {
   /** A young node has no table yet. */
   static void flush(Scene scene, String node) {
     try {
-      scene.crew().admin().flush(scene.cluster().adminAddress(node));
+      scene.supervisor().admin().flush(scene.cluster().adminAddress(node));
     } catch (StatusRuntimeException e) {
       scene.note(node + " did not flush");
     }

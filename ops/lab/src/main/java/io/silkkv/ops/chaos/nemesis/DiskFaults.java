@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Disks that forget, fail, or have no room. Each node has one of its own. */
+/** Disks that forget, fail, or are full. Each node has one of its own. */
 final class DiskFaults {
   private static final int FILL_BYTES = 1 << 20;
 
@@ -25,7 +25,7 @@ final class DiskFaults {
   /** A node gives a call a minute, and counts no time in which it does not run. */
   private static final Duration LONGEST_HANG = Duration.ofMinutes(3);
 
-  private static final long LOOK_MILLIS = 50;
+  private static final long POLL_MILLIS = 50;
 
   private DiskFaults() {}
 
@@ -92,7 +92,9 @@ final class DiskFaults {
       disks(scene).stall(victim);
       while (scene.cluster().logged(victim, words).size() == before) {
         if (scene.now() - began > LONGEST_HANG.toNanos()) {
-          scene.crew().finding("the disk calls of " + victim + " hang, and it does not say so");
+          scene
+              .supervisor()
+              .finding("the disk calls of " + victim + " hang, and it does not say so");
           return false;
         }
         Scene.sleep(Duration.ofSeconds(1).toNanos());
@@ -157,12 +159,12 @@ final class DiskFaults {
     long began = scene.now();
     long end = began + LONGEST_LIFE.toNanos();
     while (scene.cluster().isAlive(victim) && scene.now() - end < 0) {
-      Scene.sleep(Duration.ofMillis(LOOK_MILLIS).toNanos());
+      Scene.sleep(Duration.ofMillis(POLL_MILLIS).toNanos());
     }
     if (scene.cluster().isAlive(victim)) {
       scene.note("the disk of " + victim + " failed, and it went on");
       scene
-          .crew()
+          .supervisor()
           .finding(victim + " went on for " + LONGEST_LIFE.toSeconds() + " s without its disk");
       return;
     }
@@ -176,7 +178,7 @@ final class DiskFaults {
     int code = scene.cluster().exitCode(victim);
     if (code != ExitCode.FAULT) {
       scene
-          .crew()
+          .supervisor()
           .finding(
               victim
                   + " ended with exit code "
@@ -210,23 +212,23 @@ final class DiskFaults {
   }
 
   /**
-   * Waits until a node flushes again, or has ended because of what it met while its disk was full:
+   * Waits until a node flushes again, or has ended because of an error from when its disk was full:
    * it may be about to.
    */
   private static void awaitSound(Scene scene, String victim) throws InterruptedException {
     long end = scene.now() + LONGEST_LIFE.toNanos();
     while (scene.cluster().isAlive(victim) && !flushes(scene, victim)) {
       if (scene.now() - end > 0) {
-        scene.crew().finding(victim + " neither flushes nor ends after its disk was full");
+        scene.supervisor().finding(victim + " neither flushes nor ends after its disk was full");
         return;
       }
-      Scene.sleep(Duration.ofMillis(LOOK_MILLIS).toNanos());
+      Scene.sleep(Duration.ofMillis(POLL_MILLIS).toNanos());
     }
   }
 
   private static boolean flushes(Scene scene, String node) {
     try {
-      scene.crew().admin().flush(scene.cluster().adminAddress(node));
+      scene.supervisor().admin().flush(scene.cluster().adminAddress(node));
       return true;
     } catch (StatusRuntimeException e) {
       return false;

@@ -59,14 +59,15 @@ final class EngineFaults {
 
   /** Of the shard that takes this fault's writes. */
   private static Optional<String> leader(Scene scene) {
-    Crew crew = scene.crew();
-    return crew.map()
-        .flatMap(map -> crew.leader(map.find(ByteString.copyFromUtf8(PREFIX)).shardId()));
+    Supervisor supervisor = scene.supervisor();
+    return supervisor
+        .map()
+        .flatMap(map -> supervisor.leader(map.find(ByteString.copyFromUtf8(PREFIX)).shardId()));
   }
 
   private static void slowDown(Scene scene, String victim, KvClient client)
       throws InterruptedException {
-    AdminClient admin = scene.crew().patientAdmin();
+    AdminClient admin = scene.supervisor().patientAdmin();
     String address = scene.cluster().adminAddress(victim);
     Map<String, String> before =
         admin.changeEngineOptions(address, Map.of()).stream()
@@ -84,7 +85,7 @@ final class EngineFaults {
         leads = leader(scene).orElse(victim).equals(victim);
       }
       // It is right to stay if the other replicas have fared no better.
-      scene.note(leads ? "it kept the lead" : "it gave up the lead");
+      scene.note(leads ? "it stayed leader" : "it gave up leadership");
     } finally {
       var unused = admin.changeEngineOptions(address, before);
     }

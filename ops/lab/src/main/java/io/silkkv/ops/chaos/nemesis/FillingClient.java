@@ -14,8 +14,8 @@ import java.util.Random;
 
 /**
  * A client that writes until a disk is full. Unlike a foreign file, its data has to be flushed and
- * compacted in the room that is left. The nodes must stay up, take a delete, and then take puts
- * again though nobody has given them room. For one thread.
+ * compacted in the free space that is left. The nodes must stay up, take a delete, and then take
+ * puts again though nobody has freed space for them. For one thread.
  */
 final class FillingClient {
   /** Outside of the keys that the workers use. */
@@ -40,7 +40,7 @@ final class FillingClient {
     this.random = new Random(scene.random().nextLong());
   }
 
-  /** One node has little room, or once in two all have: then no replica can move away. */
+  /** One node has little free space, or once in two all have: then no replica can move away. */
   static void strike(Scene scene) throws IOException, InterruptedException {
     List<String> victims = scene.random().nextBoolean() ? scene.nodes() : List.of(scene.victim());
     scene.with(
@@ -78,15 +78,15 @@ final class FillingClient {
             + (refused ? ", then puts were refused" : ", and no put was refused"));
     scene.hold(2_000, 6_000);
     if (!eventually(this::deleteAll)) {
-      scene.crew().finding("the full disks of " + victims + " take no delete");
+      scene.supervisor().finding("the full disks of " + victims + " take no delete");
     } else if (!eventually(this::put)) {
-      scene.crew().finding("the disks of " + victims + " stay full after a delete");
+      scene.supervisor().finding("the disks of " + victims + " stay full after a delete");
     }
     boolean unused = eventually(this::deleteAll);
     for (String victim : victims) {
       if (!scene.cluster().isAlive(victim)) {
         String words = scene.cluster().lastWords(victim);
-        scene.crew().finding(victim + " ended when clients filled its disk\n" + words);
+        scene.supervisor().finding(victim + " ended when clients filled its disk\n" + words);
       }
     }
   }

@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
 /**
  * A client whose requests are all valid and as large as the limits allow. It sends many at once
  * over several connections, and on half of them never reads a reply. The node may refuse what it
- * likes; that it ends is a finding of the {@link Crew}. For one thread.
+ * likes; that it ends is a finding of the {@link Supervisor}. For one thread.
  *
  * <p>It stores one value. Its other writes have a condition that fails, so they fill no disk.
  */

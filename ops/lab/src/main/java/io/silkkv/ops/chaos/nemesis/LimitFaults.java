@@ -1,6 +1,6 @@
 package io.silkkv.ops.chaos.nemesis;
 
-import io.silkkv.ops.chaos.cluster.Limits;
+import io.silkkv.ops.chaos.cluster.NodeLimits;
 import java.io.IOException;
 import java.util.List;
 
@@ -8,7 +8,7 @@ import java.util.List;
 final class LimitFaults {
   private LimitFaults() {}
 
-  private static Limits limits(Scene scene) {
+  private static NodeLimits limits(Scene scene) {
     return scene.cluster().limits().orElseThrow();
   }
 
@@ -63,7 +63,7 @@ final class LimitFaults {
           scene.note(victim + " starts again with " + mib + " MiB of memory");
           scene.cluster().kill(victim);
           limits(scene).memory(victim, (long) mib << 20);
-          scene.crew().begin(victim);
+          scene.supervisor().begin(victim);
         });
   }
 }

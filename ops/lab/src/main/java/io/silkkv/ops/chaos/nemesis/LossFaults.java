@@ -24,7 +24,7 @@ final class LossFaults {
   private static final List<List<String>> PARTS =
       List.of(List.of("raft"), List.of("shards"), List.of("raft", "shards"));
 
-  private static final int MOST_SINGLE_PARTS = 3;
+  private static final int MAX_SINGLE_PARTS = 3;
   private static final Duration MOVES_LIMIT = Duration.ofSeconds(20);
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -35,7 +35,7 @@ final class LossFaults {
     void strike(Path data) throws IOException;
   }
 
-  /** Directories, the open segments of all logs, or some engines or rosters are deleted. */
+  /** Directories, the open segments of all logs, or some engines or shard sets are deleted. */
   static void lost(Scene scene) throws IOException, InterruptedException {
     scene.with(scene.nodes(), () -> lose(scene, scene.victim(), data -> delete(scene, data)));
   }
@@ -56,7 +56,7 @@ final class LossFaults {
     }
   }
 
-  /** Directories, or some engines or rosters, come back from an older copy. */
+  /** Directories, or some engines or shard sets, come back from an older copy. */
   static void old(Scene scene) throws IOException, InterruptedException {
     scene.with(scene.nodes(), () -> restore(scene, scene.victim()));
   }
@@ -99,7 +99,7 @@ final class LossFaults {
       all = new ArrayList<>(found.map(path -> data.relativize(path).toString()).sorted().toList());
     }
     Collections.shuffle(all, scene.random());
-    return all.subList(0, Math.min(all.size(), MOST_SINGLE_PARTS));
+    return all.subList(0, Math.min(all.size(), MAX_SINGLE_PARTS));
   }
 
   private static void lose(Scene scene, String victim, Loss loss)
@@ -128,9 +128,9 @@ final class LossFaults {
       }
       scene.note(behind + " fell behind, all killed; " + victim + " starts with them");
       loss.strike(scene.cluster().data(victim).orElseThrow());
-      scene.crew().begin(victim);
+      scene.supervisor().begin(victim);
       for (String node : behind) {
-        scene.crew().begin(node);
+        scene.supervisor().begin(node);
       }
       scene.hold(10_000, 15_000);
     } finally {
@@ -153,7 +153,7 @@ final class LossFaults {
   /** With fewer voters the others elect nobody, and a person has to decide. */
   private static boolean isRedundant(Scene scene) {
     try {
-      return scene.crew().admin().map().shards().all().stream()
+      return scene.supervisor().admin().map().shards().all().stream()
           .allMatch(
               shard ->
                   shard.replicas().stream()

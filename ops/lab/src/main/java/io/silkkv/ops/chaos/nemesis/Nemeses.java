@@ -28,144 +28,106 @@ public final class Nemeses {
       String name, String description, Nemesis nemesis, Predicate<ChaosCluster> fits) {}
 
   static {
-    add("kill", "kill -9 of a node, mostly of a leader", ProcessFaults::kill, c -> true);
-    add("kill-all", "kill -9 of all nodes", ProcessFaults::killAll, c -> true);
-    add(
-        "power-cut",
-        "the power of a node, or of all, is cut",
-        DiskFaults::powerCut,
-        Nemeses::hasDisks);
+    Predicate<ChaosCluster> spareNode = c -> c.nodes().size() > ShardMap.REPLICAS;
+    Predicate<ChaosCluster> network = c -> c.network().isPresent();
+    Predicate<ChaosCluster> delays = c -> c.delays().isPresent();
+    Predicate<ChaosCluster> clocks = c -> c.clocks().isPresent();
+    Predicate<ChaosCluster> data = c -> c.data(c.nodes().get(0)).isPresent();
+    Predicate<ChaosCluster> limits = c -> c.limits().isPresent();
+
+    // Each node has one of its own: filling the machine's would harm others.
+    Predicate<ChaosCluster> disks = c -> c.disks().isPresent();
+    add("kill", "kill -9 of a node, mostly of a leader", ProcessFaults::kill);
+    add("kill-all", "kill -9 of all nodes", ProcessFaults::killAll);
+    add("power-cut", "the power of a node, or of all, is cut", DiskFaults::powerCut, disks);
     add(
         "outage",
         "a node is dead for 20 to 30 s: with --placement, long enough to be replaced",
         ProcessFaults::outage,
-        Nemeses::hasSpareNode);
-    add("stop", "clean stop of a node", ProcessFaults::stop, c -> true);
-    add("rolling-restart", "clean restart of each node", ProcessFaults::rollingRestart, c -> true);
-    add("pause", "a node, sometimes a majority, stands still", ProcessFaults::pause, c -> true);
-    add("starve", "a node runs a fifth of the time", ProcessFaults::starve, c -> true);
-    add(
-        "partition-majority",
-        "the majority loses its leader",
-        NetworkFaults::majority,
-        Nemeses::hasNetwork);
-    add("partition-minority", "a few are cut off", NetworkFaults::minority, Nemeses::hasNetwork);
-    add("partition-all", "no node reaches another", NetworkFaults::all, Nemeses::hasNetwork);
+        spareNode);
+    add("stop", "clean stop of a node", ProcessFaults::stop);
+    add("rolling-restart", "clean restart of each node", ProcessFaults::rollingRestart);
+    add("pause", "a node, sometimes a majority, stands still", ProcessFaults::pause);
+    add("starve", "a node runs a fifth of the time", ProcessFaults::starve);
+    add("partition-majority", "the majority loses its leader", NetworkFaults::majority, network);
+    add("partition-minority", "a few are cut off", NetworkFaults::minority, network);
+    add("partition-all", "no node reaches another", NetworkFaults::all, network);
     add(
         "partition-one-way",
         "a node hears but is not heard, or the reverse",
         NetworkFaults::oneWay,
-        Nemeses::hasNetwork);
-    add(
-        "partition-bridge",
-        "two halves meet in one node only",
-        NetworkFaults::bridge,
-        Nemeses::hasNetwork);
+        network);
+    add("partition-bridge", "only one node reaches both halves", NetworkFaults::bridge, network);
     add(
         "partition-link",
         "a leader and one node do not reach each other",
         NetworkFaults::link,
-        Nemeses::hasNetwork);
-    add(
-        "partition-client",
-        "clients do not reach a leader",
-        NetworkFaults::client,
-        Nemeses::hasNetwork);
-    add("isolate", "a node reaches nobody", NetworkFaults::isolate, Nemeses::hasNetwork);
-    add("delay", "what nodes send is late", NetworkFaults::delay, Nemeses::hasDelays);
-    add("loss", "packets between nodes are lost", NetworkFaults::loss, Nemeses::hasDelays);
-    add("thin-links", "links between nodes are full", NetworkFaults::thin, Nemeses::hasDelays);
+        network);
+    add("partition-client", "clients do not reach a leader", NetworkFaults::client, network);
+    add("isolate", "a node reaches nobody", NetworkFaults::isolate, network);
+    add("delay", "what nodes send is late", NetworkFaults::delay, delays);
+    add("loss", "packets between nodes are lost", NetworkFaults::loss, delays);
+    add("thin-links", "links between nodes are full", NetworkFaults::thin, delays);
     add(
         "small-packets",
         "only small packets pass from a leader, to and from it, or between all nodes",
         NetworkFaults::smallPackets,
-        Nemeses::hasDelays);
-    add("resets", "connections of clients break", NetworkFaults::resets, Nemeses::hasDelays);
+        delays);
+    add("resets", "connections of clients break", NetworkFaults::resets, delays);
     add(
         "late-answers",
         "clients hear late from a leader, and repeat calls",
         NetworkFaults::lateAnswers,
-        Nemeses::hasDelays);
-    add("transfers", "leaders move all the time", AdminFaults::transfers, c -> true);
-    add("flushes", "memtables are flushed all the time", AdminFaults::flushes, c -> true);
+        delays);
+    add("transfers", "leaders move all the time", AdminFaults::transfers);
+    add("flushes", "memtables are flushed all the time", AdminFaults::flushes);
     add(
         "refusing-leader",
         "only a leader's compactions fall behind, so it refuses writes",
-        EngineFaults::refusingLeader,
-        c -> true);
-    add("replicas", "replicas come, go and move", AdminFaults::replicas, c -> true);
-    add(
-        "releases",
-        "what was placed by hand is left to the planner",
-        AdminFaults::release,
-        c -> true);
-    add("splits", "shards are split", ShardFaults.repeated(ShardChoices::split), c -> true);
-    add("merges", "shards are merged", ShardFaults.repeated(ShardChoices::merge), c -> true);
-    add(
-        "handovers",
-        "shards pass between groups",
-        ShardFaults.repeated(ShardChoices::handover),
-        c -> true);
-    add(
-        "moves",
-        "shards move to other nodes",
-        ShardFaults.repeated(ShardChoices::move),
-        Nemeses::hasSpareNode);
-    add(
-        "kill-in-split",
-        "kill -9 at a step of a split",
-        ShardFaults.killed(ShardChoices::split),
-        c -> true);
-    add(
-        "kill-in-merge",
-        "kill -9 at a step of a merge",
-        ShardFaults.killed(ShardChoices::merge),
-        c -> true);
+        EngineFaults::refusingLeader);
+    add("replicas", "replicas come, go and move", AdminFaults::replicas);
+    add("releases", "what was placed by hand is left to the planner", AdminFaults::release);
+    add("splits", "shards are split", ShardFaults.repeated(ShardChoices::split));
+    add("merges", "shards are merged", ShardFaults.repeated(ShardChoices::merge));
+    add("handovers", "shards pass between groups", ShardFaults.repeated(ShardChoices::handover));
+    add("moves", "shards move to other nodes", ShardFaults.repeated(ShardChoices::move), spareNode);
+    add("kill-in-split", "kill -9 at a step of a split", ShardFaults.killed(ShardChoices::split));
+    add("kill-in-merge", "kill -9 at a step of a merge", ShardFaults.killed(ShardChoices::merge));
     add(
         "kill-in-handover",
         "kill -9 at a step of a handover",
-        ShardFaults.killed(ShardChoices::handover),
-        c -> true);
+        ShardFaults.killed(ShardChoices::handover));
     add(
         "kill-in-move",
         "kill -9 at a step of a move",
         ShardFaults.killed(ShardChoices::move),
-        Nemeses::hasSpareNode);
+        spareNode);
     add(
         "greedy-client",
         "a client asks for all that the limits allow, and reads slowly",
-        GreedyClient::strike,
-        c -> true);
-    add("clock", "a node's clock jumps", ProcessFaults::clock, Nemeses::hasClocks);
-    add("corrupt-table", "a bit of a table file is flipped", DataFaults::table, Nemeses::hasData);
-    add("corrupt-log", "a bit of a log file is flipped", DataFaults::log, Nemeses::hasData);
-    add("lost-files", "a node loses logs or tables", LossFaults::lost, Nemeses::hasData);
-    add("old-files", "logs or tables of a node are rolled back", LossFaults::old, Nemeses::hasData);
+        GreedyClient::strike);
+    add("clock", "a node's clock jumps", ProcessFaults::clock, clocks);
+    add("corrupt-table", "a bit of a table file is flipped", DataFaults::table, data);
+    add("corrupt-log", "a bit of a log file is flipped", DataFaults::log, data);
+    add("lost-files", "a node loses logs or tables", LossFaults::lost, data);
+    add("old-files", "logs or tables of a node are rolled back", LossFaults::old, data);
     add(
         "returning-volumes",
         "nodes ask to join without their volumes, which then come back",
         ReturningVolumes::strike,
         c -> c.joins().isPresent());
-    add("dead-disk", "a node's disk fails for good", DiskFaults::dead, Nemeses::hasDisks);
-    add("full-disk", "a node's disk is full", DiskFaults::full, Nemeses::hasDisks);
-    add(
-        "filled-disk",
-        "clients write until a disk is full",
-        FillingClient::strike,
-        Nemeses::hasDisks);
-    add("slow-cpu", "a node has little processor time", LimitFaults::cpu, Nemeses::hasLimits);
-    add("slow-disk", "a node's disk is slow", DiskFaults::slow, Nemeses::hasDisks);
-    add("stalled-disk", "a node's disk stands still", DiskFaults::stalled, Nemeses::hasDisks);
+    add("dead-disk", "a node's disk fails for good", DiskFaults::dead, disks);
+    add("full-disk", "a node's disk is full", DiskFaults::full, disks);
+    add("filled-disk", "clients write until a disk is full", FillingClient::strike, disks);
+    add("slow-cpu", "a node has little processor time", LimitFaults::cpu, limits);
+    add("slow-disk", "a node's disk is slow", DiskFaults::slow, disks);
+    add("stalled-disk", "a node's disk stands still", DiskFaults::stalled, disks);
     add(
         "hung-disk",
         "a node's disk calls hang, at times until it ends itself",
         DiskFaults::hung,
-        Nemeses::hasDisks);
-    add(
-        "little-memory",
-        "a node starts again with little memory",
-        LimitFaults::memory,
-        Nemeses::hasLimits);
+        disks);
+    add("little-memory", "a node starts again with little memory", LimitFaults::memory, limits);
   }
 
   /** After these a node may lack changes that it had kept for watchers. */
@@ -195,38 +157,13 @@ public final class Nemeses {
     return kinds.stream().map(Kind::name).anyMatch(BREAK_DISKS::contains);
   }
 
+  private static void add(String name, String description, Nemesis nemesis) {
+    add(name, description, nemesis, cluster -> true);
+  }
+
   private static void add(
       String name, String description, Nemesis nemesis, Predicate<ChaosCluster> fits) {
     ALL.put(name, new Kind(name, description, nemesis, fits));
-  }
-
-  private static boolean hasSpareNode(ChaosCluster cluster) {
-    return cluster.nodes().size() > ShardMap.REPLICAS;
-  }
-
-  private static boolean hasNetwork(ChaosCluster cluster) {
-    return cluster.network().isPresent();
-  }
-
-  private static boolean hasDelays(ChaosCluster cluster) {
-    return cluster.delays().isPresent();
-  }
-
-  /** Each node one of its own: filling the machine's would harm others. */
-  private static boolean hasDisks(ChaosCluster cluster) {
-    return cluster.disks().isPresent();
-  }
-
-  private static boolean hasClocks(ChaosCluster cluster) {
-    return cluster.clocks().isPresent();
-  }
-
-  private static boolean hasData(ChaosCluster cluster) {
-    return cluster.data(cluster.nodes().get(0)).isPresent();
-  }
-
-  private static boolean hasLimits(ChaosCluster cluster) {
-    return cluster.limits().isPresent();
   }
 
   /** All kinds, in the order of the reference. */

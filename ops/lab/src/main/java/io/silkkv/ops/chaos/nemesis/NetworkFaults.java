@@ -29,11 +29,13 @@ final class NetworkFaults {
   }
 
   /** Makes a fault, holds it and heals. */
-  private static void hold(Scene scene, Scene.Harm harm) throws IOException, InterruptedException {
+  private static void hold(Scene scene, String note, Scene.Harm harm)
+      throws IOException, InterruptedException {
     scene.with(
         NETWORK,
         () -> {
           try {
+            scene.note(note);
             harm.run();
             scene.hold(1_500, 9_000);
           } finally {
@@ -64,30 +66,23 @@ final class NetworkFaults {
     few.addAll(without(scene.shuffled(), few).subList(0, Math.max(0, scene.minority() - 1)));
     hold(
         scene,
-        () -> {
-          scene.note(few + " with a leader, cut off from the majority");
-          cutBoth(scene, few, without(scene.nodes(), few));
-        });
+        few + " with a leader, cut off from the majority",
+        () -> cutBoth(scene, few, without(scene.nodes(), few)));
   }
 
   /** A few nodes without the leader of some shard are alone. */
   static void minority(Scene scene) throws IOException, InterruptedException {
     List<String> few =
         without(scene.shuffled(), List.of(scene.leader())).subList(0, scene.minority());
-    hold(
-        scene,
-        () -> {
-          scene.note(few + " cut off");
-          cutBoth(scene, few, without(scene.nodes(), few));
-        });
+    hold(scene, few + " cut off", () -> cutBoth(scene, few, without(scene.nodes(), few)));
   }
 
   /** No node reaches another. */
   static void all(Scene scene) throws IOException, InterruptedException {
     hold(
         scene,
+        "no node reaches another",
         () -> {
-          scene.note("no node reaches another");
           for (String node : scene.nodes()) {
             cutBoth(scene, List.of(node), without(scene.nodes(), List.of(node)));
           }
@@ -100,8 +95,8 @@ final class NetworkFaults {
     boolean out = scene.random().nextBoolean();
     hold(
         scene,
+        out ? victim + " is not heard by others" : victim + " does not hear others",
         () -> {
-          scene.note(out ? victim + " is not heard by others" : victim + " does not hear others");
           for (String other : without(scene.nodes(), List.of(victim))) {
             network(scene).cut(out ? victim : other, out ? other : victim);
           }
@@ -116,10 +111,8 @@ final class NetworkFaults {
     List<String> right = order.subList(side + 1, order.size());
     hold(
         scene,
-        () -> {
-          scene.note(left + " and " + right + " meet in " + order.get(side) + " only");
-          cutBoth(scene, left, right);
-        });
+        left + " and " + right + " share only " + order.get(side),
+        () -> cutBoth(scene, left, right));
   }
 
   /** A leader and one other node do not reach each other. */
@@ -137,21 +130,14 @@ final class NetworkFaults {
       throws IOException, InterruptedException {
     hold(
         scene,
-        () -> {
-          scene.note("only the link between " + some + " and " + others + " is cut");
-          cutBoth(scene, some, others);
-        });
+        "only the link between " + some + " and " + others + " is cut",
+        () -> cutBoth(scene, some, others));
   }
 
   /** A node reaches neither clients nor other nodes. */
   static void isolate(Scene scene) throws IOException, InterruptedException {
     String victim = scene.victim();
-    hold(
-        scene,
-        () -> {
-          scene.note(victim + " reaches nobody");
-          network(scene).unplug(victim);
-        });
+    hold(scene, victim + " reaches nobody", () -> network(scene).unplug(victim));
   }
 
   /** Everything between nodes, or all of one node, is late. */
@@ -161,10 +147,8 @@ final class NetworkFaults {
     int millis = 20 + scene.random().nextInt(one ? 280 : 80);
     hold(
         scene,
-        () -> {
-          scene.note((one ? victim : "everybody") + " is " + millis + " ms late, and up to twice");
-          slow(scene, one ? victim : "", Duration.ofMillis(millis), 0);
-        });
+        (one ? victim : "everybody") + " is " + millis + " ms late, and up to twice",
+        () -> slow(scene, one ? victim : "", Duration.ofMillis(millis), 0));
   }
 
   /** Some of what is sent has to be sent again. */
@@ -172,10 +156,8 @@ final class NetworkFaults {
     double loss = 0.02 + 0.2 * scene.random().nextDouble();
     hold(
         scene,
-        () -> {
-          scene.note(Math.round(100 * loss) + " % of all packets are lost");
-          slow(scene, "", Duration.ZERO, loss);
-        });
+        Math.round(100 * loss) + " % of all packets are lost",
+        () -> slow(scene, "", Duration.ZERO, loss));
   }
 
   /** Connections between nodes carry about as much as there is to carry. */
@@ -183,8 +165,8 @@ final class NetworkFaults {
     long rate = 20_000L + scene.random().nextInt(200_000);
     hold(
         scene,
+        "connections between nodes carry " + rate / 1_000 + " kB/s",
         () -> {
-          scene.note("connections between nodes carry " + rate / 1_000 + " kB/s");
           for (String node : scene.nodes()) {
             for (String other : without(scene.nodes(), List.of(node))) {
               delays(scene).thin(node, other, rate);
@@ -200,8 +182,8 @@ final class NetworkFaults {
     List<String> victims = all ? scene.nodes() : List.of(scene.leader());
     hold(
         scene,
+        "only small packets pass " + (bothWays ? "to and from " : "from ") + victims,
         () -> {
-          scene.note("only small packets pass " + (bothWays ? "to and from " : "from ") + victims);
           for (String victim : victims) {
             for (String other : without(scene.nodes(), List.of(victim))) {
               delays(scene).passOnly(victim, other, SMALL_PACKET_BYTES);
@@ -233,10 +215,8 @@ final class NetworkFaults {
     Duration late = Duration.ofMillis(1_500 + scene.random().nextInt(1_500));
     hold(
         scene,
-        () -> {
-          scene.note("answers of " + victim + " to clients are " + late.toMillis() + " ms late");
-          delays(scene).slow(victim, Network.CLIENTS, late, late.dividedBy(4), 0);
-        });
+        "answers of " + victim + " to clients are " + late.toMillis() + " ms late",
+        () -> delays(scene).slow(victim, Network.CLIENTS, late, late.dividedBy(4), 0));
   }
 
   /**

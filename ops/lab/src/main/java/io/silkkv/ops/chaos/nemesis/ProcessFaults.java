@@ -59,7 +59,7 @@ final class ProcessFaults {
         List.of(victim),
         () -> {
           scene.note(victim + " stopped");
-          scene.crew().stop(victim);
+          scene.supervisor().stop(victim);
           try {
             scene.hold(200, 5_000);
           } finally {
@@ -76,7 +76,7 @@ final class ProcessFaults {
           () -> {
             scene.note(node);
             try {
-              scene.crew().stop(node);
+              scene.supervisor().stop(node);
             } finally {
               scene.revive(List.of(node));
             }

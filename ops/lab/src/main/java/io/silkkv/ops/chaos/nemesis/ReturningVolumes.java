@@ -56,7 +56,7 @@ final class ReturningVolumes {
     scene.note(victims + " ask to join without their volumes, which then come back");
     for (String victim : victims) {
       move(data(victim), shelved("old", victim));
-      scene.crew().join(victim);
+      scene.supervisor().join(victim);
     }
     try {
       awaitJoins(victims);
@@ -106,7 +106,7 @@ final class ReturningVolumes {
     Path identity = directory.resolve("IDENTITY");
     List<String> lines = Files.exists(identity) ? Files.readAllLines(identity) : List.of();
     return scene
-        .crew()
+        .supervisor()
         .map()
         .map(map -> map.findNode(node))
         .filter(member -> lines.contains("peer " + member.peerId()))
@@ -127,7 +127,7 @@ final class ReturningVolumes {
     scene.cluster().kill(node);
     move(data(node), shelved(out, node));
     move(shelved(in, node), data(node));
-    scene.crew().begin(node);
+    scene.supervisor().begin(node);
   }
 
   private Path data(String node) {

@@ -16,7 +16,7 @@ public final class Scene {
   private static final int CLAIM_TRIES = 40;
   private static final long CLAIM_MILLIS = 250;
 
-  private final Crew crew;
+  private final Supervisor supervisor;
   private final Random random;
   private final LongSupplier nanoClock;
   private final long shortestHold;
@@ -24,20 +24,20 @@ public final class Scene {
   private final StringBuilder text = new StringBuilder();
   private final List<Strike.Completed> completions = new ArrayList<>();
 
-  Scene(Crew crew, Random random, LongSupplier nanoClock, Strikes.Pace pace) {
-    this.crew = crew;
+  Scene(Supervisor supervisor, Random random, LongSupplier nanoClock, Strikes.Pace pace) {
+    this.supervisor = supervisor;
     this.random = random;
     this.nanoClock = nanoClock;
     this.shortestHold = pace.shortestHold().toNanos();
     this.longestHold = pace.longestHold().toNanos();
   }
 
-  Crew crew() {
-    return crew;
+  Supervisor supervisor() {
+    return supervisor;
   }
 
   ChaosCluster cluster() {
-    return crew.cluster();
+    return supervisor.cluster();
   }
 
   List<String> nodes() {
@@ -71,7 +71,7 @@ public final class Scene {
 
   /** What can be done to the shards now; empty when nobody answers. */
   Optional<ShardChoices> choices() {
-    return crew.map().map(map -> new ShardChoices(crew.firstMap(map), map, random));
+    return supervisor.map().map(map -> new ShardChoices(supervisor.firstMap(map), map, random));
   }
 
   /** All nodes in random order. */
@@ -88,11 +88,11 @@ public final class Scene {
 
   /** Who leads some shard; any node when nobody knows. */
   String leader() {
-    List<Long> shards = crew.shards();
+    List<Long> shards = supervisor.shards();
     String any = nodes().get(random.nextInt(nodes().size()));
     return shards.isEmpty()
         ? any
-        : crew.leader(shards.get(random.nextInt(shards.size()))).orElse(any);
+        : supervisor.leader(shards.get(random.nextInt(shards.size()))).orElse(any);
   }
 
   /** The largest number of nodes without which the others still are a majority. */
@@ -130,7 +130,7 @@ public final class Scene {
 
   /** Runs something while no other nemesis touches these nodes; skipped when they stay taken. */
   void with(List<String> nodes, Harm harm) throws IOException, InterruptedException {
-    for (int i = 0; !crew.claim(nodes); i++) {
+    for (int i = 0; !supervisor.claim(nodes); i++) {
       if (i == CLAIM_TRIES) {
         note("passed over: another fault has " + nodes);
         return;
@@ -140,7 +140,7 @@ public final class Scene {
     try {
       harm.run();
     } finally {
-      crew.release(nodes);
+      supervisor.release(nodes);
     }
   }
 
@@ -148,11 +148,11 @@ public final class Scene {
   void revive(List<String> nodes) throws IOException, InterruptedException {
     for (String node : nodes) {
       if (!cluster().isAlive(node)) {
-        crew.begin(node);
+        supervisor.begin(node);
       }
     }
     for (String node : nodes) {
-      crew.awaitReady(node);
+      supervisor.awaitReady(node);
     }
   }
 }

@@ -76,19 +76,19 @@ record ShardChoices(ShardMap first, ShardMap map, Random random) {
   }
 
   /**
-   * Between lanes, or within one: between its registers and its set. Every other time it restores a
-   * boundary of the start if one is gone, because a workload may have asked for that.
+   * Between prefixes, or within one: between its registers and its set. Every other time it
+   * restores a boundary of the start if one is gone, because a workload may have asked for that.
    */
   private Optional<ShardChange> anySplit() {
-    Stream<ByteString> lanes =
-        ChaosLoad.LANES
+    Stream<ByteString> prefixes =
+        ChaosLoad.PREFIXES
             .chars()
             .mapToObj(Character::toString)
-            .flatMap(lane -> Stream.of(lane, lane + "/s"))
+            .flatMap(prefix -> Stream.of(prefix, prefix + "/s"))
             .map(ByteString::copyFromUtf8);
     return splitAmong(first.shards().stream().map(Shard::start))
         .filter(restoring -> random.nextBoolean())
-        .or(() -> splitAmong(lanes));
+        .or(() -> splitAmong(prefixes));
   }
 
   private Optional<ShardChange> splitAmong(Stream<ByteString> keys) {

@@ -75,7 +75,7 @@ final class ShardFaults {
   }
 
   private void withRepeatedCalls() throws IOException, InterruptedException {
-    Optional<String> leader = scene.crew().leader(shardId);
+    Optional<String> leader = scene.supervisor().leader(shardId);
     if (leader.isPresent() && scene.cluster().delays().isPresent()) {
       // Through a follower, clients get their answers during a slow change, and not after it.
       List<String> silent = scene.random().nextBoolean() ? scene.nodes() : List.of(leader.get());
@@ -119,7 +119,7 @@ final class ShardFaults {
 
   /** Kills all nodes, the leader that drives the map, or that of the group which took the step. */
   private void kill(ShardChange.Step step, int dice) throws IOException, InterruptedException {
-    String coordinator = scene.crew().leader(ShardMap.META_SHARD_ID).orElseGet(scene::leader);
+    String coordinator = scene.supervisor().leader(ShardMap.META_SHARD_ID).orElseGet(scene::leader);
     Optional<String> leader = awaitStep(step);
     List<String> victims =
         dice < 2
@@ -132,7 +132,7 @@ final class ShardFaults {
   }
 
   private String leader() {
-    return scene.crew().leader(shardId).orElseGet(scene::leader);
+    return scene.supervisor().leader(shardId).orElseGet(scene::leader);
   }
 
   /** The leader of the group that shows a step; empty when the change ends without showing it. */
@@ -140,7 +140,7 @@ final class ShardFaults {
     long end = scene.now() + END_LIMIT.toNanos();
     do {
       for (var replica : change.shard().replicas()) {
-        for (var group : scene.crew().groups(replica.nodeId()).orElse(List.of())) {
+        for (var group : scene.supervisor().groups(replica.nodeId()).orElse(List.of())) {
           if (step.shows().test(group)) {
             String leader = group.getLeaderNodeId();
             return Optional.of(leader.isEmpty() ? replica.nodeId() : leader);
@@ -154,7 +154,7 @@ final class ShardFaults {
 
   private void request() {
     try {
-      change.request(scene.crew().patientAdmin());
+      change.request(scene.supervisor().patientAdmin());
       decided = true;
       scene.note(name());
     } catch (OpsException e) {
@@ -168,7 +168,9 @@ final class ShardFaults {
     }
     Optional<ShardMap> map = awaitRest(END_LIMIT);
     if (map.isEmpty()) {
-      scene.crew().finding("the " + name() + " did not end within " + END_LIMIT.toSeconds() + " s");
+      scene
+          .supervisor()
+          .finding("the " + name() + " did not end within " + END_LIMIT.toSeconds() + " s");
     } else if (change.isDone(map.get())) {
       scene.completed(new Strike.Completed(change.kind(), killed));
     } else {
@@ -189,7 +191,7 @@ final class ShardFaults {
   private Optional<ShardMap> mapAtRest() {
     try {
       // Only the client that asked for the change never returns a map from before it.
-      return Optional.of(scene.crew().patientAdmin().map().shards())
+      return Optional.of(scene.supervisor().patientAdmin().map().shards())
           .filter(map -> map.atRest(shardId));
     } catch (OpsException nobodyAnswers) {
       return Optional.empty();

@@ -15,10 +15,10 @@ import java.util.function.LongSupplier;
 
 /** Lets nemeses strike until a time. Thread-safe. */
 public final class Strikes {
-  /** How often a pause looks whether it is still wanted. */
+  /** How often a pause checks whether it is still wanted. */
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final Crew crew;
+  private final Supervisor supervisor;
   private final LongSupplier nanoClock;
   private final Pace pace;
   private final BooleanSupplier isOver;
@@ -38,7 +38,7 @@ public final class Strikes {
       return new Pace(Duration.ZERO, longestHold, quiet, Integer.MAX_VALUE);
     }
 
-    /** The same with a bound on the number of strikes. */
+    /** This pace with a bound on the number of strikes. */
     public Pace atMost(int strikes) {
       return new Pace(shortestHold, longestHold, quiet, strikes);
     }
@@ -49,12 +49,12 @@ public final class Strikes {
    * @param listener told of each strike when it is over
    */
   public Strikes(
-      Crew crew,
+      Supervisor supervisor,
       LongSupplier nanoClock,
       Pace pace,
       BooleanSupplier isOver,
       Consumer<Strike> listener) {
-    this.crew = crew;
+    this.supervisor = supervisor;
     this.nanoClock = nanoClock;
     this.pace = pace;
     this.isOver = isOver;
@@ -125,12 +125,12 @@ public final class Strikes {
   }
 
   private void once(Nemeses.Kind kind, Random random) throws InterruptedException {
-    Scene scene = new Scene(crew, random, nanoClock, pace);
+    Scene scene = new Scene(supervisor, random, nanoClock, pace);
     long from = nanoClock.getAsLong();
     try {
       kind.nemesis().strike(scene);
     } catch (IOException | RuntimeException e) {
-      crew.finding(kind.name() + " failed: " + e + "\n" + scene.text());
+      supervisor.finding(kind.name() + " failed: " + e + "\n" + scene.text());
       scene.note("failed: " + e);
     } finally {
       listener.accept(

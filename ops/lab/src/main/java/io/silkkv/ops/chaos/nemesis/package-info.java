@@ -1,6 +1,6 @@
 /**
- * Faults: each {@code Nemesis} does one kind of harm to a cluster and takes it back. {@code Crew}
- * keeps two of them from one node; {@code Scene} is what a single strike sees.
+ * Faults: each {@code Nemesis} does one kind of harm to a cluster and takes it back. {@code
+ * Supervisor} keeps two of them from one node; {@code Scene} is what a single strike sees.
  */
 @NullMarked
 package io.silkkv.ops.chaos.nemesis;

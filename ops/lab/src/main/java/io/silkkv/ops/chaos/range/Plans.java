@@ -18,7 +18,7 @@ final class Plans {
   /** Increments do not reach the value of the next put. */
   private static final int VALUE_STEP = 1_000;
 
-  private static final int MOST_TTL_MILLIS = 60;
+  private static final int MAX_TTL_MILLIS = 60;
 
   /** About as long as a view takes to open. */
   private static final int CASCADE_MILLIS = 10;
@@ -208,6 +208,6 @@ final class Plans {
   }
 
   private int ttl() {
-    return random.nextInt(MOST_TTL_MILLIS) + 1;
+    return random.nextInt(MAX_TTL_MILLIS) + 1;
   }
 }

@@ -5,6 +5,7 @@ import io.silkkv.client.KvClient;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
+import io.silkkv.ops.chaos.check.IncidentLog;
 import io.silkkv.ops.chaos.check.SideCheck;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.router.ShardMap;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -25,16 +25,15 @@ public final class RangeCheck implements SideCheck {
   private static final List<Integer> SPLIT_AT = List.of(3, 6);
   private static final int CALLERS = 4;
 
-  /** Callers begin together at the multiples of this, so that they meet in their keys. */
+  /** Callers begin together at the multiples of this, so that they contend for their keys. */
   private static final Duration BEAT = Duration.ofMillis(70);
 
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
-  private static final int MOST_INCIDENTS = 100;
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final ChaosCluster cluster;
   private final LongSupplier nanoClock;
   private final Ranges ranges;
-  private final List<Incident> incidents = new CopyOnWriteArrayList<>();
+  private final IncidentLog incidents;
   private final ExecutorService threads =
       Executors.newCachedThreadPool(task -> new Thread(task, "chaos-ranges"));
 
@@ -45,24 +44,25 @@ public final class RangeCheck implements SideCheck {
   public RangeCheck(ChaosCluster cluster, long seed, LongSupplier nanoClock) {
     this.cluster = cluster;
     this.nanoClock = nanoClock;
-    this.ranges = new Ranges(SLOTS, new SplittableRandom(seed), this::found);
+    this.incidents = new IncidentLog(nanoClock);
+    this.ranges = new Ranges(SLOTS, new SplittableRandom(seed), incidents::add);
   }
 
   @Override
   public void fill() {
     List<String> addresses = cluster.nodes().stream().map(cluster::adminAddress).toList();
-    try (AdminClient admin = new AdminClient(addresses, PATIENCE, cluster.adminCredentials())) {
+    try (AdminClient admin = new AdminClient(addresses, TIMEOUT, cluster.adminCredentials())) {
       SPLIT_AT.forEach(slot -> split(admin, ByteString.copyFromUtf8(Slots.bound(slot))));
     }
   }
 
   private void split(AdminClient admin, ByteString at) {
-    long end = nanoClock.getAsLong() + PATIENCE.toNanos();
+    long end = nanoClock.getAsLong() + TIMEOUT.toNanos();
     for (ShardMap map = admin.map().shards();
         !map.find(at).start().equals(at);
         map = admin.map().shards()) {
       if (nanoClock.getAsLong() - end > 0) {
-        found(Finding.of("availability", "a split does not end without any fault"));
+        incidents.add(Finding.of("availability", "a split does not end without any fault"));
         return;
       } else if (map.atRest(map.find(at).shardId())) {
         admin.splitShard(map.find(at).shardId(), at);
@@ -93,7 +93,7 @@ public final class RangeCheck implements SideCheck {
       try {
         ranges.begin(number).ifPresent(caller::carryOut);
       } catch (RuntimeException e) {
-        found(Finding.of("values", "a caller of ranges failed: " + e));
+        incidents.add(Finding.of("values", "a caller of ranges failed: " + e));
       }
     }
   }
@@ -102,22 +102,17 @@ public final class RangeCheck implements SideCheck {
   public void finish() throws InterruptedException {
     ranges.stop();
     threads.shutdown();
-    if (!threads.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-      found(Finding.of("availability", "ranges cannot be read or deleted without any fault"));
+    if (!threads.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+      incidents.add(
+          Finding.of("availability", "ranges cannot be read or deleted without any fault"));
     } else if (ranges.committed() == 0) {
-      found(Finding.of("availability", "no call on ranges got through"));
-    }
-  }
-
-  private void found(Finding finding) {
-    if (incidents.size() < MOST_INCIDENTS) {
-      incidents.add(new Incident(nanoClock.getAsLong(), finding));
+      incidents.add(Finding.of("availability", "no call on ranges got through"));
     }
   }
 
   @Override
   public List<Incident> incidents() {
-    return List.copyOf(incidents);
+    return incidents.all();
   }
 
   @Override

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * or never.
  */
 final class SerialOrder {
-  private static final int MOST_STATES = 200_000;
+  private static final int MAX_STATES = 200_000;
 
   /** Those with a known outcome first, by their returns: that order is the most likely. */
   private final List<Call> calls;
@@ -46,7 +46,7 @@ final class SerialOrder {
 
   /** Whether the search has given up, which is neither a pass nor a finding. */
   boolean isUndecided() {
-    return !found && tried.size() >= MOST_STATES;
+    return !found && tried.size() >= MAX_STATES;
   }
 
   Optional<Finding> finding() {
@@ -68,7 +68,7 @@ final class SerialOrder {
   private boolean search(State state) {
     if (progress(state) == committed) {
       return true;
-    } else if (tried.size() >= MOST_STATES || !tried.add(state)) {
+    } else if (tried.size() >= MAX_STATES || !tried.add(state)) {
       return false;
     } else if (progress(state) > progress(furthest)) {
       furthest = state;

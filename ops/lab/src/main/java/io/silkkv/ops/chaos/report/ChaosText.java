@@ -13,8 +13,8 @@ import java.util.Locale;
 public final class ChaosText {
   private static final String TRY_MORE = "Run longer, or choose faults with --nemesis.";
 
-  private static final int MOST_FINDINGS = 5;
-  private static final int MOST_LINES = 40;
+  private static final int MAX_FINDINGS = 5;
+  private static final int MAX_LINES = 40;
 
   private ChaosText() {}
 
@@ -26,20 +26,20 @@ public final class ChaosText {
     }
     text.append(feed(result.feed())).append(summary(result));
     List<Finding> findings = result.findings();
-    for (Finding finding : findings.subList(0, Math.min(MOST_FINDINGS, findings.size()))) {
+    for (Finding finding : findings.subList(0, Math.min(MAX_FINDINGS, findings.size()))) {
       text.append("\n").append(finding.check()).append(": ").append(finding.text()).append('\n');
       List<String> lines = finding.details();
       lines
-          .subList(0, Math.min(MOST_LINES, lines.size()))
+          .subList(0, Math.min(MAX_LINES, lines.size()))
           .forEach(line -> text.append("    ").append(line).append('\n'));
     }
-    if (findings.size() > MOST_FINDINGS) {
-      text.append("\n... and ").append(findings.size() - MOST_FINDINGS).append(" more\n");
+    if (findings.size() > MAX_FINDINGS) {
+      text.append("\n... and ").append(findings.size() - MAX_FINDINGS).append(" more\n");
     }
     return text.toString();
   }
 
-  private static String feed(FeedCheck.Figures feed) {
+  private static String feed(FeedCheck.Statistics feed) {
     return String.format(
         Locale.ROOT,
         "Watchers saw %,d changes of %,d increments and %,d expiring keys; they resumed %,d times,"
@@ -86,7 +86,7 @@ public final class ChaosText {
   }
 
   /** One row per nemesis. */
-  static Sheet verdicts(ChaosResult result) {
+  private static Sheet verdicts(ChaosResult result) {
     Sheet table =
         new Sheet(
             1, "NEMESIS", "STRIKES", "CHECKED", "UNDECIDED", "FINDINGS", "LONGEST GAP", "VERDICT");

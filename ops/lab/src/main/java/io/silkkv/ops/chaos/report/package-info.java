@@ -1,7 +1,4 @@
-/**
- * Shows a {@code ChaosResult}: as text for terminals and as a page. Uses the page of the
- * benchmarks.
- */
+/** Shows the verdict of a run as text. */
 @NullMarked
 package io.silkkv.ops.chaos.report;
 

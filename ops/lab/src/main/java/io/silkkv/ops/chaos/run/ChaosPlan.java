@@ -34,7 +34,7 @@ public record ChaosPlan(
   public record Load(int ratePerSecond, int workers, Duration generation) {
     private static final Duration GENERATION = Duration.ofSeconds(6);
 
-    /** Generations that are long enough for faults to meet them, and short enough to be judged. */
+    /** Generations that are long enough for faults to hit them, and short enough to be judged. */
     public static Load of(int ratePerSecond, int workers) {
       return new Load(ratePerSecond, workers, GENERATION);
     }
@@ -54,12 +54,15 @@ public record ChaosPlan(
   public enum Goal {
     /** A verdict on everything, at the end. */
     VERDICT,
-    /** The same, and whether processes grow on and on. */
+    /** A verdict that also says whether processes grow on and on. */
     SOAK,
     /** The first finding ends the run, or else the verdict; for nodes with a known bug. */
     FIRST_FINDING,
 
-    /** The same for a bug in counters, expiry or watches, whose findings end no other run. */
+    /**
+     * As {@link #FIRST_FINDING}, for a bug in counters, expiry or watches, whose findings end no
+     * other run.
+     */
     FIRST_FEED_FINDING
   }
 

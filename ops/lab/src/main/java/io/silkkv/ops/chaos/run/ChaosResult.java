@@ -5,7 +5,7 @@ import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
 import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.ops.chaos.load.Judged;
-import io.silkkv.ops.chaos.load.Pulse;
+import io.silkkv.ops.chaos.load.SuccessTimes;
 import io.silkkv.ops.chaos.nemesis.Strike;
 import io.silkkv.router.Plural;
 import java.util.List;
@@ -27,10 +27,9 @@ import java.util.stream.Stream;
  * @param incidents findings that belong to no generation: nodes, replicas, leaks
  * @param feed what was checked of counters, expiring keys and watches
  * @param replicasCompared replicas whose digests were compared
- * @param seconds what was done in each second
+ * @param done calls that succeeded
  * @param gaps times without a success
  * @param failures failed calls by reason
- * @param samples what the nodes' processes used
  */
 public record ChaosResult(
     ChaosPlan plan,
@@ -39,21 +38,18 @@ public record ChaosResult(
     List<Strike> strikes,
     List<Judged> judged,
     List<Incident> incidents,
-    FeedCheck.Figures feed,
+    FeedCheck.Statistics feed,
     int replicasCompared,
-    List<Pulse.Second> seconds,
-    List<Pulse.Gap> gaps,
-    Map<ErrorReason, Integer> failures,
-    List<Sample> samples) {
+    long done,
+    List<SuccessTimes.Gap> gaps,
+    Map<ErrorReason, Integer> failures) {
 
   public ChaosResult {
     strikes = List.copyOf(strikes);
     judged = List.copyOf(judged);
     incidents = List.copyOf(incidents);
-    seconds = List.copyOf(seconds);
     gaps = List.copyOf(gaps);
     failures = Map.copyOf(failures);
-    samples = List.copyOf(samples);
   }
 
   /**
@@ -94,7 +90,7 @@ public record ChaosResult(
     double gap =
         gaps.stream()
             .filter(g -> follows(own, origin + g.from(), origin + g.to()))
-            .mapToDouble(Pulse.Gap::seconds)
+            .mapToDouble(SuccessTimes.Gap::seconds)
             .max()
             .orElse(0);
     long aboutNodes = incidents.stream().filter(i -> follows(own, i.at(), i.at())).count();
@@ -107,7 +103,7 @@ public record ChaosResult(
         gap);
   }
 
-  /** Whether something that lasted from one time to another met a strike or its aftermath. */
+  /** Whether something that lasted from one time to another overlaps a strike or its aftermath. */
   private static boolean follows(List<Strike> strikes, long from, long to) {
     return strikes.stream().anyMatch(s -> s.from() < to && s.to() + AFTERMATH_NANOS > from);
   }
@@ -144,11 +140,6 @@ public record ChaosResult(
         .toList();
   }
 
-  /** Everything that was checked. */
-  public long checked() {
-    return judged.stream().mapToLong(Judged::checked).sum();
-  }
-
   /** The completed operations on shards as a sentence; empty when there were none. */
   public String completed() {
     Map<String, List<Strike.Completed>> kinds =
@@ -167,10 +158,5 @@ public record ChaosResult(
                     all.size(),
                     all.stream().filter(Strike.Completed::killed).count())));
     return text.toString();
-  }
-
-  /** Calls that succeeded. */
-  public long done() {
-    return seconds.stream().mapToLong(Pulse.Second::done).sum();
   }
 }

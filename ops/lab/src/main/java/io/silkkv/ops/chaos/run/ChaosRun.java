@@ -7,10 +7,10 @@ import io.silkkv.ops.chaos.check.SideCheck;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.ops.chaos.load.ChaosLoad;
-import io.silkkv.ops.chaos.nemesis.Crew;
 import io.silkkv.ops.chaos.nemesis.Nemeses;
 import io.silkkv.ops.chaos.nemesis.Strike;
 import io.silkkv.ops.chaos.nemesis.Strikes;
+import io.silkkv.ops.chaos.nemesis.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,57 +101,57 @@ public final class ChaosRun {
             plan.load().workers(),
             plan.load().generation(),
             plan.seed());
-    try (Crew crew = new Crew(cluster, nanoClock);
+    try (Supervisor supervisor = new Supervisor(cluster, nanoClock);
         ChaosLoad load = new ChaosLoad(options, nanoClock);
         FeedCheck feed = new FeedCheck(cluster.clientBuilder(), plan.seed(), nanoClock);
         ResourceWatch watch =
-            new ResourceWatch(crew, nanoClock, load.pulse().origin(), SAMPLE_PERIOD)) {
+            new ResourceWatch(supervisor, nanoClock, load.successTimes().origin(), SAMPLE_PERIOD)) {
       load.start();
       feed.start(Nemeses.loseFiles(plan.kinds()));
       for (SideCheck side : sides) {
         side.start();
       }
-      // Faults meet the first generation too, when it is in the middle of its work.
+      // Faults hit the first generation too, when it is in the middle of its work.
       pause(plan.load().generation().dividedBy(2));
       stages.end("the load runs; faults begin");
-      strike(crew, load, feed);
+      strike(supervisor, load, feed);
       sides.forEach(SideCheck::endFaults);
-      if (isOver(crew, load, feed)) {
-        return result(load, feed, crew.incidents(), 0, watch.samples());
+      if (isOver(supervisor, load, feed)) {
+        return result(load, feed, supervisor.incidents(), 0);
       }
       pauseAfter();
       progress.accept("faults are over; the rest is judged");
       stages.begin("waiting for all nodes");
-      crew.awaitAll();
+      supervisor.awaitAll();
       stages.begin("checking the last calls");
-      if (!crew.hasLostShard()) {
+      if (!supervisor.hasLostShard()) {
         for (SideCheck side : sides) {
           side.finish();
         }
         load.finish();
         feed.finish();
       }
-      if (isOver(crew, load, feed)) {
-        return result(load, feed, crew.incidents(), 0, watch.samples());
+      if (isOver(supervisor, load, feed)) {
+        return result(load, feed, supervisor.incidents(), 0);
       }
       stages.begin("comparing the replicas");
       List<Finding> others = new ArrayList<>();
       ReplicaCheck replicas = new ReplicaCheck(cluster, nanoClock);
       others.addAll(replicas.awaitEqual());
       watch.sample();
-      List<Sample> samples = watch.samples();
+      List<ResourceSample> samples = watch.samples();
       others.addAll(LeakCheck.baseline(samples));
       others.addAll(plan.goal() == ChaosPlan.Goal.SOAK ? LeakCheck.growth(samples) : List.of());
       watch.end();
       others.addAll(TaskCheck.of(cluster, Nemeses.breakDisks(plan.kinds())));
       // From here on nodes end because they are asked to.
-      crew.end();
+      supervisor.end();
       others.addAll(stopAll());
       ReplicaCheck.Answer answer = replicas.compare();
       others.addAll(answer.findings());
-      List<Incident> incidents = new ArrayList<>(crew.incidents());
+      List<Incident> incidents = new ArrayList<>(supervisor.incidents());
       others.forEach(finding -> incidents.add(Incident.atTheEnd(finding)));
-      return result(load, feed, incidents, answer.compared(), samples);
+      return result(load, feed, incidents, answer.compared());
     }
   }
 
@@ -187,24 +187,19 @@ public final class ChaosRun {
   }
 
   private ChaosResult result(
-      ChaosLoad load,
-      FeedCheck feed,
-      List<Incident> incidents,
-      int replicas,
-      List<Sample> samples) {
+      ChaosLoad load, FeedCheck feed, List<Incident> incidents, int replicas) {
     return new ChaosResult(
         plan,
         cluster.describe(),
-        load.pulse().origin(),
+        load.successTimes().origin(),
         strikes(),
         load.judge().judged(),
         Stream.concat(incidents.stream(), sideIncidents(feed).stream()).toList(),
-        feed.figures(),
+        feed.statistics(),
         replicas,
-        load.pulse().seconds(),
-        load.pulse().gaps(),
-        load.failures(),
-        samples);
+        load.successTimes().successes(),
+        load.successTimes().gaps(),
+        load.failures());
   }
 
   private List<Incident> sideIncidents(FeedCheck feed) {
@@ -214,8 +209,8 @@ public final class ChaosRun {
   }
 
   /** Whether all is known that the run is for. */
-  private boolean isOver(Crew crew, ChaosLoad load, FeedCheck feed) {
-    return crew.hasLostShard()
+  private boolean isOver(Supervisor supervisor, ChaosLoad load, FeedCheck feed) {
+    return supervisor.hasLostShard()
         || (plan.goal() == ChaosPlan.Goal.FIRST_FEED_FINDING && !feed.incidents().isEmpty())
         || (plan.goal() == ChaosPlan.Goal.FIRST_FINDING
             && (sides.stream().anyMatch(side -> !side.incidents().isEmpty())
@@ -240,24 +235,25 @@ public final class ChaosRun {
     }
   }
 
-  private List<Finding> findings(Crew crew, ChaosLoad load, FeedCheck feed) {
+  private List<Finding> findings(Supervisor supervisor, ChaosLoad load, FeedCheck feed) {
     return Stream.concat(
-            Stream.concat(crew.incidents().stream(), sideIncidents(feed).stream())
+            Stream.concat(supervisor.incidents().stream(), sideIncidents(feed).stream())
                 .map(Incident::finding),
             load.judge().judged().stream().flatMap(judged -> judged.findings().stream()))
         .toList();
   }
 
-  private void strike(Crew crew, ChaosLoad load, FeedCheck feed) throws InterruptedException {
+  private void strike(Supervisor supervisor, ChaosLoad load, FeedCheck feed)
+      throws InterruptedException {
     long end = nanoClock.getAsLong() + plan.length().toNanos();
     Random random = new Random(plan.seed() ^ 0x5DEECE66DL);
     Strikes faults =
         new Strikes(
-            crew,
+            supervisor,
             nanoClock,
             plan.pace(),
-            () -> enough.getCount() == 0 || isOver(crew, load, feed),
-            strike -> struck(strike, findings(crew, load, feed)));
+            () -> enough.getCount() == 0 || isOver(supervisor, load, feed),
+            strike -> struck(strike, findings(supervisor, load, feed)));
     if (plan.kinds().isEmpty() || enough.getCount() == 0) {
       pause(plan.length());
     } else if (plan.order() == ChaosPlan.Order.RANDOM) {
@@ -267,7 +263,7 @@ public final class ChaosRun {
     } else {
       Duration share = plan.length().dividedBy(plan.kinds().size());
       for (Nemeses.Kind kind : plan.kinds()) {
-        if (enough.getCount() == 0 || crew.hasLostShard()) {
+        if (enough.getCount() == 0 || supervisor.hasLostShard()) {
           break;
         }
         load.roll();

@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 
 /**
  * Whether processes give back what they took. Two rules: when all is quiet again, a process has no
- * more threads and handles than it had soon after its start, with room for what its data and the
- * replicas that it got since then need; and in a soak, no figure grows on and on after the warm-up,
- * nor does the space that a node's data takes, whichever of its processes wrote it.
+ * more threads and handles than it had soon after its start, with an allowance for what its data
+ * and the replicas that it got since then need; and in a soak, no figure grows on and on after the
+ * warm-up, nor does the space that a node's data takes, whichever of its processes wrote it.
  */
 final class LeakCheck {
   private static final String NAME = "leaks";
@@ -43,7 +43,7 @@ final class LeakCheck {
    */
   private record Rule(
       String name,
-      ToDoubleFunction<Sample> value,
+      ToDoubleFunction<ResourceSample> value,
       double factor,
       double more,
       double perReplica,
@@ -51,19 +51,26 @@ final class LeakCheck {
 
   private static final List<Rule> RULES =
       List.of(
-          new Rule("threads", Sample::threads, 1.2, 16, THREADS_OF_A_REPLICA, 4),
-          new Rule("open files", Sample::files, 1.5, 128, 0, 24),
-          new Rule("direct memory", Sample::directBytes, 1.5, 64 << 20, 0, 16 << 20),
-          new Rule("heap in use", Sample::heapBytes, Double.POSITIVE_INFINITY, 0, 0, 64 << 20),
-          new Rule("resident memory", Sample::rssBytes, Double.POSITIVE_INFINITY, 0, 0, 48 << 20));
+          new Rule("threads", ResourceSample::threads, 1.2, 16, THREADS_OF_A_REPLICA, 4),
+          new Rule("open files", ResourceSample::files, 1.5, 128, 0, 24),
+          new Rule("direct memory", ResourceSample::directBytes, 1.5, 64 << 20, 0, 16 << 20),
+          new Rule(
+              "heap in use", ResourceSample::heapBytes, Double.POSITIVE_INFINITY, 0, 0, 64 << 20),
+          new Rule(
+              "resident memory",
+              ResourceSample::rssBytes,
+              Double.POSITIVE_INFINITY,
+              0,
+              0,
+              48 << 20));
 
   private LeakCheck() {}
 
   private record Life(String node, int start) {}
 
-  private static Map<Life, List<Sample>> lives(List<Sample> samples) {
-    Map<Life, List<Sample>> lives = new LinkedHashMap<>();
-    for (Sample sample : samples) {
+  private static Map<Life, List<ResourceSample>> lives(List<ResourceSample> samples) {
+    Map<Life, List<ResourceSample>> lives = new LinkedHashMap<>();
+    for (ResourceSample sample : samples) {
       lives
           .computeIfAbsent(new Life(sample.node(), sample.start()), life -> new ArrayList<>())
           .add(sample);
@@ -76,20 +83,20 @@ final class LeakCheck {
    *
    * @param samples in order; the last ones were taken when all was quiet
    */
-  static List<Finding> baseline(List<Sample> samples) {
+  static List<Finding> baseline(List<ResourceSample> samples) {
     List<Finding> findings = new ArrayList<>();
-    double end = samples.stream().mapToDouble(Sample::second).max().orElse(0);
+    double end = samples.stream().mapToDouble(ResourceSample::second).max().orElse(0);
     lives(samples)
         .forEach(
             (life, own) -> {
-              Sample last = own.get(own.size() - 1);
+              ResourceSample last = own.get(own.size() - 1);
               double born =
                   own.stream()
                       .filter(s -> s.replicas() > 0)
-                      .mapToDouble(Sample::second)
+                      .mapToDouble(ResourceSample::second)
                       .findFirst()
                       .orElse(Double.POSITIVE_INFINITY);
-              List<Sample> settled =
+              List<ResourceSample> settled =
                   own.stream().filter(s -> s.second() - born >= SETTLED_SECONDS).toList();
               // Anything shorter has no baseline; older processes are gone.
               if (settled.size() >= 2 && end - last.second() < 5) {
@@ -99,7 +106,8 @@ final class LeakCheck {
     return findings;
   }
 
-  private static void compare(Life life, Sample first, Sample last, List<Finding> findings) {
+  private static void compare(
+      Life life, ResourceSample first, ResourceSample last, List<Finding> findings) {
     // A node that did not answer has NaN replicas, which would allow everything.
     double added = last.replicas() > first.replicas() ? last.replicas() - first.replicas() : 0;
     for (Rule rule : RULES) {
@@ -124,11 +132,11 @@ final class LeakCheck {
    * The second rule, for the data of every node and for every process that lived long enough. That
    * there was none is a finding, too: a soak that saw no growth must have been able to see it.
    */
-  static List<Finding> growth(List<Sample> samples) {
+  static List<Finding> growth(List<ResourceSample> samples) {
     List<Finding> findings = new ArrayList<>();
     boolean judged = false;
-    for (Map.Entry<Life, List<Sample>> life : lives(samples).entrySet()) {
-      List<Sample> warm = warm(life.getValue());
+    for (Map.Entry<Life, List<ResourceSample>> life : lives(samples).entrySet()) {
+      List<ResourceSample> warm = warm(life.getValue());
       if (length(warm) >= SOAK_SECONDS) {
         judged = true;
         RULES.forEach(rule -> growth(life.getKey(), warm, rule, findings));
@@ -142,23 +150,24 @@ final class LeakCheck {
                   + " --nemesis with faults that leave processes alive"));
     }
     samples.stream()
-        .collect(Collectors.groupingBy(Sample::node, TreeMap::new, Collectors.toList()))
+        .collect(Collectors.groupingBy(ResourceSample::node, TreeMap::new, Collectors.toList()))
         .forEach((node, own) -> disk(node, warm(own), findings));
     return findings;
   }
 
-  private static List<Sample> warm(List<Sample> own) {
+  private static List<ResourceSample> warm(List<ResourceSample> own) {
     double born = own.get(0).second();
     return own.stream().filter(s -> s.second() - born >= WARM_UP_SECONDS).toList();
   }
 
-  private static double length(List<Sample> samples) {
+  private static double length(List<ResourceSample> samples) {
     return samples.isEmpty()
         ? 0
         : samples.get(samples.size() - 1).second() - samples.get(0).second();
   }
 
-  private static OptionalDouble hourly(List<Sample> samples, ToDoubleFunction<Sample> value) {
+  private static OptionalDouble hourly(
+      List<ResourceSample> samples, ToDoubleFunction<ResourceSample> value) {
     return Trend.perHour(
         samples.stream()
             .map(s -> new Trend.Point(s.second(), value.applyAsDouble(s)))
@@ -166,11 +175,11 @@ final class LeakCheck {
             .toList());
   }
 
-  private static void disk(String node, List<Sample> warm, List<Finding> findings) {
-    double grown = hourly(warm, Sample::diskBytes).orElse(0) * length(warm) / 3_600;
+  private static void disk(String node, List<ResourceSample> warm, List<Finding> findings) {
+    double grown = hourly(warm, ResourceSample::diskBytes).orElse(0) * length(warm) / 3_600;
     double replicas =
         warm.stream()
-            .mapToDouble(Sample::replicas)
+            .mapToDouble(ResourceSample::replicas)
             .filter(count -> !Double.isNaN(count))
             .max()
             .orElse(1);
@@ -188,7 +197,8 @@ final class LeakCheck {
     }
   }
 
-  private static void growth(Life life, List<Sample> warm, Rule rule, List<Finding> findings) {
+  private static void growth(
+      Life life, List<ResourceSample> warm, Rule rule, List<Finding> findings) {
     OptionalDouble hourly = hourly(warm, rule.value());
     if (hourly.isPresent() && hourly.getAsDouble() > rule.hourly()) {
       findings.add(

@@ -56,7 +56,7 @@ final class ReplicaCheck {
    */
   List<Finding> awaitEqual() throws IOException, InterruptedException {
     long end = nanoClock.getAsLong() + CATCH_UP.toNanos();
-    Standings before = Standings.NONE;
+    ReplicaPositions before = ReplicaPositions.NONE;
     List<String> apart = List.of("nobody was asked");
     List<String> astray = List.of();
     try (AdminClient admin =
@@ -69,7 +69,7 @@ final class ReplicaCheck {
           // Or it would merge shards while nodes are stopped to be compared.
           admin.pausePlacement(true);
           Map<String, NodeStatus> nodes = statuses(admin);
-          Standings now = Standings.of(nodes);
+          ReplicaPositions now = ReplicaPositions.of(nodes);
           List<String> diverged = now.diverged(before);
           if (!diverged.isEmpty()) {
             return List.of(

@@ -1,9 +1,10 @@
 package io.silkkv.ops.chaos.run;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.base.LiveFiles;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
-import io.silkkv.ops.chaos.nemesis.Crew;
+import io.silkkv.ops.chaos.nemesis.Supervisor;
 import io.silkkv.router.tls.ClientTls;
 import java.io.IOException;
 import java.net.URI;
@@ -30,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * Bounded: beyond so many samples every second one is dropped and the period doubled. Thread-safe.
  */
 final class ResourceWatch implements AutoCloseable {
-  private static final int MOST_SAMPLES = 20_000;
+  private static final int MAX_SAMPLES = 20_000;
   private static final Duration HTTP_LIMIT = Duration.ofSeconds(1);
 
-  private final Crew crew;
+  private final Supervisor supervisor;
   private final LongSupplier nanoClock;
   private final long origin;
   private final HttpClient http;
@@ -41,7 +42,7 @@ final class ResourceWatch implements AutoCloseable {
   private final ScheduledExecutorService thread;
 
   @GuardedBy("this")
-  private List<Sample> samples = new ArrayList<>();
+  private List<ResourceSample> samples = new ArrayList<>();
 
   @GuardedBy("this")
   private int every = 1;
@@ -49,9 +50,9 @@ final class ResourceWatch implements AutoCloseable {
   @GuardedBy("this")
   private long rounds;
 
-  ResourceWatch(Crew crew, LongSupplier nanoClock, long origin, Duration period) {
-    this.crew = crew;
-    Optional<ClientTls> tls = crew.cluster().adminCredentials().tls();
+  ResourceWatch(Supervisor supervisor, LongSupplier nanoClock, long origin, Duration period) {
+    this.supervisor = supervisor;
+    Optional<ClientTls> tls = supervisor.cluster().adminCredentials().tls();
     HttpClient.Builder builder = HttpClient.newBuilder();
     tls.map(ClientTls::sslContext).ifPresent(builder::sslContext);
     this.http = builder.build();
@@ -60,11 +61,7 @@ final class ResourceWatch implements AutoCloseable {
     this.origin = origin;
     this.thread =
         Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread created = new Thread(task, "chaos-resources");
-              created.setDaemon(true);
-              return created;
-            });
+            new ThreadFactoryBuilder().setNameFormat("chaos-resources").setDaemon(true).build());
     var unused =
         thread.scheduleWithFixedDelay(
             this::round, period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
@@ -82,7 +79,7 @@ final class ResourceWatch implements AutoCloseable {
   /** Samples all nodes now. */
   void sample() {
     try {
-      for (String node : crew.cluster().nodes()) {
+      for (String node : supervisor.cluster().nodes()) {
         sampleIfAlive(node);
       }
     } catch (InterruptedException e) {
@@ -91,8 +88,8 @@ final class ResourceWatch implements AutoCloseable {
   }
 
   private void sampleIfAlive(String node) throws InterruptedException {
-    int start = crew.starts(node);
-    @Nullable Sample sample;
+    int start = supervisor.starts(node);
+    @Nullable ResourceSample sample;
     try {
       sample = sample(node, start);
     } catch (IOException | IllegalStateException e) {
@@ -100,17 +97,17 @@ final class ResourceWatch implements AutoCloseable {
       sample = null;
     }
     // A process that was replaced meanwhile is not measured: nobody knows which one it was.
-    if (sample != null && crew.starts(node) == start) {
+    if (sample != null && supervisor.starts(node) == start) {
       add(sample);
     }
   }
 
-  private synchronized void add(Sample sample) {
+  private synchronized void add(ResourceSample sample) {
     samples.add(sample);
-    if (samples.size() > MOST_SAMPLES) {
+    if (samples.size() > MAX_SAMPLES) {
       // Whole rounds, so that no node is left out.
-      int nodes = crew.cluster().nodes().size();
-      List<Sample> fewer = new ArrayList<>();
+      int nodes = supervisor.cluster().nodes().size();
+      List<ResourceSample> fewer = new ArrayList<>();
       for (int i = 0; i < samples.size(); i++) {
         if (i / nodes % 2 == 0) {
           fewer.add(samples.get(i));
@@ -121,12 +118,13 @@ final class ResourceWatch implements AutoCloseable {
     }
   }
 
-  synchronized List<Sample> samples() {
+  synchronized List<ResourceSample> samples() {
     return List.copyOf(samples);
   }
 
-  private @Nullable Sample sample(String node, int start) throws IOException, InterruptedException {
-    ChaosCluster cluster = crew.cluster();
+  private @Nullable ResourceSample sample(String node, int start)
+      throws IOException, InterruptedException {
+    ChaosCluster cluster = supervisor.cluster();
     if (!cluster.isAlive(node)) {
       return null;
     }
@@ -134,7 +132,7 @@ final class ResourceWatch implements AutoCloseable {
     List<String> status = Files.readAllLines(process.resolve("status"));
     long files = openFiles(process);
     String metrics = metrics(cluster.httpAddress(node));
-    return new Sample(
+    return new ResourceSample(
         (nanoClock.getAsLong() - origin) / 1e9,
         node,
         start,

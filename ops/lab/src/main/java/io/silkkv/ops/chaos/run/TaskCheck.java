@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class TaskCheck {
   static final String KEEPS_FAILING = "a periodic task keeps failing";
-  private static final int MOST_LINES = 5;
+  private static final int MAX_LINES = 5;
 
   private TaskCheck() {}
 
@@ -33,7 +33,7 @@ final class TaskCheck {
     List<String> unexcused =
         lines.stream()
             .filter(line -> !disksFailed || !line.contains("IOException"))
-            .limit(MOST_LINES)
+            .limit(MAX_LINES)
             .toList();
     return unexcused.isEmpty()
         ? Optional.empty()

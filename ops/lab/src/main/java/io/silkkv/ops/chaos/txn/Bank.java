@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 public final class Bank {
   static final String NAME = "bank";
-  private static final int MOST_AMOUNT = 1_000;
+  private static final int MAX_AMOUNT = 1_000;
   private static final List<String> ACCOUNTS = keys("account", 12);
   private static final List<String> LEDGERS = keys("ledger", 5);
 
@@ -48,14 +48,14 @@ public final class Bank {
   }
 
   private static List<String> keys(String kind, int count) {
-    return IntStream.range(0, count).mapToObj(number -> Lanes.key(kind, number)).toList();
+    return IntStream.range(0, count).mapToObj(number -> WorkloadKeys.key(kind, number)).toList();
   }
 
   /** The caller must end it. */
   synchronized Transfer begin(RandomGenerator random) {
     int from = random.nextInt(ACCOUNTS.size());
     int to = (from + random.nextInt(1, ACCOUNTS.size())) % ACCOUNTS.size();
-    long amount = random.nextInt(1, MOST_AMOUNT);
+    long amount = random.nextInt(1, MAX_AMOUNT);
     String ledger = LEDGERS.get(random.nextInt(LEDGERS.size()));
     Map<String, Long> deltas = new LinkedHashMap<>();
     deltas.put(ACCOUNTS.get(from), -amount);

@@ -19,15 +19,15 @@ import java.util.function.LongSupplier;
  * <p>It prints an empty line when it has the lock, and a {@link Tenure} when that is over.
  */
 public final class Holder {
-  static final Duration LIFETIME = Duration.ofSeconds(2);
+  static final Duration TTL = Duration.ofSeconds(2);
   private static final int WRITES = 10;
   private static final Duration PAUSE = Duration.ofMillis(40);
 
   /** Longer than others wait between their tries. */
   private static final Duration REST = Duration.ofMillis(700);
 
-  private static final LockOptions LOCK = LockOptions.key(Lanes.key("lock", 0)).ttl(LIFETIME);
-  private static final String COUNTER = Lanes.key("fenced", 2);
+  private static final LockOptions LOCK = LockOptions.key(WorkloadKeys.key("lock", 0)).ttl(TTL);
+  private static final String COUNTER = WorkloadKeys.key("fenced", 2);
 
   private final KvClient client;
   private final LongSupplier nanoClock;
@@ -50,7 +50,7 @@ public final class Holder {
 
   private void takeTurn(PrintStream out) {
     long asked = nanoClock.getAsLong();
-    try (KvLock lock = client.tryLock(LOCK, LIFETIME).orElse(null)) {
+    try (KvLock lock = client.tryLock(LOCK, TTL).orElse(null)) {
       if (lock != null) {
         long acquired = nanoClock.getAsLong();
         out.println();

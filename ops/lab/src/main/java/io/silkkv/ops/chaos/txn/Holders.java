@@ -56,12 +56,12 @@ final class Holders {
     };
   }
 
-  /** For half the lock's lifetime at least, and twice that lifetime at most. */
+  /** For half the lock's TTL at least, and twice that TTL at most. */
   private void pause(Process process, RandomGenerator random)
       throws IOException, InterruptedException {
-    long lifetime = Holder.LIFETIME.toMillis();
+    long ttl = Holder.TTL.toMillis();
     signalAfter(random.nextInt(300), "-STOP", process);
-    signalAfter(random.nextLong(lifetime / 2, 2 * lifetime), "-CONT", process);
+    signalAfter(random.nextLong(ttl / 2, 2 * ttl), "-CONT", process);
     pauses.increment();
   }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Lists {
   private static final int LISTS = 6;
   private static final int CALLS = 150;
-  private static final int MOST_STEPS = 4;
+  private static final int MAX_STEPS = 4;
 
   /** Is told of each call and each return, in their order. */
   interface Recorder {
@@ -111,7 +111,7 @@ final class Lists {
           new Step.Read(first + read, List.of()), new Step.Append(first + 1 - read, ++elements));
     }
     List<Step> plan = new ArrayList<>();
-    for (int i = random.nextInt(MOST_STEPS); i >= 0; i--) {
+    for (int i = random.nextInt(MAX_STEPS); i >= 0; i--) {
       int list = first + random.nextInt(LISTS);
       plan.add(
           random.nextBoolean()
@@ -225,7 +225,7 @@ final class Lists {
   }
 
   private static String key(Step step) {
-    return Lanes.key("list", step.list());
+    return WorkloadKeys.key("list", step.list());
   }
 
   private static List<Integer> parse(String value) {

@@ -3,6 +3,7 @@ package io.silkkv.ops.chaos.txn;
 import io.silkkv.client.KvClient;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
+import io.silkkv.ops.chaos.check.IncidentLog;
 import io.silkkv.ops.chaos.check.SideCheck;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.ops.local.Launcher;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -37,11 +37,10 @@ public final class TransactionCheck implements SideCheck {
   private static final int TELLERS = 3;
   private static final int HOLDERS = 2;
 
-  /** Callers begin together at the multiples of this, so that they meet in their keys. */
+  /** Callers begin together at the multiples of this, so that they contend for their keys. */
   private static final Duration BEAT = Duration.ofMillis(70);
 
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
-  private static final int MOST_INCIDENTS = 100;
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final ChaosCluster cluster;
   private final Launcher launcher;
@@ -51,9 +50,9 @@ public final class TransactionCheck implements SideCheck {
   private final @Nullable ElleFile history;
   private final Lists lists;
   private final Bank bank = new Bank();
-  private final Holders holders = new Holders(this::found);
+  private final Holders holders;
   private final LongAdder audits = new LongAdder();
-  private final List<Incident> incidents = new CopyOnWriteArrayList<>();
+  private final IncidentLog incidents;
   private final CountDownLatch over = new CountDownLatch(1);
   private final ExecutorService threads =
       Executors.newCachedThreadPool(task -> new Thread(task, "chaos-transactions"));
@@ -77,10 +76,12 @@ public final class TransactionCheck implements SideCheck {
     this.launcher = launcher;
     this.options = options;
     this.nanoClock = nanoClock;
+    this.incidents = new IncidentLog(nanoClock);
+    this.holders = new Holders(incidents::add);
     this.seeds = new SplittableRandom(options.seed());
     this.history =
         options.history() == null ? null : new ElleFile(Files.newBufferedWriter(options.history()));
-    this.lists = new Lists(history == null ? Lists.Recorder.NONE : history, this::found);
+    this.lists = new Lists(history == null ? Lists.Recorder.NONE : history, incidents::add);
   }
 
   /** For audits of backups. */
@@ -113,7 +114,7 @@ public final class TransactionCheck implements SideCheck {
   }
 
   private Caller caller(int number) {
-    return new Caller(clients.get(number % CLIENTS), seeds.split(), this::found);
+    return new Caller(clients.get(number % CLIENTS), seeds.split(), incidents::add);
   }
 
   private void repeat(int number, Consumer<Caller> step) {
@@ -139,7 +140,7 @@ public final class TransactionCheck implements SideCheck {
           } catch (InterruptedException givenUp) {
             Thread.currentThread().interrupt();
           } catch (Exception e) {
-            found(Finding.of("values", "a caller of transactions failed: " + e));
+            incidents.add(Finding.of("values", "a caller of transactions failed: " + e));
           }
         });
   }
@@ -150,30 +151,25 @@ public final class TransactionCheck implements SideCheck {
     holders.stop();
     lists.stop();
     threads.shutdown();
-    long end = nanoClock.getAsLong() + PATIENCE.toNanos();
+    long end = nanoClock.getAsLong() + TIMEOUT.toNanos();
     Caller caller = caller(0);
     while (!(threads.isTerminated() && lists.isJudged() && caller.audit(bank))) {
       if (nanoClock.getAsLong() - end > 0) {
-        found(Finding.of("availability", "keys of transactions cannot be read without any fault"));
+        incidents.add(
+            Finding.of("availability", "keys of transactions cannot be read without any fault"));
         return;
       }
       caller.callOn(lists);
       LockSupport.parkNanos(BEAT.toNanos());
     }
     if (lists.committed() == 0 || bank.committed() == 0 || !holders.haveWritten()) {
-      found(Finding.of("availability", "a workload never got through: " + summary()));
-    }
-  }
-
-  private void found(Finding finding) {
-    if (incidents.size() < MOST_INCIDENTS) {
-      incidents.add(new Incident(nanoClock.getAsLong(), finding));
+      incidents.add(Finding.of("availability", "a workload never got through: " + summary()));
     }
   }
 
   @Override
   public List<Incident> incidents() {
-    return List.copyOf(incidents);
+    return incidents.all();
   }
 
   @Override
@@ -195,7 +191,7 @@ public final class TransactionCheck implements SideCheck {
     clients.forEach(KvClient::close);
     try (history) {
       // Calls that end now still belong in the history.
-      threads.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      threads.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {

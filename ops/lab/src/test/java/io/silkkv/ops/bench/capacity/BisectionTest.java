@@ -19,9 +19,9 @@ class BisectionTest {
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
   void oneStallDoesNotLowerTheResult(int stalledRun) throws Exception {
     AtomicInteger runs = new AtomicInteger();
-    Bisection.Trial trial = rate -> runs.incrementAndGet() != stalledRun && rate <= 800;
+    Bisection.Attempt attempt = rate -> runs.incrementAndGet() != stalledRun && rate <= 800;
 
-    assertThat(Bisection.find(1000, trial, trial)).isBetween(720.0, 800.0);
+    assertThat(Bisection.find(1000, attempt, attempt)).isBetween(720.0, 800.0);
   }
 
   @Test

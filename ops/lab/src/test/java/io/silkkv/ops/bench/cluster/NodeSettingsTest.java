@@ -7,70 +7,64 @@ import io.silkkv.ops.bench.system.ClusterSystem;
 import io.silkkv.ops.bench.system.SilkVariants;
 import io.silkkv.ops.environment.CloudProfile;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class NodeSettingsTest {
   private static final String SILK = "io.policy=silk:budget=80,read=40,write=40";
 
-  private static NodeSettings nodes(String system, String... variants) {
-    Hardware hardware = Hardware.PLAIN.with(new Hardware.Devices(1, 1, 40, 0));
+  private static NodeSettings nodes(String... settings) {
+    Hardware hardware = Hardware.PLAIN.with(new Hardware.Devices(1, 40));
     return new NodeSettings(
         new ClusterEnvironment(
-            SilkVariants.of(List.of(variants)),
+            new SilkVariants(List.of(settings), Map.of(), Map.of()),
             List.of("engine.memtable-bytes=1MiB", "io.probe-millis=0"),
             ClusterLoad.plain(1, 1),
             List.of(),
             Prefill.SETTLED,
             hardware),
-        system);
+        "silkkv");
   }
 
   @Test
   void everyKindOfSilkIsToldTheLimitOfEachDirection() {
-    assertThat(nodes("silkkv").measured()).contains(SILK);
-    assertThat(nodes("silkkv-weight0").measured()).contains(SILK + ",replication-weight=0");
-    assertThat(nodes("silkkv-uncounted").measured())
-        .contains(SILK + ",replication-weight=0", "io.count-log=false");
-    assertThat(nodes("silkkv-none").measured()).contains("io.policy=none");
+    assertThat(nodes().measured()).contains(SILK);
+    assertThat(nodes("io.policy=silk:replication-weight=0").measured())
+        .contains(SILK + ",replication-weight=0");
+    assertThat(nodes("io.policy=none").measured()).contains("io.policy=none");
   }
 
   @Test
   void aVariantWinsOverTheWorkload() {
-    String[] variants = {
-      "a:engine.memtable-bytes=8MiB", "a:io.policy=silk:budget=9MB", "b:io.device-rate=9MB"
-    };
 
-    assertThat(nodes("silkkv-a", variants).measured())
+    assertThat(nodes("engine.memtable-bytes=8MiB", "io.policy=silk:budget=9MB").measured())
         .containsExactlyInAnyOrder(
             "engine.memtable-bytes=8MiB", "io.policy=silk:budget=9MB", "io.probe-millis=0");
-    assertThat(nodes("silkkv-b", variants).measured())
+    assertThat(nodes("io.device-rate=9MB").measured())
         .contains("io.device-rate=9MB")
         .doesNotContain(SILK);
   }
 
   @Test
   void engineOptionsAddUp() {
-    assertThat(nodes("silkkv-floor", "floor:engine.options=block-bytes=64").measured())
-        .anyMatch(
-            line ->
-                line.startsWith(SilkVariants.NO_COMPACTION)
-                    && line.endsWith("level-base-bytes=1024GiB,blob-min-bytes=0,block-bytes=64"));
+    assertThat(nodes("engine.options=a=1", "engine.options=b=2").measured())
+        .contains("engine.options=a=1,b=2");
   }
 
   @Test
   void thePreFillIsNotHeldUpByAVariant() {
-    assertThat(nodes("silkkv-a", "a:io.policy=fixed:1MB", "a:engine.bloom-bits=0").filling())
+    assertThat(nodes("io.policy=fixed:1MB", "engine.bloom-bits=0").filling())
         .contains("io.policy=none", "engine.bloom-bits=0")
         .doesNotContain("io.policy=fixed:1MB");
   }
 
   @Test
   void aNodeWithAMemoryBudgetSizesItsOwnCache() {
-    ClusterLoad load = ClusterLoad.plain(8, 1).under(CloudProfile.DEFAULTS, 1);
+    ClusterLoad load = new ClusterLoad(1, 8, 1, 1, CloudProfile.DEFAULTS);
     Hardware budget =
         new Hardware(
             Hardware.Devices.NONE, null, new ClusterSystem.Scale(1L << 30, 0, 0, false), 0, 0);
-    SilkVariants variants = SilkVariants.of(List.of());
+    SilkVariants variants = new SilkVariants(List.of(), Map.of(), Map.of());
     assertThat(
             new NodeSettings(ClusterEnvironment.of(variants, load, Hardware.PLAIN), "silkkv")
                 .measured())

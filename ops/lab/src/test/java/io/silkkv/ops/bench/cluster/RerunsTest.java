@@ -2,8 +2,8 @@ package io.silkkv.ops.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.ops.bench.load.data.OracleFigures;
-import io.silkkv.ops.bench.load.figures.LoadResult;
+import io.silkkv.ops.bench.load.data.OracleStatistics;
+import io.silkkv.ops.bench.load.statistics.LoadResult;
 import io.silkkv.ops.bench.report.RoundsTest;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,12 +13,11 @@ class RerunsTest {
   private static LoadResult round(long errors, long wrong, String... invalid) {
     LoadResult any = RoundsTest.measurement("a", "open", 1, 1, errors, List.of()).load();
     return new LoadResult(
-        "open",
+        true,
         1,
         any.operations(),
         List.of(),
-        any.generator(),
-        new OracleFigures(1, 1, wrong, List.of(), 0),
+        new OracleStatistics(1, wrong, List.of()),
         List.of(invalid),
         List.of());
   }

@@ -3,11 +3,12 @@ package io.silkkv.ops.bench.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.api.Compression;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What every registered system must do. */
+/** What every engine must do. */
 @Tag("soak")
 class EnginesTest {
   private static final int MEMTABLE_BYTES = 4 << 20;
@@ -27,7 +28,7 @@ class EnginesTest {
   @TempDir private Path dir;
 
   static Set<String> systems() {
-    return EngineSystems.names();
+    return Set.of("silkkv", "rocksdb", "rocksdb-auto", "rocksdb-universal");
   }
 
   private MeasuredEngine open(String system) throws Exception {
@@ -35,25 +36,9 @@ class EnginesTest {
   }
 
   private MeasuredEngine open(String system, int memtableBytes) throws Exception {
-    return EngineSystems.open(
-        system,
-        Files.createDirectories(dir.resolve("data")),
-        new EngineSettings(
-            memtableBytes,
-            2,
-            4 << 20,
-            3,
-            false,
-            0,
-            TableCompression.NONE,
-            0,
-            0,
-            true,
-            0,
-            false,
-            100_000_000,
-            0),
-        new EngineSystems.Context(System::nanoTime, 1, 100_000_000));
+    return new EngineSetup(
+            system, Map.of(), memtableBytes, 4 << 20, Compression.ZSTD, false, 100_000_000)
+        .open(dir, System::nanoTime);
   }
 
   private static byte[] key(int number) {
@@ -62,18 +47,17 @@ class EnginesTest {
 
   @ParameterizedTest
   @MethodSource("systems")
-  void whatIsPutIsFoundAndWhatIsDeletedIsNot(String system) throws Exception {
+  void whatIsPutIsFound(String system) throws Exception {
     try (MeasuredEngine engine = open(system)) {
       for (int i = 0; i < 10; i++) {
         engine.put(key(i), ("v" + i).getBytes(UTF_8));
       }
-      engine.delete(key(4));
       assertThat(engine.get(key(3))).isEqualTo("v3".getBytes(UTF_8));
-      assertThat(engine.get(key(4))).isNull();
+      assertThat(engine.get(key(10))).isNull();
       List<String> found = new ArrayList<>();
       int count = engine.scan(key(2), 4, (key, value) -> found.add(new String(value, UTF_8)));
       assertThat(count).isEqualTo(4);
-      assertThat(found).containsExactly("v2", "v3", "v5", "v6");
+      assertThat(found).containsExactly("v2", "v3", "v4", "v5");
     }
   }
 
@@ -102,21 +86,9 @@ class EnginesTest {
       pool.shutdown();
       // What waits for a quiet time is not waited for: that takes as long as it is quiet.
       Awaitility.await().until(() -> engine.debtBytes() == 0);
-      assertThat(engine.counters().writtenBytes()).isGreaterThan(2 * MEMTABLE_BYTES);
       for (int i = 0; i < writers * each; i++) {
         assertThat(engine.get(key(i))).hasSize(VALUE_BYTES);
       }
-      assertThat(engine.counters().clientReadBytes()).isPositive();
-      assertThat(FileBytes.below(dir)).isGreaterThan(2 * MEMTABLE_BYTES);
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("systems")
-  void theEffectiveOptionsNameTheMemory(String system) throws Exception {
-    try (MeasuredEngine engine = open(system)) {
-      assertThat(engine.effectiveOptions()).containsEntry("block_cache", "4194304");
-      assertThat(engine.effectiveOptions().values()).contains("4194304", "2");
     }
   }
 

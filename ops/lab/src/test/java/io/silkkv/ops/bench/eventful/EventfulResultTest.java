@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class EventfulResultTest {
-  private final List<Sample> samples = new ArrayList<>();
+  private final List<EventSample> samples = new ArrayList<>();
   private final EventfulResult result =
-      new EventfulResult("silkkv bench", MachineFacts.read(null), List.of(), samples);
+      new EventfulResult("silkkv bench", MachineFacts.read(0), List.of(), samples);
 
-  private void add(String system, String event, int round, double p99, String stage, long failed) {
+  private void add(String system, String event, int round, double p99, long failed) {
     samples.add(
-        new Sample(
+        new EventSample(
             system,
             event,
             1,
@@ -24,46 +24,41 @@ class EventfulResultTest {
             1,
             p99,
             10 * p99,
-            stage,
             failed,
             List.of(),
             Collections.nCopies(round, p99)));
   }
 
   @Test
-  void aRowHasTheMedianRoundBesideItsOwnSystemsCalm() {
-    add("silkkv", "calm", 1, 4, "", 0);
-    add("etcd", "calm", 1, 8, "", 0);
-    add("silkkv", "split", 1, 40, "gc", 0);
-    add("silkkv", "split", 2, 6, "queue", 0);
-    add("silkkv", "split", 3, 10, "apply", 0);
-    add("etcd", "kill", 1, 800, "", 3);
-    assertThat(result.document().text(200).lines().map(line -> line.replaceAll(" +", " ")))
+  void anEventHasItsFirstTimeApartFromItsMedianAndThePlotADotForEachSystemThatMetIt() {
+    add("silkkv", "calm", 1, 4, 0);
+    add("etcd", "calm", 1, 8, 0);
+    add("silkkv", "split", 1, 40, 0);
+    add("silkkv", "split", 2, 6, 0);
+    add("silkkv", "split", 3, 10, 0);
+    add("etcd", "kill", 1, 800, 3);
+    assertThat(result.document().markdown())
         .contains(
-            "split silkkv 1.00s 40 10 (6.0-40) 2.5 100 apply 0 0",
-            "kill etcd 1.00s 800 800 100 8,000 - 3 0")
-        .hasSize(5);
-    assertThat(result.document().html("a run"))
-        .contains("\"total\":5", "<b>split</b>", "<td>apply</td>");
+            "| split | 40 | 10 (6.0–40) | 400 | 0 | – | – | – | – |",
+            "| kill -9 of the leader | – | – | – | – | 800 | 800 | 8,000 | 3 |");
+    assertThat(result.document().plots().get(0).svg().split("<circle", -1)).hasSize(1 + 4);
   }
 
   @Test
   void onlyFailuresOfSilkKvFailTheRun() {
-    add("etcd", "kill", 1, 800, "", 3);
+    add("etcd", "kill", 1, 800, 3);
     assertThat(result.isFlawless()).isTrue();
-    add("silkkv", "kill", 1, 800, "", 1);
+    add("silkkv", "kill", 1, 800, 1);
     assertThat(result.isFlawless()).isFalse();
   }
 
   @Test
   void anInvalidSampleGivesItsFailedCallsButNoLatency() {
     samples.add(
-        new Sample("silkkv", "calm", 1, 0, 1, 900, 900, "gc", 2, List.of("late"), List.of(900.0)));
-    assertThat(result.document().text(200).replaceAll(" +", " "))
-        .contains("INVALID calm silkkv - - - - - - 2 1", "INVALID calm: late");
-    assertThat(result.document().html("a run")).contains("<b>calm</b>");
-    add("silkkv", "calm", 2, 4, "", 0);
-    assertThat(result.document().text(200).replaceAll(" +", " ")).contains("- 4.0 1.0 40 - 2 1");
+        new EventSample("silkkv", "calm", 1, 0, 1, 900, 900, 2, List.of("late"), List.of(900.0)));
+    assertThat(result.document().markdown()).contains("| no event | † | † | † | 2 |");
+    add("silkkv", "calm", 2, 4, 0);
+    assertThat(result.document().markdown()).contains("| no event | † | 4.0 | 40 | 2 |");
   }
 
   @Test
@@ -72,10 +67,9 @@ class EventfulResultTest {
         Stream.of(4, 5, 6, 900, 800, 700, 30, 20, 7, 8, 9, 10, 50, 600, 600)
             .map(millis -> millis * 1e3)
             .toList();
-    samples.add(new Sample("silkkv", "slow-disk", 1, 0, 10.1, 800, 950, "", 0, List.of(), p99));
+    samples.add(new EventSample("silkkv", "slow-disk", 1, 0, 10.1, 800, 950, 0, List.of(), p99));
     assertThat(result.document().text(200).lines().map(line -> line.replaceAll(" +", " ")))
         .contains("the leader's disk is slow SilkKV 5.0 950 30 9.0 50 0")
         .hasSize(2);
-    assertThat(result.document().html("a run")).contains("<td>9.0</td>");
   }
 }

@@ -2,8 +2,8 @@ package io.silkkv.ops.bench.generator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.ops.bench.load.LoadProgress;
 import io.silkkv.ops.bench.load.Phase;
-import io.silkkv.ops.bench.load.Progress;
 import io.silkkv.ops.bench.load.data.OpKind;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class StepTallyTest {
   /** The seconds 5 and 11 are counted. */
   private final StepTally tally =
-      new StepTally(List.of(new Phase(6, 40), new Phase(6, 2)), Progress.Listener.none());
+      new StepTally(List.of(new Phase(6, 40), new Phase(6, 2)), LoadProgress.Listener.none());
 
   private void call(OpKind kind, double due, double end, Throwable error) {
     tally.sent(kind, (long) (due * 1e9), (long) (due * 1e9));

@@ -21,20 +21,6 @@ class AsyncMapTarget implements AsyncLoadTarget {
     return done(() -> store.get(key));
   }
 
-  @Override
-  public CompletableFuture<Integer> scan(byte[] start, int limit, EntrySink sink) {
-    return done(() -> store.scan(start, limit, sink));
-  }
-
-  @Override
-  public CompletableFuture<Void> delete(byte[] key) {
-    return done(
-        () -> {
-          store.delete(key);
-          return null;
-        });
-  }
-
   private static <T> CompletableFuture<T> done(Callable<T> call) {
     try {
       return CompletableFuture.completedFuture(call.call());

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.silkkv.ops.bench.load.data.KeyFormat;
+import io.silkkv.ops.bench.load.data.LoadOp;
+import io.silkkv.ops.bench.load.data.LoadValues;
 import io.silkkv.ops.bench.load.data.OpKind;
-import io.silkkv.ops.bench.load.data.Operation;
 import io.silkkv.ops.bench.load.data.OperationSource;
 import io.silkkv.ops.bench.load.data.Oracle;
-import io.silkkv.ops.bench.load.data.ValueSizes;
-import io.silkkv.ops.bench.load.data.Values;
-import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.load.figures.OpFigures;
+import io.silkkv.ops.bench.load.statistics.LoadResult;
+import io.silkkv.ops.bench.load.statistics.OpStatistics;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,27 +18,23 @@ import org.junit.jupiter.api.Test;
 
 class ClosedLoopTest {
   private final VirtualTime time = new VirtualTime();
-  private final Oracle oracle = new Oracle(new KeyFormat.Scattered(), new Values(1, 1), 4);
+  private final Oracle oracle = new Oracle(KeyFormat.SCATTERED, new LoadValues(1, 1), 4);
   private final ClosedLoop loop = new ClosedLoop(time, LoadLimits.DEFAULT);
 
   private LoadResult run(double seconds, long operations, OperationSource source, Driver driver)
       throws InterruptedException {
-    return loop.run(seconds, operations, source, driver, oracle, Progress.Listener.none());
+    return loop.run(seconds, operations, source, driver, oracle, LoadProgress.Listener.none());
   }
 
   @Test
   void aFillPutsEachKeyOnceWithManyThreads() throws Exception {
     MapTarget target = new MapTarget();
     LoadResult result =
-        run(
-            Double.POSITIVE_INFINITY,
-            10_000,
-            OperationSource.fill(1, new ValueSizes.Fixed(30)),
-            Driver.blocking(target, 4));
+        run(Double.POSITIVE_INFINITY, 10_000, OperationSource.fill(30), Driver.blocking(target, 4));
     assertThat(target.map).hasSize(10_000);
-    assertThat(result.operations()).singleElement().returns(10_000L, OpFigures::count);
+    assertThat(result.operations()).singleElement().returns(10_000L, OpStatistics::count);
     LoadResult reads =
-        run(Double.POSITIVE_INFINITY, 10_000, Operation::get, Driver.blocking(target, 4));
+        run(Double.POSITIVE_INFINITY, 10_000, LoadOp::get, Driver.blocking(target, 4));
     assertThat(reads.invalidBecause()).isEmpty();
     assertThat(reads.oracle().readsChecked()).isEqualTo(10_000);
   }
@@ -57,10 +52,10 @@ class ClosedLoopTest {
         loop.run(
             Double.POSITIVE_INFINITY,
             Long.MAX_VALUE,
-            n -> Operation.put(n % 8, 64),
+            n -> LoadOp.put(n % 8, 64),
             Driver.blocking(full, 1),
             oracle,
-            Progress.Listener.untilAnError());
+            LoadProgress.Listener.untilAnError());
     assertThat(result.firstErrors()).first().asString().contains("no space");
   }
 
@@ -73,14 +68,14 @@ class ClosedLoopTest {
             time.spend(1_000_000);
           }
         };
-    LoadResult result = run(2.5, Long.MAX_VALUE, Operation::get, Driver.blocking(target, 1));
-    OpFigures gets = result.operations().get(0);
+    LoadResult result = run(2.5, Long.MAX_VALUE, LoadOp::get, Driver.blocking(target, 1));
+    OpStatistics gets = result.operations().get(0);
     assertThat(gets.count()).isEqualTo(2_500);
     assertThat(gets.opsPerSecond()).isEqualTo(1_000);
     assertThat(result.perSecond())
         .extracting(s -> s.finished())
         .containsExactly(999L, 1_000L, 501L);
-    assertThat(result.mode()).isEqualTo("closed");
+    assertThat(result.open()).isFalse();
   }
 
   @Test
@@ -91,7 +86,7 @@ class ClosedLoopTest {
         new Thread(
             () -> {
               try {
-                result.complete(run(9, 5, n -> Operation.put(n, 20), Driver.async(target, 3)));
+                result.complete(run(9, 5, n -> LoadOp.put(n, 20), Driver.async(target, 3)));
               } catch (InterruptedException e) {
                 result.completeExceptionally(e);
               }
@@ -109,7 +104,7 @@ class ClosedLoopTest {
     target.held.remove().complete(null);
     assertThat(result).isNotDone();
     target.held.remove().complete(null);
-    OpFigures puts = result.get().operations().get(0);
+    OpStatistics puts = result.get().operations().get(0);
     assertThat(puts.count()).isEqualTo(5);
     assertThat(puts.errors()).isEqualTo(1);
     assertThat(puts.max()).isBetween(1_999_000L, 2_003_000L);
@@ -118,7 +113,7 @@ class ClosedLoopTest {
 
   @Test
   void answersThatAreThereAtOnceDoNotFillTheStack() throws Exception {
-    LoadResult result = run(9, 100_000, Operation::get, Driver.async(new AsyncMapTarget(), 1));
+    LoadResult result = run(9, 100_000, LoadOp::get, Driver.async(new AsyncMapTarget(), 1));
     assertThat(result.operations().get(0).count()).isEqualTo(100_000);
   }
 
@@ -140,15 +135,15 @@ class ClosedLoopTest {
         run(
             Double.POSITIVE_INFINITY,
             1_000,
-            n -> Operation.put(n % 8, 64),
+            n -> LoadOp.put(n % 8, 64),
             Driver.blocking(target, 1));
-    OpFigures puts = result.operations().get(0);
+    OpStatistics puts = result.operations().get(0);
     assertThat(puts.op()).isEqualTo(OpKind.PUT);
     assertThat(puts.count()).isEqualTo(1_000);
     assertThat(puts.errors()).isEqualTo(250);
     assertThat(puts.opsPerSecond() * result.seconds()).isBetween(749.9, 750.1);
     assertThat(puts.p50()).isLessThan(2_000);
-    assertThat(puts.p90()).isGreaterThan(1_000_000);
+    assertThat(puts.p99()).isGreaterThan(1_000_000);
     assertThat(result.firstErrors()).first().asString().contains("put", "boom");
   }
 }

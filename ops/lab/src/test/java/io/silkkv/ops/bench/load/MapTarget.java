@@ -1,7 +1,6 @@
 package io.silkkv.ops.bench.load;
 
 import java.util.Arrays;
-import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A correct store in memory; a test changes what it wants to go wrong. */
@@ -22,26 +21,6 @@ class MapTarget implements LoadTarget {
   public byte[] get(byte[] key) throws Exception {
     served();
     return map.get(key);
-  }
-
-  @Override
-  public int scan(byte[] start, int limit, EntrySink sink) throws Exception {
-    served();
-    int count = 0;
-    for (Map.Entry<byte[], byte[]> entry : map.tailMap(start).entrySet()) {
-      if (count == limit) {
-        break;
-      }
-      sink.entry(entry.getKey(), entry.getValue());
-      count++;
-    }
-    return count;
-  }
-
-  @Override
-  public void delete(byte[] key) throws Exception {
-    served();
-    map.remove(key);
   }
 
   @Override

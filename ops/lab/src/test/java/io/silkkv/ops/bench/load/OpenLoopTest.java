@@ -4,19 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.silkkv.ops.bench.load.data.KeyChooser;
 import io.silkkv.ops.bench.load.data.KeyFormat;
+import io.silkkv.ops.bench.load.data.LoadOp;
+import io.silkkv.ops.bench.load.data.LoadValues;
 import io.silkkv.ops.bench.load.data.OpKind;
-import io.silkkv.ops.bench.load.data.Operation;
-import io.silkkv.ops.bench.load.data.OperationMix;
-import io.silkkv.ops.bench.load.data.OperationMix.Share;
 import io.silkkv.ops.bench.load.data.OperationSource;
 import io.silkkv.ops.bench.load.data.Oracle;
-import io.silkkv.ops.bench.load.data.ValueSizes;
-import io.silkkv.ops.bench.load.data.Values;
-import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.load.figures.OpFigures;
-import io.silkkv.ops.bench.load.figures.SecondFigures;
+import io.silkkv.ops.bench.load.statistics.LoadResult;
+import io.silkkv.ops.bench.load.statistics.OpStatistics;
+import io.silkkv.ops.bench.load.statistics.SecondStatistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class OpenLoopTest {
   private final VirtualTime time = new VirtualTime();
-  private final Oracle oracle = new Oracle(new KeyFormat.Scattered(), new Values(1, 1), 4);
+  private final Oracle oracle = new Oracle(KeyFormat.SCATTERED, new LoadValues(1, 1), 4);
   private final OpenLoop loop = new OpenLoop(time, time, LoadLimits.DEFAULT);
 
   @Test
@@ -40,10 +36,10 @@ class OpenLoopTest {
           }
           time.awaitTime(nanos);
         };
-    Progress.Listener listener =
-        new Progress.Listener() {
+    LoadProgress.Listener listener =
+        new LoadProgress.Listener() {
           @Override
-          public void progress(Progress progress) {}
+          public void progress(LoadProgress progress) {}
 
           @Override
           public boolean isOver(double elapsedSeconds) {
@@ -57,8 +53,8 @@ class OpenLoopTest {
     LoadResult result =
         new OpenLoop(time, waitsInTheThirdSecond, LoadLimits.DEFAULT)
             .run(
-                Schedule.constant(100, 10),
-                n -> Operation.put(n, 20),
+                ScheduleTest.constant(100, 10),
+                n -> LoadOp.put(n, 20),
                 Driver.blocking(new MapTarget(), 1),
                 oracle,
                 listener);
@@ -72,10 +68,10 @@ class OpenLoopTest {
   void aGeneratorThatFellBehindSkipsWhatIsOverdueAndGoesOnInTime() throws Exception {
     AtomicLong sent = new AtomicLong();
     Pacer standsStillOnce = nanos -> time.awaitTime(nanos + (sent.get() == 10 ? 1_000_000_000 : 0));
-    Progress.Listener listener =
-        new Progress.Listener() {
+    LoadProgress.Listener listener =
+        new LoadProgress.Listener() {
           @Override
-          public void progress(Progress progress) {}
+          public void progress(LoadProgress progress) {}
 
           @Override
           public boolean skips(long nanosOverdue) {
@@ -91,13 +87,13 @@ class OpenLoopTest {
     LoadResult result =
         new OpenLoop(time, standsStillOnce, LoadLimits.DEFAULT)
             .run(
-                Schedule.constant(3, 10),
-                n -> Operation.put(n, 20),
+                ScheduleTest.constant(3, 10),
+                n -> LoadOp.put(n, 20),
                 Driver.blocking(new MapTarget(), 1),
                 oracle,
                 listener);
 
-    assertThat(result.generator().unsent()).isEqualTo(7);
+    assertThat(result.failed()).isEqualTo(7);
     assertThat(sent).hasValue(23);
   }
 
@@ -111,11 +107,11 @@ class OpenLoopTest {
               try {
                 result.complete(
                     loop.run(
-                        Schedule.constant(3, 1),
-                        n -> Operation.put(n, 20),
+                        ScheduleTest.constant(3, 1),
+                        n -> LoadOp.put(n, 20),
                         Driver.async(target, 2),
                         oracle,
-                        Progress.Listener.none()));
+                        LoadProgress.Listener.none()));
               } catch (InterruptedException e) {
                 result.completeExceptionally(e);
               }
@@ -130,7 +126,7 @@ class OpenLoopTest {
     time.spend(500_000_000);
     target.held.remove().complete(null);
     target.held.remove().complete(null);
-    OpFigures puts = result.get().operations().get(0);
+    OpStatistics puts = result.get().operations().get(0);
     runner.join();
     // Due at 0, 1 and 2 s, answered at 3.5, 4 and 4 s.
     assertThat(result.get().perSecond())
@@ -140,9 +136,8 @@ class OpenLoopTest {
     assertThat(puts.count()).isEqualTo(3);
     assertThat(result.get().perSecond())
         .filteredOn(second -> second.finished() > 0)
-        .extracting(SecondFigures::second)
+        .extracting(SecondStatistics::second)
         .containsExactly(3, 4);
-    assertThat(result.get().generator().behind()).isBetween(0.3, 0.4);
   }
 
   @Test
@@ -160,13 +155,12 @@ class OpenLoopTest {
             new LoadLimits(Duration.ofMinutes(1), 1, Duration.ofMillis(50)));
     LoadResult result =
         impatient.run(
-            Schedule.constant(1, 4),
-            n -> Operation.put(n, 20),
+            ScheduleTest.constant(1, 4),
+            n -> LoadOp.put(n, 20),
             Driver.async(target, 3),
             oracle,
-            Progress.Listener.none());
-    assertThat(result.operations()).singleElement().returns(4L, OpFigures::unanswered);
-    assertThat(result.generator().unsent()).isEqualTo(1);
+            LoadProgress.Listener.none());
+    assertThat(result.operations()).singleElement().returns(4L, OpStatistics::unanswered);
     assertThat(result.invalidBecause()).containsExactly("no operation succeeded");
     // A late answer changes nothing and disturbs nobody.
     target.held.forEach(answer -> answer.complete(null));
@@ -175,43 +169,26 @@ class OpenLoopTest {
   @Test
   void manyThreadsLoseNoOperationAndAllKindsAreKeptApart() throws Exception {
     MapTarget target = new MapTarget();
-    OperationSource mix =
-        new OperationMix(
-            3,
-            500,
-            0.1,
-            List.of(
-                Share.of(OpKind.PUT, 1),
-                Share.of(OpKind.GET, 1),
-                Share.of(OpKind.DELETE, 1),
-                Share.of(OpKind.SEEK, 1),
-                Share.of(OpKind.RMW, 1),
-                Share.scans(1, 1, 5)),
-            new KeyChooser.Zipfian(0.99),
-            new ValueSizes.Mixed(
-                List.of(
-                    new ValueSizes.Range(1, 1, 10, false),
-                    new ValueSizes.Range(1, 20, 90, false))));
-    List<SecondFigures> told = new ArrayList<>();
+    OperationSource mix = OperationSource.mix(3, 500, 0.5, 30);
+    List<SecondStatistics> told = new ArrayList<>();
     LoadResult result =
         loop.run(
-            Schedule.constant(5, 10_000),
+            ScheduleTest.constant(5, 10_000),
             mix,
             Driver.blocking(target, 6),
             oracle,
             progress -> told.addAll(progress.seconds()));
     assertThat(result.oracle().mismatches()).as("%s", result.oracle().firstMismatches()).isZero();
     assertThat(result.operations())
-        .extracting(OpFigures::op)
-        .containsExactly(
-            OpKind.PUT, OpKind.GET, OpKind.SCAN, OpKind.DELETE, OpKind.SEEK, OpKind.RMW);
-    assertThat(result.operations().stream().mapToLong(OpFigures::count).sum()).isEqualTo(50_000);
+        .extracting(OpStatistics::op)
+        .containsExactly(OpKind.PUT, OpKind.GET);
+    assertThat(result.operations().stream().mapToLong(OpStatistics::count).sum()).isEqualTo(50_000);
     for (int second = 0; second < 5; second++) {
       int wanted = second;
       assertThat(
               result.perSecond().stream()
                   .filter(s -> s.second() == wanted)
-                  .mapToLong(SecondFigures::count)
+                  .mapToLong(SecondStatistics::count)
                   .sum())
           .isEqualTo(10_000);
     }
@@ -233,11 +210,11 @@ class OpenLoopTest {
         };
     LoadResult result =
         loop.run(
-            Schedule.constant(1, 4_000),
-            number -> number % 2 == 0 ? Operation.put(number / 4, 50) : Operation.get(number / 4),
+            ScheduleTest.constant(1, 4_000),
+            number -> number % 2 == 0 ? LoadOp.put(number / 4, 50) : LoadOp.get(number / 4),
             Driver.blocking(forgetful, 1),
             oracle,
-            Progress.Listener.none());
+            LoadProgress.Listener.none());
     assertThat(result.oracle().mismatches()).isPositive();
     assertThat(result.valid()).isFalse();
     assertThat(result.invalidBecause()).first().asString().contains("must not");
@@ -252,11 +229,11 @@ class OpenLoopTest {
     assertThatThrownBy(
             () ->
                 loop.run(
-                    Schedule.constant(1, 10),
+                    ScheduleTest.constant(1, 10),
                     broken,
                     Driver.blocking(new MapTarget(), 2),
                     oracle,
-                    Progress.Listener.none()))
+                    LoadProgress.Listener.none()))
         .hasMessageContaining("load generator failed")
         .hasRootCauseMessage("no such workload");
   }

@@ -3,14 +3,14 @@ package io.silkkv.ops.bench.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.ops.bench.load.data.KeyFormat;
+import io.silkkv.ops.bench.load.data.LoadOp;
+import io.silkkv.ops.bench.load.data.LoadValues;
 import io.silkkv.ops.bench.load.data.OpKind;
-import io.silkkv.ops.bench.load.data.Operation;
 import io.silkkv.ops.bench.load.data.OperationSource;
 import io.silkkv.ops.bench.load.data.Oracle;
-import io.silkkv.ops.bench.load.data.Values;
-import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.load.figures.OpFigures;
-import io.silkkv.ops.bench.load.figures.SecondFigures;
+import io.silkkv.ops.bench.load.statistics.LoadResult;
+import io.silkkv.ops.bench.load.statistics.OpStatistics;
+import io.silkkv.ops.bench.load.statistics.SecondStatistics;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -26,8 +26,8 @@ class StallTest {
   private static final double RATE = 1_000;
 
   private final VirtualTime time = new VirtualTime();
-  private final Oracle oracle = new Oracle(new KeyFormat.Ordered(), new Values(1, 1), 16);
-  private final OperationSource gets = number -> Operation.get(number % 1_000);
+  private final Oracle oracle = new Oracle(KeyFormat.SCATTERED, new LoadValues(1, 1), 16);
+  private final OperationSource gets = number -> LoadOp.get(number % 1_000);
 
   private MapTarget stallingOnce() {
     long stallAt = time.getAsLong() + STALL_AT;
@@ -49,33 +49,30 @@ class StallTest {
       throws InterruptedException {
     return new OpenLoop(time, pacer, LoadLimits.DEFAULT)
         .run(
-            Schedule.constant(SECONDS, RATE),
+            ScheduleTest.constant(SECONDS, RATE),
             source,
             Driver.blocking(target, 1),
             oracle,
-            Progress.Listener.none());
+            LoadProgress.Listener.none());
   }
 
   @Test
   void theOpenLoopShowsTheStall() throws Exception {
     LoadResult result = open(gets, stallingOnce(), time);
     assertThat(result.invalidBecause()).isEmpty();
-    OpFigures figures = only(result);
-    assertThat(figures.count()).isEqualTo(60_000);
-    assertThat(figures.offeredPerSecond()).isEqualTo(RATE);
+    OpStatistics statistics = only(result);
+    assertThat(statistics.count()).isEqualTo(60_000);
+    assertThat(statistics.offeredPerSecond()).isEqualTo(RATE);
     // 2,000 operations were due in the stall, and some 220 more until the queue was empty: the p99
     // of all 60,000 is the latency of the 600th of them, from the longest.
-    assertThat(figures.p50()).isBetween(99_000L, 101_000L);
-    assertThat(figures.p99()).isBetween(1_400_000_000L, 1_500_000_000L);
-    assertThat(figures.max()).isBetween(1_999_000_000L, 2_005_000_000L);
-    assertThat(figures.badSeconds()).isEqualTo(4);
-    assertThat(figures.stallNanos()).isBetween(1_999_000_000L, 2_001_000_000L);
+    assertThat(statistics.p50()).isBetween(99_000L, 101_000L);
+    assertThat(statistics.p99()).isBetween(1_400_000_000L, 1_500_000_000L);
+    assertThat(statistics.max()).isBetween(1_999_000_000L, 2_005_000_000L);
     assertThat(result.perSecond())
         .filteredOn(second -> second.p99() > 1_000_000)
-        .extracting(SecondFigures::second)
+        .extracting(SecondStatistics::second)
         .containsExactly(9, 10, 11, 12);
     assertThat(result.perSecond().get(10).finished()).isZero();
-    assertThat(result.generator().latenessMax()).isLessThan(1_000_000);
   }
 
   @Test
@@ -88,13 +85,12 @@ class StallTest {
                 gets,
                 Driver.blocking(stallingOnce(), 1),
                 oracle,
-                Progress.Listener.none());
-    OpFigures figures = only(result);
-    assertThat(figures.count()).isGreaterThan(500_000);
-    assertThat(figures.p99()).isBetween(99_000L, 101_000L);
-    assertThat(figures.p9999()).isBetween(99_000L, 101_000L);
-    assertThat(figures.badSeconds()).isZero();
-    assertThat(figures.max()).isGreaterThan(1_999_000_000L);
+                LoadProgress.Listener.none());
+    OpStatistics statistics = only(result);
+    assertThat(statistics.count()).isGreaterThan(500_000);
+    assertThat(statistics.p99()).isBetween(99_000L, 101_000L);
+    assertThat(statistics.p999()).isBetween(99_000L, 101_000L);
+    assertThat(statistics.max()).isGreaterThan(1_999_000_000L);
   }
 
   @Test
@@ -102,19 +98,17 @@ class StallTest {
     OperationSource slow =
         number -> {
           time.spend(1_100_000);
-          return Operation.get(number % 1_000);
+          return LoadOp.get(number % 1_000);
         };
     LoadResult result = open(slow, new MapTarget(), time);
     assertThat(result.valid()).isFalse();
     assertThat(result.invalidBecause()).singleElement().asString().contains("fell behind");
-    assertThat(result.generator().ownShare()).isGreaterThan(0.9);
   }
 
   @Test
   void aGeneratorThatWakesUpLateMakesTheRunInvalid() throws Exception {
     LoadResult result = open(gets, new MapTarget(), until -> time.awaitTime(until + 3_000_000));
     assertThat(result.invalidBecause()).singleElement().asString().contains("fell behind");
-    assertThat(result.generator().latenessP50()).isBetween(1_000_000L, 3_100_000L);
   }
 
   @Test
@@ -128,7 +122,6 @@ class StallTest {
         };
     LoadResult result = open(gets, slow, time);
     assertThat(result.invalidBecause()).isEmpty();
-    assertThat(result.generator().behind()).isGreaterThan(0.99);
     assertThat(only(result).p99()).isGreaterThan(11_000_000_000L);
     assertThat(only(result).opsPerSecond()).isBetween(830.0, 835.0);
     assertThat(only(result).offeredPerSecond()).isEqualTo(RATE);
@@ -145,15 +138,14 @@ class StallTest {
           }
         };
     LoadResult result = open(gets, hanging, time);
-    OpFigures figures = only(result);
-    assertThat(result.generator().unsent()).isEqualTo(30_000);
-    assertThat(figures.unanswered()).isEqualTo(30_000);
-    assertThat(figures.count()).isEqualTo(60_000);
-    assertThat(figures.p90()).isGreaterThan(900_000_000_000L);
+    OpStatistics statistics = only(result);
+    assertThat(statistics.unanswered()).isEqualTo(30_000);
+    assertThat(statistics.count()).isEqualTo(60_000);
+    assertThat(statistics.p99()).isGreaterThan(900_000_000_000L);
   }
 
-  private static OpFigures only(LoadResult result) {
-    assertThat(result.operations()).extracting(OpFigures::op).containsExactly(OpKind.GET);
+  private static OpStatistics only(LoadResult result) {
+    assertThat(result.operations()).extracting(OpStatistics::op).containsExactly(OpKind.GET);
     return result.operations().get(0);
   }
 }

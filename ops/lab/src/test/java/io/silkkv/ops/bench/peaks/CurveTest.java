@@ -12,7 +12,6 @@ import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.page.Document;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** What the searches for the highest rates report. */
@@ -32,41 +31,34 @@ public class CurveTest {
                 Metric.WORST_P99_US,
                 millis * 1e3,
                 Metric.TAIL_LIMIT_US,
-                100e3))
-        .with(Measurement.Watched.of(new TreeMap<>(Map.of("T", List.of(40e6, 20e6)))));
+                100e3));
   }
 
   private static RunReport report(Measurement... rounds) {
-    var disk = new MachineFacts.DeviceFacts("ram", "", 20e6, Double.NaN, Double.NaN);
-    return Rounds.report("silkkv", "now", MachineFacts.read(disk), List.of(rounds));
+    return Rounds.report("silkkv", "now", MachineFacts.read(20_000_000), List.of(rounds));
   }
 
   @Test
-  void aCurveNamesTheHighestPeakHeldAndMarksAnIdleDisk() {
+  void aCurveMarksTheRatesThatWereNotHeld() {
     RunReport report =
         report(
-            peak("silkkv", "burst" + ONE, 12).with(new BacklogTrend(1, Double.NaN).figures()),
-            peak("silkkv", "burst" + THREE, 90).with(Map.of(Metric.BACKGROUND_BYTES_PER_S, 4e6)),
-            peak("silkkv", "burst" + NINE, 95).with(new BacklogTrend(3, 40).figures()),
+            peak("silkkv", "burst" + ONE, 12).with(new BacklogTrend(1, Double.NaN).statistics()),
+            peak("silkkv", "burst" + THREE, 90),
+            peak("silkkv", "burst" + NINE, 95).with(new BacklogTrend(3, 40).statistics()),
             peak("etcd", "burst" + ONE, 55),
             peak("etcd", "burst" + THREE, 150),
             peak("rheakv", "burst" + THREE, 55, "late"));
 
-    Document curve = Curve.of(report, "").document();
+    Document curve = SliceRates.of(report).document("slice.svg");
 
     assertThat(curve.markdown())
         .contains(
             "| SilkKV | 12 | 90 | 95 ✗ backlog rising |",
             "| etcd | 55 | 150 ✗ | – |",
-            "| SilkKV | 3.0 ‡ |",
-            "| etcd | 1.0 |",
-            "](curve-time.svg)");
+            "](slice.svg)");
     assertThat(curve.plots().get(0).svg())
         .contains(">SilkKV<", ">etcd<", ">limit: 100 ms<")
         .doesNotContain("NaN");
-    assertThat(curve.plots().get(1).svg())
-        .contains(">SilkKV<", ">T: the disk&#39;s total<")
-        .doesNotContain("RheaKV", "NaN");
   }
 
   @Test
@@ -75,7 +67,7 @@ public class CurveTest {
         report(
             peak("silkkv", "burst" + THREE, 90),
             peak("silkkv", "steady" + THREE, 150),
-            peak("silkkv", "steady" + ONE, 20).with(new BacklogTrend(1, Double.NaN).figures()),
+            peak("silkkv", "steady" + ONE, 20).with(new BacklogTrend(1, Double.NaN).statistics()),
             peak("silkkv-none", "burst" + THREE, 90),
             peak("silkkv-none", "steady" + THREE, 150),
             peak("silkkv-none", "steady" + ONE, 120),
@@ -83,7 +75,7 @@ public class CurveTest {
             peak("etcd", "burst" + THREE, 200),
             peak("rheakv", "burst" + THREE, 200, "late"));
 
-    assertThat(SliceRates.of(report).tables().markdown())
+    assertThat(SliceRates.of(report).document("").markdown())
         .contains(
             "| SilkKV | unproven | 3.0 |",
             "| SilkKV without scheduler | under 1.0 | 3.0 |",
@@ -102,7 +94,20 @@ public class CurveTest {
             peak("etcd", "steady" + ONE, 20)
                 .with(Map.of(Metric.DEVICE_AMP, 4.0, Metric.SPACE_HIGHEST, 1.2)));
 
-    assertThat(SliceRates.of(report).tables().markdown())
+    assertThat(SliceRates.of(report).document("").markdown())
         .contains("| etcd | 1.0 | 3.0 | 4.0 | – | 2.5 |", "| etcd | 20 | 150 ✗ |");
+  }
+
+  @Test
+  void aTableOfRunsShowsTheStartApartAndWithholdsInvalidRuns() {
+    RunReport report =
+        report(
+            peak("silkkv", "burst", 12),
+            peak("silkkv", "burst-start", 90),
+            peak("silkkv", "burst-dropped", 77, "late"),
+            peak("etcd", "burst", 55, "late"));
+
+    assertThat(PeakTable.of(report).markdown())
+        .contains("| p99, ms | 12 | † |", "after the start, ms | 90 | – |", "less than a third");
   }
 }

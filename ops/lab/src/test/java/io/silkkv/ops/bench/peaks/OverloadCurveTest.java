@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.silkkv.ops.bench.load.data.OpKind;
-import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.load.figures.OpFigures;
-import io.silkkv.ops.bench.load.figures.SecondFigures;
+import io.silkkv.ops.bench.load.statistics.LoadResult;
+import io.silkkv.ops.bench.load.statistics.OpStatistics;
+import io.silkkv.ops.bench.load.statistics.SecondStatistics;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class OverloadCurveTest {
   @Test
   void theHighestRateLastsLongestAndTheNextLowerOneFollowsIt() {
-    assertThat(Sweep.steps(new Peaks(Peaks.OVERLOAD, 100, 60, 5, 0, 60, 3, 20, 1, 250)))
+    assertThat(OverloadSweep.steps(new Peaks(Peaks.OVERLOAD, 100, 60, 5, 0, 60, 3, 20, 1, 250)))
         .extracting(Peaks::rate, step -> step.round().seconds())
         .containsExactly(
             tuple(50.0, 180), tuple(100.0, 180), tuple(200.0, 1200), tuple(150.0, 180));
@@ -36,7 +36,7 @@ class OverloadCurveTest {
 
     Document curve =
         OverloadCurve.of(
-            Rounds.report("silkkv", "now", MachineFacts.read(null), steps), "overload.svg");
+            Rounds.report("silkkv", "now", MachineFacts.read(0), steps), "overload.svg");
 
     assertThat(curve.markdown())
         .containsSubsequence(
@@ -56,23 +56,23 @@ class OverloadCurveTest {
    */
   private static Measurement step(String system, int rate, int... answered) {
     Measurement round = CurveTest.peak(system, "overload-" + rate + "/s-1000B-batch20", 1);
-    List<SecondFigures> seconds =
+    List<SecondStatistics> seconds =
         IntStream.range(0, 10 * answered.length)
-            .mapToObj(i -> new SecondFigures(i, OpKind.PUT, rate / 2, answered[i / 10], 0, 1, 1, 1))
+            .mapToObj(
+                i -> new SecondStatistics(i, OpKind.PUT, rate / 2, answered[i / 10], 0, 1, 1, 1))
             .toList();
     return round.with(
         new LoadResult(
-            "open",
+            true,
             seconds.size(),
             List.of(calls(OpKind.PUT, rate / 2, 900, 50), calls(OpKind.GET, rate / 2, 40, 7)),
             seconds,
-            round.load().generator(),
             round.load().oracle(),
             List.of(),
             List.of()));
   }
 
-  private static OpFigures calls(OpKind op, int rate, long p99Millis, int failed) {
-    return new OpFigures(op, rate, 1, 1, failed, 0, 1, 1, p99Millis * 1_000_000, 1, 1, 1, 0, 0, 1);
+  private static OpStatistics calls(OpKind op, int rate, long p99Millis, int failed) {
+    return new OpStatistics(op, rate, 1, 1, failed, 0, 1, p99Millis * 1_000_000, 1, 1, 1);
   }
 }

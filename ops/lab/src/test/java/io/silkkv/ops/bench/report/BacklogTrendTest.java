@@ -52,15 +52,15 @@ class BacklogTrendTest {
   @CsvSource({"1, 0.1", "1, 0.4", "4, 0.4", "50, 0.4"})
   void theVerdictDependsNeitherOnTheShapeNorOnThePhase(int shards, double share) {
     for (int seed = 0; seed < SEEDS; seed++) {
-      assertThat(BacklogTrend.of(node(seed, shards, share, 0, 4)).hold())
+      assertThat(BacklogTrend.of(node(seed, shards, share, 0, 4)).verdict())
           .as("seed %d", seed)
-          .isEqualTo(Hold.HELD);
-      assertThat(BacklogTrend.of(node(seed, shards, share, 0.2, 4)).hold())
+          .isEqualTo(RateVerdict.HELD);
+      assertThat(BacklogTrend.of(node(seed, shards, share, 0.2, 4)).verdict())
           .as("seed %d", seed)
-          .isEqualTo(Hold.RISING);
-      assertThat(BacklogTrend.of(node(seed, shards, share, 0, 1)).hold())
+          .isEqualTo(RateVerdict.RISING);
+      assertThat(BacklogTrend.of(node(seed, shards, share, 0, 1)).verdict())
           .as("seed %d", seed)
-          .isEqualTo(Hold.UNPROVEN);
+          .isEqualTo(RateVerdict.UNPROVEN);
     }
   }
 
@@ -69,9 +69,9 @@ class BacklogTrendTest {
     for (int seed = 0; seed < SEEDS; seed++) {
       List<BacklogTrend.Point> points = node(seed, 1, 0.4, 0, 5);
       for (int end = 0; end < points.size(); end += 5) {
-        assertThat(BacklogTrend.of(points.subList(0, end)).hold())
+        assertThat(BacklogTrend.of(points.subList(0, end)).verdict())
             .as("seed %d", seed)
-            .isNotEqualTo(Hold.RISING);
+            .isNotEqualTo(RateVerdict.RISING);
       }
     }
   }
@@ -89,14 +89,14 @@ class BacklogTrendTest {
                         at.rewritten()))
             .toList();
 
-    assertThat(BacklogTrend.of(points).hold()).isEqualTo(Hold.HELD);
+    assertThat(BacklogTrend.of(points).verdict()).isEqualTo(RateVerdict.HELD);
   }
 
   @Test
   void oneNodeThatFallsBehindOrNeverMergesDecides() {
     BacklogTrend level = new BacklogTrend(5, 0);
 
-    assertThat(level.worse(new BacklogTrend(3, 25)).hold()).isEqualTo(Hold.RISING);
+    assertThat(level.worse(new BacklogTrend(3, 25)).verdict()).isEqualTo(RateVerdict.RISING);
     assertThat(
             level
                 .worse(
@@ -104,7 +104,7 @@ class BacklogTrendTest {
                         List.of(
                             new BacklogTrend.Point(0, 9, 0, 0),
                             new BacklogTrend.Point(8, 9, 8, 0))))
-                .hold())
-        .isEqualTo(Hold.UNPROVEN);
+                .verdict())
+        .isEqualTo(RateVerdict.UNPROVEN);
   }
 }

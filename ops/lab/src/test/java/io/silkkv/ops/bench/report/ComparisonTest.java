@@ -2,7 +2,7 @@ package io.silkkv.ops.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.ops.page.Figure;
+import io.silkkv.ops.page.Statistic;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -16,15 +16,15 @@ class ComparisonTest {
             report(
                 3,
                 Map.of(
-                    Metric.P99_US, new Figure(2_000, 1_900, 2_100),
-                    Metric.P999_US, new Figure(4_000, 3_000, 9_000),
-                    Metric.OPS_PER_S, new Figure(1_000, 990, 1_010))),
+                    Metric.P99_US, new Statistic(2_000, 1_900, 2_100),
+                    Metric.P999_US, new Statistic(4_000, 3_000, 9_000),
+                    Metric.OPS_PER_S, new Statistic(1_000, 990, 1_010))),
             report(
                 3,
                 Map.of(
-                    Metric.P99_US, new Figure(1_000, 900, 1_100),
-                    Metric.P999_US, new Figure(2_000, 1_000, 3_500),
-                    Metric.OPS_PER_S, new Figure(500, 490, 510))),
+                    Metric.P99_US, new Statistic(1_000, 900, 1_100),
+                    Metric.P999_US, new Statistic(2_000, 1_000, 3_500),
+                    Metric.OPS_PER_S, new Statistic(500, 490, 510))),
             100);
 
     assertThat(text.lines())
@@ -37,8 +37,8 @@ class ComparisonTest {
   void oneRoundIsSaidToDecideNothing() {
     String text =
         Comparison.text(
-            report(1, Map.of(Metric.P99_US, Figure.of(2_000))),
-            report(1, Map.of(Metric.P99_US, Figure.of(3_000))),
+            report(1, Map.of(Metric.P99_US, Statistic.of(2_000))),
+            report(1, Map.of(Metric.P99_US, Statistic.of(3_000))),
             100);
 
     assertThat(text).contains("1.50  worse (one round: no range)");
@@ -48,8 +48,8 @@ class ComparisonTest {
   void faultsAreNeverExcusedByRanges() {
     String text =
         Comparison.text(
-            report(3, Map.of(Metric.ERRORS, new Figure(1, 0, 1))),
-            report(3, Map.of(Metric.ERRORS, new Figure(2, 0, 1))),
+            report(3, Map.of(Metric.ERRORS, new Statistic(1, 0, 1))),
+            report(3, Map.of(Metric.ERRORS, new Statistic(2, 0, 1))),
             100);
 
     assertThat(text.lines()).anyMatch(line -> line.matches("errors +1 +2 +2\\.00 +worse"));
@@ -57,14 +57,14 @@ class ComparisonTest {
 
   @Test
   void whatOnlyOneFileHasIsNamedAndADifferentMachineToo() {
-    RunReport old = SyntheticRun.burst();
+    RunReport old = SyntheticRun.engines();
     RunReport now = SyntheticRun.cluster();
 
     String text = Comparison.text(old, now, 100);
 
-    assertThat(text).contains("etcd put put: only in the new file");
-    assertThat(text).contains("rocksdb burst get: only in the old file");
-    assertThat(text).contains("note: device was DeviceFacts[kind=ram");
+    assertThat(text).contains("etcd fill put: only in the new file");
+    assertThat(text).contains("rocksdb fill put: only in the old file");
+    assertThat(text).contains("note: device limit was 200, is 0");
   }
 
   @Test
@@ -74,13 +74,13 @@ class ComparisonTest {
         .contains("1.00  equal");
   }
 
-  private static RunReport report(int rounds, Map<Metric, Figure> figures) {
+  private static RunReport report(int rounds, Map<Metric, Statistic> statistics) {
     return new RunReport(
         "bench",
         "2026-11-30T00:00:00Z",
-        SyntheticRun.machine(null),
+        SyntheticRun.MACHINE,
         List.of(),
-        List.of(new Row("silkkv", "fill", "put", rounds, List.of(), figures)),
+        List.of(new Row("silkkv", "fill", "put", rounds, List.of(), statistics)),
         List.of());
   }
 }

@@ -22,35 +22,17 @@ class ReportJsonTest {
           "offered_per_s",
           "ops_per_s",
           "p50_us",
-          "p90_us",
           "p99_us",
           "worst_p99_us",
           "p999_us",
-          "p9999_us",
           "max_us",
           "admitted_us",
-          "bad_seconds",
-          "bad_seconds_machine",
-          "held_s",
-          "stall_ms",
-          "unavailable_ms",
-          "rate_back_ms",
-          "catch_up_s",
           "follower_lag",
-          "leader_changes",
           "exited",
-          "level0_bytes_peak",
-          "level0_bytes_end",
-          "debt_bytes_peak",
           "debt_bytes_end",
-          "drain_s",
           "write_amp",
-          "read_amp",
-          "space_amp",
           "space_mean",
           "space_highest",
-          "tree_mean",
-          "tree_highest",
           "device_amp",
           "compaction_cycles",
           "backlog_growth_percent",
@@ -73,11 +55,6 @@ class ReportJsonTest {
           "unknown_percent",
           "recovered_percent",
           "event_s",
-          "idle_cpu_ms",
-          "idle_threads",
-          "rss_peak_bytes",
-          "gc_pause_max_ms",
-          "safepoint_max_ms",
           "errors",
           "unanswered",
           "oracle_mismatches",
@@ -91,24 +68,24 @@ class ReportJsonTest {
   @Test
   void aRowHasExactlyTheDocumentedFields() {
     JsonObject json =
-        JsonParser.parseString(ReportJson.encode(SyntheticRun.burst())).getAsJsonObject();
+        JsonParser.parseString(ReportJson.encode(SyntheticRun.engines())).getAsJsonObject();
 
     assertThat(json.keySet())
         .containsExactly("format", "command", "started", "machine", "systems", "results", "series");
     assertThat(json.getAsJsonArray("results").get(0).getAsJsonObject().keySet())
         .containsExactlyElementsOf(ROW_FIELDS);
     // One per system and operation.
-    assertThat(json.getAsJsonArray("results")).hasSize(SyntheticRun.ENGINES.size() * 2);
+    assertThat(json.getAsJsonArray("results")).hasSize(1);
   }
 
   @Test
   void whatIsReadIsWhatWasWritten() throws IOException {
-    for (RunReport report : new RunReport[] {SyntheticRun.burst(), SyntheticRun.cluster()}) {
+    for (RunReport report : new RunReport[] {SyntheticRun.engines(), SyntheticRun.cluster()}) {
       Path file = dir.resolve("a.json");
       Files.writeString(file, ReportJson.encode(report));
       RunReport read = ReportJson.read(file);
 
-      // Figures are rounded to thousandths once; after that nothing changes any more.
+      // Statistics are rounded to thousandths once; after that nothing changes any more.
       assertThat(ReportJson.encode(read)).isEqualTo(Files.readString(file));
       assertThat(ReportJson.decode(ReportJson.encode(read))).isEqualTo(read);
       assertThat(read.systems()).isEqualTo(report.systems());
@@ -126,15 +103,6 @@ class ReportJsonTest {
     RunReport read = ReportJson.decode(text.replace("\"valid\":", "\"p99999_us\":7,\"valid\":"));
 
     assertThat(read).isEqualTo(ReportJson.decode(text));
-  }
-
-  @Test
-  void filesFromBeforeProcessorsWereWatchedAreRead() {
-    String text = ReportJson.encode(SyntheticRun.cluster());
-    String older = text.replace("\"standstill_us\":[],", "");
-
-    assertThat(older).isNotEqualTo(text);
-    assertThat(ReportJson.decode(older)).isEqualTo(ReportJson.decode(text));
   }
 
   @Test

@@ -8,7 +8,8 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Result;
-import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Testbed;
+import io.silkkv.ops.bench.report.SystemFacts;
 import io.silkkv.ops.page.Cell;
 import io.silkkv.ops.page.Document;
 import io.silkkv.ops.page.Plot;
@@ -35,14 +36,13 @@ class RunnerTest {
   private Bench bench() {
     PrintStream printed = new PrintStream(out, true, StandardCharsets.UTF_8);
     var outputs =
-        new Bench.Outputs(
-            dir.resolve("a.json"), dir.resolve("a.html"), dir.resolve("a.md"), dir.resolve("kept"));
+        new Bench.Outputs(dir.resolve("a.json"), dir.resolve("a.md"), dir.resolve("kept"), 0);
     return new Bench(new Console(printed, printed, false, () -> 0, Map.of()), "silkkv", outputs);
   }
 
-  private String start(Site site, String name) {
-    happened.add("+" + name + dir.resolve("kept").relativize(site.directory()));
-    site.atEnd(name, () -> happened.add("-" + name));
+  private String start(Testbed testbed, String name) {
+    happened.add("+" + name + dir.resolve("kept").relativize(testbed.directory()));
+    testbed.atEnd(name, () -> happened.add("-" + name));
     if (name.equals("broken")) {
       throw new OpsException(ExitCode.UNAVAILABLE, "no start");
     }
@@ -70,7 +70,11 @@ class RunnerTest {
             List.of("all"),
             List.of("one"),
             (system, line) -> Cell.count(measured.size()));
-    return Result.of(new Figures(measured), new Document().table(sheet).plot(plot), true);
+    return Result.of(
+        new Figures(measured),
+        new Document().table(sheet).plot(plot),
+        List.of(new SystemFacts("etcd-x", Map.of("version", "v 3.5.16"))),
+        true);
   }
 
   @Test
@@ -93,8 +97,10 @@ class RunnerTest {
         .isEqualTo(ExitCode.OK);
 
     assertThat(out.toString(StandardCharsets.UTF_8)).containsPattern("ay1 +3\n");
-    assertThat(dir.resolve("a.md")).content().contains("| ay1 | 3 |", "](a.svg)");
-    assertThat(dir.resolve("a.html")).content().contains("ay1</th><td>3</td>", "<svg");
+    assertThat(dir.resolve("a.md"))
+        .content()
+        .contains(
+            "```sh\nsilkkv\n```", "| ay1 | 3 |", "](a.svg)", "Measured on ", ", etcd 3.5.16.");
     assertThat(dir.resolve("a.json")).content().contains("\"ay1\"");
     assertThat(dir.resolve("a.svg")).content().contains("<circle");
   }

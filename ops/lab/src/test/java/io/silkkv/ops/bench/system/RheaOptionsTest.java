@@ -60,15 +60,6 @@ class RheaOptionsTest {
   }
 
   @Test
-  void theReportTellsWhatWasSet() {
-    RheaKVStoreOptions client = RheaOptions.client(MEMBERS, List.of(), Duration.ofSeconds(5));
-    assertThat(RheaOptions.facts(client))
-        .containsEntry("log_fsync", "true")
-        .containsEntry("read_only_option", "ReadOnlySafe")
-        .containsEntry("client_batching", "true");
-  }
-
-  @Test
   void jraftFindsTheFactoryThatStaysOnLoopback() {
     assertThat(ServiceLoader.load(RaftRpcFactory.class).stream().map(ServiceLoader.Provider::type))
         .anyMatch(type -> type.equals(RheaLoopbackRpc.class));

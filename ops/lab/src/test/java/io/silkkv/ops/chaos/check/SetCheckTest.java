@@ -3,7 +3,7 @@ package io.silkkv.ops.chaos.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.ops.chaos.history.Element;
-import io.silkkv.ops.chaos.history.Look;
+import io.silkkv.ops.chaos.history.ScanResult;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +31,7 @@ class SetCheckTest {
 
   private List<Finding> check(long called, long ended, boolean reverse, String... found) {
     return new SetCheck(List.of(kept, removed, late, unknown, refused))
-        .check(new Look(called, ended, "a", "x", reverse, List.of(found)));
+        .check(new ScanResult(called, ended, "a", "x", reverse, List.of(found)));
   }
 
   private static void only(List<Finding> findings, String... words) {

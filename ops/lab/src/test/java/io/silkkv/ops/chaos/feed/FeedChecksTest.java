@@ -12,7 +12,7 @@ class FeedChecksTest {
   private static final long SECOND = 1_000_000_000;
 
   private final List<Finding> findings = new ArrayList<>();
-  private final Tally tally = new Tally("t", findings::add);
+  private final FeedCounter tally = new FeedCounter("t", findings::add);
   private final Lease lease = new Lease("e", Duration.ofSeconds(2), 0, SECOND, findings::add);
   private final Sightings seen = new Sightings("w", true, findings::add);
 

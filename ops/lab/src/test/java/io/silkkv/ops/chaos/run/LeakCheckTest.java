@@ -9,13 +9,13 @@ import java.util.function.IntToDoubleFunction;
 import org.junit.jupiter.api.Test;
 
 class LeakCheckTest {
-  private static List<Sample> node(
+  private static List<ResourceSample> node(
       String node, int seconds, IntToDoubleFunction threads, IntToDoubleFunction heap) {
-    List<Sample> samples = new ArrayList<>();
+    List<ResourceSample> samples = new ArrayList<>();
     for (int second = 0; second <= seconds; second += 5) {
       double t = threads.applyAsDouble(second);
       double h = heap.applyAsDouble(second);
-      samples.add(new Sample(second, node, 0, 3, t, 100, 3e8, h, 1e6, 1e7));
+      samples.add(new ResourceSample(second, node, 0, 3, t, 100, 3e8, h, 1e6, 1e7));
     }
     return samples;
   }
@@ -23,9 +23,9 @@ class LeakCheckTest {
   private static List<Finding> withReplicas(double first, double last, double threadsAtEnd) {
     return LeakCheck.baseline(
         List.of(
-            new Sample(0, "n1", 0, first, 60, 100, 3e8, 1e8, 1e6, 1e7),
-            new Sample(10, "n1", 0, first, 82, 100, 3e8, 1e8, 1e6, 1e7),
-            new Sample(90, "n1", 0, last, threadsAtEnd, 100, 3e8, 1e8, 1e6, 1e7)));
+            new ResourceSample(0, "n1", 0, first, 60, 100, 3e8, 1e8, 1e6, 1e7),
+            new ResourceSample(10, "n1", 0, first, 82, 100, 3e8, 1e8, 1e6, 1e7),
+            new ResourceSample(90, "n1", 0, last, threadsAtEnd, 100, 3e8, 1e8, 1e6, 1e7)));
   }
 
   @Test
@@ -42,24 +42,24 @@ class LeakCheckTest {
     assertThat(
             LeakCheck.baseline(
                 List.of(
-                    new Sample(0, "n1", 0, Double.NaN, 25, 100, 3e8, 1e8, 1e6, 1e7),
-                    new Sample(12, "n1", 0, Double.NaN, 31, 100, 3e8, 1e8, 1e6, 1e7),
-                    new Sample(20, "n1", 0, 3, 60, 100, 3e8, 1e8, 1e6, 1e7),
-                    new Sample(30, "n1", 0, 3, 95, 100, 3e8, 1e8, 1e6, 1e7),
-                    new Sample(90, "n1", 0, 3, 103, 100, 3e8, 1e8, 1e6, 1e7))))
+                    new ResourceSample(0, "n1", 0, Double.NaN, 25, 100, 3e8, 1e8, 1e6, 1e7),
+                    new ResourceSample(12, "n1", 0, Double.NaN, 31, 100, 3e8, 1e8, 1e6, 1e7),
+                    new ResourceSample(20, "n1", 0, 3, 60, 100, 3e8, 1e8, 1e6, 1e7),
+                    new ResourceSample(30, "n1", 0, 3, 95, 100, 3e8, 1e8, 1e6, 1e7),
+                    new ResourceSample(90, "n1", 0, 3, 103, 100, 3e8, 1e8, 1e6, 1e7))))
         .isEmpty();
   }
 
   @Test
   void aProcessThatKeepsItsThreadsIsFine() {
-    List<Sample> samples = node("n1", 3_600, s -> 60 + s % 7, s -> 1e8 + s % 60 * 1e5);
+    List<ResourceSample> samples = node("n1", 3_600, s -> 60 + s % 7, s -> 1e8 + s % 60 * 1e5);
     assertThat(LeakCheck.baseline(samples)).isEmpty();
     assertThat(LeakCheck.growth(samples)).isEmpty();
   }
 
   @Test
   void threadsThatStayAreFoundAtTheEnd() {
-    List<Sample> samples = node("n1", 100, s -> 60 + s, s -> 1e8);
+    List<ResourceSample> samples = node("n1", 100, s -> 60 + s, s -> 1e8);
     assertThat(LeakCheck.baseline(samples))
         .singleElement()
         .extracting(Finding::text)
@@ -68,7 +68,7 @@ class LeakCheckTest {
 
   @Test
   void aHeapThatGrowsOnAndOnIsFoundInASoak() {
-    List<Sample> samples = node("n2", 3_600, s -> 60, s -> 1e8 + s * 4e4 + s % 60 * 1e5);
+    List<ResourceSample> samples = node("n2", 3_600, s -> 60, s -> 1e8 + s * 4e4 + s % 60 * 1e5);
     assertThat(LeakCheck.baseline(samples)).isEmpty();
     assertThat(LeakCheck.growth(samples))
         .singleElement()
@@ -78,12 +78,12 @@ class LeakCheckTest {
   }
 
   /** Two hours of a node that has three replicas and starts again every so many seconds. */
-  private static List<Sample> disk(int secondsPerStart, IntToDoubleFunction bytes) {
-    List<Sample> samples = new ArrayList<>();
+  private static List<ResourceSample> disk(int secondsPerStart, IntToDoubleFunction bytes) {
+    List<ResourceSample> samples = new ArrayList<>();
     for (int second = 0; second <= 7_200; second += 30) {
       int start = second / secondsPerStart;
       double disk = bytes.applyAsDouble(second);
-      samples.add(new Sample(second, "n1", start, 3, 60, 100, 3e8, 1e8, 1e6, disk));
+      samples.add(new ResourceSample(second, "n1", start, 3, 60, 100, 3e8, 1e8, 1e6, disk));
     }
     return samples;
   }
@@ -113,7 +113,7 @@ class LeakCheckTest {
 
   @Test
   void aProcessThatIsGoneIsNotCompared() {
-    List<Sample> samples = node("n1", 50, s -> 60 + s, s -> 1e8);
+    List<ResourceSample> samples = node("n1", 50, s -> 60 + s, s -> 1e8);
     samples.addAll(node("n2", 100, s -> 60, s -> 1e8));
     assertThat(LeakCheck.baseline(samples)).isEmpty();
   }

@@ -17,11 +17,11 @@ public final class RangeAgent {
   public static void premain(String bug, Instrumentation instrumentation) {
     switch (bug) {
       case "range-locks-ignored" ->
-          change(instrumentation, TRANSACTION + "Access$Keys", "meet", Never.class);
+          change(instrumentation, TRANSACTION + "Access$Keys", "overlaps", Never.class);
       case "pages-seem-older" ->
           change(instrumentation, "io.silkkv.node.rpc.read.PageRead", "tellSequence", Less.class);
       case "versions-off-by-one" ->
-          change(instrumentation, TRANSACTION + "Intent", "mark", Less.class);
+          change(instrumentation, TRANSACTION + "Intent", "commitMarker", Less.class);
       case "second-look-blind" -> change(instrumentation, PINS, "changes", NoKeys.class);
       case "pins-pass-locks" ->
           change(instrumentation, PINS, "locksOn", TransactionAgent.Nothing.class);

@@ -225,7 +225,7 @@ public final class SabotageAgent {
     }
     Object table = read(read(open, "state"), "sessions");
     for (Object session : ((Map<?, ?>) read(table, "sessions")).values()) {
-      ((Map<?, ?>) read(session, "results")).clear();
+      ((Map<?, ?>) read(read(session, "outcomes"), "results")).clear();
     }
     field(table, "resultCount").setInt(table, 0);
   }

@@ -149,7 +149,7 @@ class SabotageIT {
           .anySatisfy(finding -> assertThat(finding.check()).isIn(bug.checks()));
       System.out.print(
           String.format(
-              "%s found after %d s: %s%n", bug, result.seconds().size(), result.findings().get(0)));
+              "%s found after %d calls: %s%n", bug, result.done(), result.findings().get(0)));
     }
   }
 }

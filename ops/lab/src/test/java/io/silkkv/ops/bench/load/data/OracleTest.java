@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class OracleTest {
   private static final int BYTES = 100;
-  private final Values values = new Values(1, 1);
-  private final KeyFormat keys = new KeyFormat.Scattered();
+  private final LoadValues values = new LoadValues(1, 1);
+  private final KeyFormat keys = KeyFormat.SCATTERED;
   private final Oracle oracle = new Oracle(keys, values, 1);
   private long number;
 
@@ -31,10 +31,10 @@ class OracleTest {
   }
 
   private void assertMismatches(int count, String... words) {
-    OracleFigures figures = oracle.figures();
-    assertThat(figures.mismatches()).as("%s", figures.firstMismatches()).isEqualTo(count);
+    OracleStatistics statistics = oracle.statistics();
+    assertThat(statistics.mismatches()).as("%s", statistics.firstMismatches()).isEqualTo(count);
     if (words.length > 0) {
-      assertThat(figures.firstMismatches().get(0)).contains(words);
+      assertThat(statistics.firstMismatches().get(0)).contains(words);
     }
   }
 
@@ -43,10 +43,9 @@ class OracleTest {
     read(7, null);
     put(7);
     read(7, put(7).value());
-    oracle.beginDelete(7).acknowledged();
-    read(7, null);
+
     assertMismatches(0);
-    assertThat(oracle.figures().sampledReads()).isEqualTo(3);
+    assertThat(oracle.statistics().readsChecked()).isEqualTo(2);
   }
 
   @Test
@@ -62,10 +61,7 @@ class OracleTest {
     coarse.alwaysPresent(10);
     coarse.beginRead(9).answered(null);
     coarse.beginRead(10).answered(null);
-    assertThat(coarse.figures().mismatches()).isEqualTo(1);
-    coarse.beginDelete(3);
-    coarse.beginRead(3).answered(null);
-    assertThat(coarse.figures().mismatches()).isEqualTo(1);
+    assertThat(coarse.statistics().mismatches()).isEqualTo(1);
   }
 
   @Test
@@ -106,14 +102,6 @@ class OracleTest {
   }
 
   @Test
-  void adeletedKeyThatIsReadIsFound() {
-    byte[] old = put(7).value();
-    oracle.beginDelete(7).acknowledged();
-    read(7, old);
-    assertMismatches(1);
-  }
-
-  @Test
   void aForeignValueIsFound() {
     byte[] foreign = put(8).value();
     put(7);
@@ -126,8 +114,7 @@ class OracleTest {
     Oracle coarse = new Oracle(keys, values, Integer.MAX_VALUE);
     byte[] foreign = coarse.beginPut(8, 0, BYTES).value();
     coarse.beginRead(7).answered(foreign);
-    assertThat(coarse.figures().mismatches()).isEqualTo(1);
-    assertThat(coarse.figures().sampledReads()).isZero();
+    assertThat(coarse.statistics().mismatches()).isEqualTo(1);
   }
 
   @Test
@@ -184,7 +171,6 @@ class OracleTest {
     put(8);
     read(7, put(7).value());
     read(7, null);
-    assertThat(oracle.figures().givenUp()).isEqualTo(1);
     assertMismatches(0);
     read(8, null);
     assertMismatches(1);
@@ -195,35 +181,9 @@ class OracleTest {
     Oracle some = new Oracle(keys, values, 16);
     for (int key = 0; key < 16_000; key++) {
       some.beginPut(key, key, BYTES).acknowledged();
-      some.beginRead(key).answered(some.beginPut(key, key, BYTES).value());
+      some.beginRead(key).answered(null);
     }
-    assertThat(some.figures().mismatches()).isZero();
-    assertThat(some.figures().readsChecked()).isEqualTo(16_000);
-    assertThat(some.figures().sampledReads()).isBetween(850L, 1_150L);
-  }
-
-  @Test
-  void aScanMustBeInOrderAndOfWholeEntries() {
-    KeyFormat ordered = new KeyFormat.Ordered();
-    Oracle plain = new Oracle(ordered, values, 1);
-    List<byte[]> all = new ArrayList<>();
-    for (int key = 0; key < 4; key++) {
-      all.add(plain.beginPut(key, key, BYTES).value());
-    }
-    ScanCheck good = plain.beginScan(1);
-    good.entry(ordered.key(1), all.get(1));
-    good.entry(ordered.key(3), all.get(3));
-    good.ended(2, 5);
-    assertThat(plain.figures().mismatches()).isZero();
-
-    ScanCheck twice = plain.beginScan(1);
-    twice.entry(ordered.key(1), all.get(1));
-    twice.entry(ordered.key(1), all.get(1));
-    plain.beginScan(1).entry(ordered.key(0), all.get(0));
-    plain.beginScan(1).entry(ordered.key(2), all.get(3));
-    plain.beginScan(1).entry(new byte[] {1}, all.get(3));
-    plain.beginScan(1).ended(2, 5);
-    assertThat(plain.figures().mismatches()).isEqualTo(5);
+    assertThat(some.statistics().mismatches()).isBetween(850L, 1_150L);
   }
 
   /**
@@ -252,16 +212,11 @@ class OracleTest {
                 steps.add(() -> read.answered(value));
               });
         } else {
-          Oracle.Write write =
-              kind == 1 ? checked.beginPut(key, i, bytes) : checked.beginDelete(key);
+          Oracle.Write write = checked.beginPut(key, i, bytes);
           boolean answers = random.nextInt(10) > 0;
           steps.add(
               () -> {
-                if (kind == 1) {
-                  store.put(key, write.value());
-                } else {
-                  store.remove(key);
-                }
+                store.put(key, write.value());
                 if (answers) {
                   steps.add(write::acknowledged);
                 }
@@ -271,10 +226,10 @@ class OracleTest {
           steps.remove(random.nextInt(steps.size())).run();
         }
       }
-      assertThat(checked.figures().mismatches())
-          .as("seed %d: %s", seed, checked.figures().firstMismatches())
+      assertThat(checked.statistics().mismatches())
+          .as("seed %d: %s", seed, checked.statistics().firstMismatches())
           .isZero();
-      assertThat(checked.figures().sampledReads()).as("seed %d", seed).isGreaterThan(50);
+      assertThat(checked.statistics().readsChecked()).as("seed %d", seed).isGreaterThan(50);
     }
   }
 }

@@ -1,0 +1,7 @@
+# A slice whose data fits into memory.
+extends: slice
+minutes: 40
+systems: [silkkv, etcd]
+prefill: 64MB
+shards: 1
+plot: ""

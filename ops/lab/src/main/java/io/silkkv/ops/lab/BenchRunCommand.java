@@ -1,6 +1,5 @@
 package io.silkkv.ops.lab;
 
-import java.io.IOException;
 import com.google.common.base.Strings;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -9,6 +8,7 @@ import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.scenario.Benchmark;
 import io.silkkv.ops.bench.scenario.Runner;
 import io.silkkv.ops.bench.scenario.ScenarioFile;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

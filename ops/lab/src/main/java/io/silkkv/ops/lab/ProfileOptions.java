@@ -42,7 +42,8 @@ final class ProfileOptions {
   @Nullable CloudProfile chosen() {
     if (name == null) {
       if (fileSystem != null || sharedLink) {
-        throw new OpsException(ExitCode.BAD_INPUT,
+        throw new OpsException(
+            ExitCode.BAD_INPUT,
             (sharedLink ? "--shared-link" : "--file-system") + " needs --profile cloud");
       }
       return null;

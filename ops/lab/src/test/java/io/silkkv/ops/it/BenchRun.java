@@ -2,11 +2,11 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.RunReport;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

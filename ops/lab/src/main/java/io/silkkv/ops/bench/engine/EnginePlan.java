@@ -1,6 +1,5 @@
 package io.silkkv.ops.bench.engine;
 
-import java.io.IOException;
 import io.silkkv.engine.VolumeProbe;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.ops.base.Choice;
@@ -18,6 +17,7 @@ import io.silkkv.ops.bench.scenario.ScenarioFile;
 import io.silkkv.ops.bench.scenario.Step;
 import io.silkkv.ops.bench.system.SilkVariants;
 import io.silkkv.ops.device.ControlGroup;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

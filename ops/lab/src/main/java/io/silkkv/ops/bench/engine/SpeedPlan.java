@@ -1,6 +1,5 @@
 package io.silkkv.ops.bench.engine;
 
-import java.io.IOException;
 import com.google.common.collect.Streams;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.ops.bench.engine.SpeedRun.Reads;
@@ -16,6 +15,7 @@ import io.silkkv.ops.page.Cell;
 import io.silkkv.ops.page.Document;
 import io.silkkv.ops.page.Sheet;
 import io.silkkv.ops.page.Statistic;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

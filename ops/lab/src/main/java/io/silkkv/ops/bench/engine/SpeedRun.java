@@ -1,12 +1,12 @@
 package io.silkkv.ops.bench.engine;
 
-import java.io.IOException;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.WorkerLoop;
 import io.silkkv.ops.bench.load.Polling;
 import io.silkkv.ops.bench.load.data.Bits;
 import io.silkkv.ops.local.LocalCluster;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.silkkv.ops.bench.scenario;
 
-import java.io.IOException;
 import com.google.common.collect.Maps;
 import io.silkkv.engine.api.Quantities;
 import io.silkkv.node.config.YamlFile;
@@ -8,6 +7,7 @@ import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Units;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.URISyntaxException;
 import java.nio.file.FileSystems;

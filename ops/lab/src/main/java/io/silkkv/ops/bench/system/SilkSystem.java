@@ -1,6 +1,5 @@
 package io.silkkv.ops.bench.system;
 
-import java.net.URI;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.ExitCode;
@@ -16,6 +15,7 @@ import io.silkkv.ops.network.LoopbackProxy;
 import io.silkkv.router.Shard;
 import io.silkkv.router.tls.ClientTls;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

@@ -3,9 +3,9 @@ package io.silkkv.ops.bench.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.system.SilkVariants;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -313,7 +313,7 @@ class HelmChartIT {
   }
 
   private static String sample(String language) throws IOException {
-    String page = Files.readString(Path.of("../docs", "containers.md"));
+    String page = Files.readString(Path.of("../docs/operate/kubernetes.md"));
     String fence = "```" + language + "\n";
     int start = page.indexOf(fence, page.indexOf("## " + "Helm")) + fence.length();
     return page.substring(start, page.indexOf("```", start));

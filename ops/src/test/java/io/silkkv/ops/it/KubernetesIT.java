@@ -156,7 +156,7 @@ class KubernetesIT {
   }
 
   private void followTheManual(String image) throws Exception {
-    run(Manual.example("containers.md", "Kubernetes"), "silkkv-2");
+    run(Manual.example("kubernetes.md", "Kustomize"), "silkkv-2");
     run(STRANGER, "a stranger gets 77");
     startLoad(image);
 
@@ -175,7 +175,7 @@ class KubernetesIT {
     run(IN_POD + "cat /etc/silkkv/node.yaml", "slow-millis: 250");
 
     Files.writeString(dir.resolve("aws.env"), AWS);
-    run(Manual.example("containers.md", "Nightly backups"), "first-backup created");
+    run(Manual.example("kubernetes.md", "Nightly backups"), "first-backup created");
     run(
         "kubectl -n silkkv wait --for condition=Complete job/first-backup --timeout 5m",
         "condition met");
@@ -196,7 +196,7 @@ class KubernetesIT {
   }
 
   private void operateTheChart(String image) throws Exception {
-    run(Manual.example("containers.md", "Helm"), "silkkv token create root");
+    run(Manual.example("kubernetes.md", "Helm"), "silkkv token create root");
     startLoad(image);
 
     run(
@@ -205,7 +205,7 @@ class KubernetesIT {
     run(IN_POD + "cat /etc/silkkv/node.yaml", "slow-millis: 250");
     run("helm rollback silkkv -n silkkv", "Rollback was a success");
 
-    run(Manual.example("containers.md", "Replace a volume"), "all 3 pods are current");
+    run(Manual.example("kubernetes.md", "Replace a volume"), "all 3 pods are current");
     run(IN_POD + "grep -c slow-millis /etc/silkkv/node.yaml || true", "0\n");
     run(EVICT + EVICT_BESIDE_A_STALLED_NODE, "all 3 pods are current");
     endLoad();
@@ -218,7 +218,7 @@ class KubernetesIT {
   private void resizeAndRecover() throws Exception {
     String refused =
         " || true; kubectl -n silkkv get statefulset silkkv -o jsonpath='{.spec.replicas} pods'";
-    run(Manual.example("containers.md", "Helm"), "silkkv token create root");
+    run(Manual.example("kubernetes.md", "Helm"), "silkkv token create root");
     run(IN_POD + "silkkv kv put a kept --deadline 60", "version");
     run(UPGRADE + "--set replicas=4; ops/kubernetes/roll", "all 4 pods are current");
 
@@ -226,18 +226,18 @@ class KubernetesIT {
     run(UPGRADE + "--set replicas=3" + refused, "4 pods");
     run("helm rollback silkkv 1 -n silkkv" + refused, "4 pods");
     run("kubectl -n silkkv scale statefulset silkkv --replicas 3" + refused, "4 pods");
-    run(Manual.example("containers.md", "Remove a pod"), "\"data-silkkv-3\" deleted");
+    run(Manual.example("kubernetes.md", "Remove a pod"), "\"data-silkkv-3\" deleted");
 
     // Answers the question that the manual's reader is asked.
     run(
-        Manual.example("containers.md", "Recover in Kubernetes")
+        Manual.example("kubernetes.md", "Recover in Kubernetes")
             .replace("silkkv recover data", "silkkv recover data --yes"),
         "all 3 pods are current");
     run("kubectl -n silkkv exec silkkv-2 -- silkkv kv get a --deadline 60", "kept");
   }
 
   private void installTheChart() throws Exception {
-    run(Manual.example("containers.md", "Helm"), "silkkv token create root");
+    run(Manual.example("kubernetes.md", "Helm"), "silkkv token create root");
     run(IN_POD + "silkkv kv put a kept --deadline 60", "version");
     run(STRANGER, "a stranger gets 77");
     run("helm upgrade silkkv ops/kubernetes/chart -n silkkv", "They need TLS and a token");

@@ -351,7 +351,7 @@ class PointInTimeIT {
   void theManualsCommandsWork() throws Exception {
     Map<String, Object> ours = new HashMap<>(Map.of("/mnt/backups", backups));
     List<String> lines =
-        Manual.example("point-in-time.md", "Point-in-time restore")
+        Manual.example("restore.md", "Restore a point in time")
             .lines()
             .map(line -> line.replaceAll(" *#.*", ""))
             .toList();

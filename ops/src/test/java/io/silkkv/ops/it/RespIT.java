@@ -99,7 +99,7 @@ class RespIT {
   @Test
   void theManualsCommandsWorkAndTheirKeysAreTheClusters() throws Exception {
     String example =
-        Manual.example("redis.md", "Try it")
+        Manual.example("redis.md", "Redis clients")
             .lines()
             .filter(line -> line.startsWith("redis-cli "))
             .map(line -> line.replace("redis-cli", "redis-cli -p " + plain))

@@ -40,6 +40,7 @@ class ArchiveManualIT {
             Page.read(Checkout.file("README.md")).relativeLinks().stream()
                 .filter(link -> link.startsWith("docs/"))
                 .toList());
+    assertThat(Page.manual(installed)).hasSameSizeAs(Page.manual(Checkout.file(".")));
     assertThat(DocsCheck.problems(installed))
         .filteredOn(problem -> !problem.contains("no test "))
         .isEmpty();
@@ -48,7 +49,7 @@ class ArchiveManualIT {
   @Test
   void itAsksForNoBuildAndHasTheFilesForContainers() {
     assertThat(installed.resolve("README.md")).content().doesNotContain("Maven", "mvn");
-    assertThat(installed.resolve("docs/containers.md")).content().contains("cd share/compose");
+    assertThat(installed.resolve("docs/operate/containers.md")).content().contains("cd share/compose");
     assertThat(installed.resolve("share/compose/.env")).isNotEmptyFile();
     assertThat(installed.resolve("share/kubernetes/roll")).isExecutable();
     assertThat(installed.resolve("share/kubernetes/chart/templates/_node.tpl")).isNotEmptyFile();
@@ -70,7 +71,7 @@ class ArchiveManualIT {
       // The user needs an account. The terminal's mounts are its own.
       succeeds(
           terminal.run("mount --bind ../passwd /etc/passwd && chown -R 7411 . && cd silkkv-*"));
-      for (Example example : Page.read(installed.resolve("docs/getting-started.md")).examples()) {
+      for (Example example : Page.read(installed.resolve("docs/start/getting-started.md")).examples()) {
         // That section makes the archive.
         if (!example.section().endsWith("#The release archive")) {
           follow(example, terminal);

@@ -23,16 +23,18 @@ import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 
-/** Finds what the pages of a source tree name, but the product does not have. */
+/** Finds broken links in a source tree, and what its pages name but the product does not have. */
 final class DocsCheck {
-  private static final Pattern SOURCE =
-      Pattern.compile(".*\\.(java|proto|xml|yaml|yml|json|html|service)|Dockerfile|silkkv|run");
+  private static final Pattern BINARY = Pattern.compile(".*\\.(png|gz|zst|jar|bin|sst)");
   private static final Pattern PAGE_NAME =
       Pattern.compile("(?<![\\w./-])[\\w./-]*\\w\\.md\\b(#[\\w-]+)?");
+  private static final Pattern HEADING_IN_PAGE =
+      Pattern.compile("\"([^\"\\n]+)\" in ([\\w./-]+\\.md)\\b");
+  private static final Pattern COMMENT = Pattern.compile("(?m)^\\s*(/?\\*|//).*");
   private static final Pattern TEST_NAME =
       Pattern.compile("\\b([A-Z]\\w*[a-z](?:Test|IT))\\b(?:[.#](\\w+))?");
   private static final Pattern SETTING =
-      Pattern.compile("(?:--set[ =]['\"]?|--variant[ =]['\"]?\\w+:)(?!key=)([\\w.-]+)=");
+      Pattern.compile("(?:--set[ =]['\"]?|--variant[ =]['\"]?\\w+:)(?!(?i:key)=)([\\w.-]+)=");
 
   private final Path root;
   private final List<Path> files;
@@ -57,14 +59,14 @@ final class DocsCheck {
       String name = file.getFileName().toString();
       if (name.endsWith(".md")) {
         check.page(Page.read(file));
-      } else if (SOURCE.matcher(name).matches()) {
+      } else if (!BINARY.matcher(name).matches()) {
         check.source(file);
       }
     }
     return check.problems;
   }
 
-  /** All but those of builds and tools. */
+  /** All files below a directory, except those of builds and tools. */
   static List<Path> files(Path directory) throws IOException {
     List<Path> files = new ArrayList<>();
     try (Stream<Path> children = Files.list(directory)) {
@@ -98,14 +100,28 @@ final class DocsCheck {
     }
   }
 
-  /** Sources name pages from the root. A test that reads a missing page fails by itself. */
+  /** Of a test, only the comments count: one that reads a missing page fails by itself. */
   private void source(Path file) throws IOException {
-    if (!root.relativize(file).toString().contains("src/test/")) {
-      String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-      for (MatchResult name : find(PAGE_NAME, text)) {
-        link(file, root, name.group().replaceFirst("^.*/(?=docs/)|^\\.*/", ""));
-      }
+    String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+    if (root.relativize(file).toString().contains("src/test/")) {
+      text = find(COMMENT, text).stream().map(MatchResult::group).collect(Collectors.joining("\n"));
     }
+    for (MatchResult name : find(PAGE_NAME, text)) {
+      mention(file, name.group());
+    }
+    for (MatchResult heading : find(HEADING_IN_PAGE, text)) {
+      mention(file, heading.group(2) + "#" + Page.slug(heading.group(1)));
+    }
+  }
+
+  /** A source names a page from a directory above itself, or where an installation has it. */
+  private void mention(Path file, String name) throws IOException {
+    String link = name.replaceFirst("^/opt/silkkv/|^\\.?/", "");
+    Path base = file.getParent();
+    while (!base.equals(root) && !Files.exists(base.resolve(link.split("#", 2)[0]))) {
+      base = base.getParent();
+    }
+    link(file, base, link);
   }
 
   private void link(Path file, Path base, String link) throws IOException {

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,13 +22,19 @@ class DocsTest {
   }
 
   @Test
-  void theReadmeLinksEveryPageOfTheManual() throws IOException {
-    try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
-      assertThat(files.map(file -> "docs/" + file.getFileName()))
-          .filteredOn(name -> name.endsWith(".md"))
-          .isNotEmpty()
-          .isSubsetOf(Page.read(ROOT.resolve("README.md")).relativeLinks());
-    }
+  void theIndexLinksEveryPageOfTheManual() throws IOException {
+    Path index = ROOT.resolve("docs/README.md");
+    assertThat(Page.manual(ROOT))
+        .filteredOn(page -> !page.equals(index))
+        .map(page -> index.getParent().relativize(page).toString())
+        .isNotEmpty()
+        .isSubsetOf(Page.read(index).relativeLinks());
+  }
+
+  /** Tests and tables of samples name a page without its folder. */
+  @Test
+  void noTwoPagesOfTheManualHaveOneName() throws IOException {
+    assertThat(Page.manual(ROOT)).map(Path::getFileName).doesNotHaveDuplicates();
   }
 
   @ParameterizedTest
@@ -81,6 +86,20 @@ class DocsTest {
     Files.writeString(dir.resolve("alerts.yaml"), "See page.md#right, page.md#a and docs/b.md.");
     assertThat(problemsOf("# Right"))
         .containsExactly("alerts.yaml: no heading page.md#a", "alerts.yaml: no file docs/b.md");
+  }
+
+  @Test
+  void scriptsQuotedHeadingsAndTheCommentsOfTestsAreChecked() throws IOException {
+    Path module = Files.createDirectories(dir.resolve("module/src/test")).getParent().getParent();
+    Files.writeString(module.resolve("own.md"), "# Own");
+    Files.writeString(
+        module.resolve("entrypoint"), "See \"Right\" in page.md, \"Not here\" in page.md, own.md#own");
+    Files.writeString(
+        module.resolve("src/test/A.java"), "/** See gone.md. */\nPath made = dir.resolve(\"a.md\");");
+
+    assertThat(problemsOf("# Right"))
+        .containsExactly(
+            "module/entrypoint: no heading page.md#not-here", "module/src/test/A.java: no file gone.md");
   }
 
   private List<String> problemsOf(String markdown) throws IOException {

@@ -22,7 +22,7 @@ class FreshCloneIT {
   void gettingStartedWorksAsWritten(@TempDir Path home) throws Exception {
     try (ManualReader reader = new ManualReader(home)) {
       reader.given("git clone -q '" + Checkout.file(".") + "' silkkv && cd silkkv");
-      Page page = Page.read(home.resolve("silkkv/docs/getting-started.md"));
+      Page page = Page.read(home.resolve("silkkv/docs/start/getting-started.md"));
       assertThat(page.blocks()).extracting(Block::heading).contains("The release archive");
       for (Example example : page.examples()) {
         reader.follow(example, example.line());

@@ -22,22 +22,26 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs({Tool.ROOT, Tool.CURL, Tool.OPENSSL, Tool.REDIS})
 @Timeout(1200)
 class ManualIT {
-  /** Sections as {@code page#heading}, in this order; all others come at the star. */
+  /**
+   * Pages, or sections as {@code page#heading}, in the order in which they are typed. The longest
+   * entry that matches counts, and all other pages come at the star.
+   */
   private static final List<String> ORDER =
       List.of(
           "getting-started.md",
           "README.md",
           "placement.md",
+          "configure.md#Stored settings",
           "*",
-          "operations.md",
-          "command-line.md#shard",
-          "command-line.md#up",
+          "nodes.md",
+          "placement.md#Placing by hand",
+          "local-cluster.md",
           "tls.md",
           "access.md",
           "redis.md#TLS",
-          "console.md",
-          "command-line.md#engine",
-          "volumes.md");
+          "monitoring.md#Sign in",
+          "disks.md#Inspect files",
+          "disks.md");
 
   @Test
   void theCommandsOfTheUserPagesWorkAsWritten(@TempDir Path home) throws Exception {
@@ -73,6 +77,6 @@ class ManualIT {
 
   private static int rank(Example example) {
     return ORDER.indexOf(
-        ORDER.stream().filter(example.section()::startsWith).findAny().orElse("*"));
+        ORDER.stream().filter(example.section()::startsWith).max(Comparator.comparingInt(String::length)).orElse("*"));
   }
 }

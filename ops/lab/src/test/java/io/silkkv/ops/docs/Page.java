@@ -1,4 +1,5 @@
 package io.silkkv.ops.docs;
+import java.util.Comparator;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,6 +31,14 @@ record Page(Path file, Node document) {
     return new Page(file, PARSER.parse(Files.readString(file)));
   }
 
+  /** The pages in all folders of a tree's manual, in the order of their file names. */
+  static List<Path> manual(Path root) throws IOException {
+    return DocsCheck.files(root.resolve("docs")).stream()
+        .filter(file -> file.toString().endsWith(".md"))
+        .sorted(Comparator.comparing(Path::getFileName))
+        .toList();
+  }
+
   /** Targets of links and images, except those with a scheme. */
   List<String> relativeLinks() {
     return Stream.concat(
@@ -41,17 +50,18 @@ record Page(Path file, Node document) {
   Set<String> anchors() {
     Set<String> anchors = new HashSet<>();
     for (Heading heading : all(Heading.class).toList()) {
-      String slug =
-          title(heading)
-              .toLowerCase(Locale.ROOT)
-              .replaceAll("[^\\p{L}\\p{N} _-]", "")
-              .replace(' ', '-');
+      String slug = slug(title(heading));
       String anchor = slug;
       for (int repeat = 1; !anchors.add(anchor); repeat++) {
         anchor = slug + "-" + repeat;
       }
     }
     return anchors;
+  }
+
+  /** The anchor of the first heading with this title. */
+  static String slug(String title) {
+    return title.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-');
   }
 
   List<String> codeSpans() {

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Who runs which sample of the user pages. Unless a table here names its section, {@link ManualIT}
@@ -28,16 +27,17 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("backup.md#S3", "S3BackupIT"),
               entry("containers.md#A single node", "ComposeIT"),
               entry("containers.md#Compose", "ComposeIT"),
-              entry("containers.md#Helm", "KubernetesIT"),
-              entry("containers.md#Nightly backups", "KubernetesIT"),
-              entry("containers.md#Recover in Kubernetes", "KubernetesIT"),
-              entry("containers.md#Remove a pod", "KubernetesIT"),
-              entry("containers.md#Replace a volume", "KubernetesIT"),
+              entry("kubernetes.md#Helm", "KubernetesIT"),
+entry("kubernetes.md#Kustomize", "KubernetesIT"),
+              entry("kubernetes.md#Nightly backups", "KubernetesIT"),
+              entry("kubernetes.md#Recover in Kubernetes", "KubernetesIT"),
+              entry("kubernetes.md#Remove a pod", "KubernetesIT"),
+              entry("kubernetes.md#Replace a volume", "KubernetesIT"),
               entry("getting-started.md#The release archive", "FreshCloneIT"),
               entry("grpc.md#Node.js", "NodeJsIT"),
               entry("grpc.md#Its calls", "NodeJsIT"),
               entry("java-client.md#From the archive", "ReleaseIT"),
-              entry("point-in-time.md#Point-in-time restore", "PointInTimeIT"),
+              entry("restore.md#Restore a point in time", "PointInTimeIT"),
               entry("runbooks.md#Someone deleted a prefix at 14:07", "PointInTimeIT"),
               entry("runbooks.md#If values were overwritten", "PointInTimeIT"),
               entry("redis.md#Move data from Redis", "RespIT"),
@@ -48,7 +48,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("spring-boot.md#A service connection", "ServiceConnectionTest"),
               entry("spring-boot.md#Tests", "NamesTest"),
               entry("test-kit.md#Failover", "FailoverTest"),
-              entry("test-kit.md#JUnit", "SilkKvExtensionIT"),
+              entry("test-kit.md#Test kit", "SilkKvExtensionIT"),
               entry("test-kit.md#Slow and broken links", "FaultyClusterContract"),
               entry("test-kit.md#TLS and users", "FaultyClusterContract"),
               entry("test-kit.md#Testcontainers", "SilkKvContainerIT"),
@@ -58,14 +58,14 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry(
                   "benchmark-method.md", "need a quiet machine for hours; tests run them in small"),
               entry("benchmarks.md", "need a quiet machine for an hour; tests run them in small"),
-              entry("containers.md#Kubernetes", "KubernetesIT runs the first block only"),
+              entry("kubernetes.md#Bulk jobs", "needs a Kubernetes cluster with room for a job"),
               entry(
                   "java-client.md#Install",
                   "writes to the user's Maven repository; -Doutside fills one of its own"),
               entry("upgrade.md#One node at a time", "needs an installation under systemd"),
-              entry("three-machines.md#Install", "needs three machines"),
-              entry("three-machines.md#Make certificates: sudo", "needs three machines"),
-              entry("three-machines.md#Start", "needs three machines")));
+              entry("install.md#Install", "needs three machines"),
+              entry("install.md#Make certificates: sudo", "needs three machines"),
+              entry("install.md#Start", "needs three machines")));
 
   private static final Set<String> DATA = Set.of("text", "json", "properties", "xml", "yaml");
 
@@ -106,10 +106,8 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
 
   private static List<Block> all(Path root) throws IOException {
     List<Block> blocks = new ArrayList<>(Page.read(root.resolve("README.md")).blocks());
-    try (Stream<Path> files = Files.list(root.resolve("docs"))) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".md")).sorted().toList()) {
-        blocks.addAll(Page.read(file).blocks());
-      }
+    for (Path file : Page.manual(root)) {
+      blocks.addAll(Page.read(file).blocks());
     }
     blocks.removeIf(block -> DATA.contains(block.language()));
     return blocks;

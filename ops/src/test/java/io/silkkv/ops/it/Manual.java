@@ -1,11 +1,11 @@
 package io.silkkv.ops.it;
-import java.util.stream.Stream;
-import java.nio.file.Path;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /** The examples of the manual, for tests that follow them. */
 final class Manual {

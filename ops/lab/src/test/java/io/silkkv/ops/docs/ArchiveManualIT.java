@@ -49,7 +49,9 @@ class ArchiveManualIT {
   @Test
   void itAsksForNoBuildAndHasTheFilesForContainers() {
     assertThat(installed.resolve("README.md")).content().doesNotContain("Maven", "mvn");
-    assertThat(installed.resolve("docs/operate/containers.md")).content().contains("cd share/compose");
+    assertThat(installed.resolve("docs/operate/containers.md"))
+        .content()
+        .contains("cd share/compose");
     assertThat(installed.resolve("share/compose/.env")).isNotEmptyFile();
     assertThat(installed.resolve("share/kubernetes/roll")).isExecutable();
     assertThat(installed.resolve("share/kubernetes/chart/templates/_node.tpl")).isNotEmptyFile();
@@ -71,7 +73,8 @@ class ArchiveManualIT {
       // The user needs an account. The terminal's mounts are its own.
       succeeds(
           terminal.run("mount --bind ../passwd /etc/passwd && chown -R 7411 . && cd silkkv-*"));
-      for (Example example : Page.read(installed.resolve("docs/start/getting-started.md")).examples()) {
+      for (Example example :
+          Page.read(installed.resolve("docs/start/getting-started.md")).examples()) {
         // That section makes the archive.
         if (!example.section().endsWith("#The release archive")) {
           follow(example, terminal);

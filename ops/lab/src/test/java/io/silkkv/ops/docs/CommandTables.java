@@ -1,6 +1,5 @@
 package io.silkkv.ops.docs;
 
-
 import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.CommandSet;

@@ -93,13 +93,16 @@ class DocsTest {
     Path module = Files.createDirectories(dir.resolve("module/src/test")).getParent().getParent();
     Files.writeString(module.resolve("own.md"), "# Own");
     Files.writeString(
-        module.resolve("entrypoint"), "See \"Right\" in page.md, \"Not here\" in page.md, own.md#own");
+        module.resolve("entrypoint"),
+        "See \"Right\" in page.md, \"Not here\" in page.md, own.md#own");
     Files.writeString(
-        module.resolve("src/test/A.java"), "/** See gone.md. */\nPath made = dir.resolve(\"a.md\");");
+        module.resolve("src/test/A.java"),
+        "/** See gone.md. */\nPath made = dir.resolve(\"a.md\");");
 
     assertThat(problemsOf("# Right"))
         .containsExactly(
-            "module/entrypoint: no heading page.md#not-here", "module/src/test/A.java: no file gone.md");
+            "module/entrypoint: no heading page.md#not-here",
+            "module/src/test/A.java: no file gone.md");
   }
 
   private List<String> problemsOf(String markdown) throws IOException {

@@ -77,6 +77,9 @@ class ManualIT {
 
   private static int rank(Example example) {
     return ORDER.indexOf(
-        ORDER.stream().filter(example.section()::startsWith).max(Comparator.comparingInt(String::length)).orElse("*"));
+        ORDER.stream()
+            .filter(example.section()::startsWith)
+            .max(Comparator.comparingInt(String::length))
+            .orElse("*"));
   }
 }

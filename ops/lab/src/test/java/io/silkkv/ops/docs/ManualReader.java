@@ -27,9 +27,11 @@ final class ManualReader implements AutoCloseable {
           entry("silkkv kv put photo", "echo picture > photo.jpg"),
           entry("silkkv kv get --hex", "silkkv kv put --hex 00ff 01"),
           entry("silkkv kv get city/paris --read", "silkkv kv put city/paris 1; sleep 1"),
-          entry("load.md#Load a file: silkkv load cities.tsv", "printf 'city/bern\\t7\\n' > cities.tsv"),
-entry(
-"silkkv load cities.csv.gz",
+          entry(
+              "load.md#Load a file: silkkv load cities.tsv",
+              "printf 'city/bern\\t7\\n' > cities.tsv"),
+          entry(
+              "silkkv load cities.csv.gz",
               "printf 'name,position\\nbern,7\\n' | gzip > cities.csv.gz"),
           entry(
               "etcdctl ",

@@ -30,7 +30,8 @@ final class MetricTables {
   private static final List<Map.Entry<String, String>> SECTIONS =
       List.of(
           Map.entry("Calls", "calls?|requests|background|connections|client"),
-          Map.entry("Reads, transactions, TTLs and watches", "reads|views|transactions|expired|watch"),
+          Map.entry(
+              "Reads, transactions, TTLs and watches", "reads|views|transactions|expired|watch"),
           Map.entry("Nodes", "node|build|control|log"),
           Map.entry("Replication", "group|replica|replication|raft"),
           Map.entry("Storage engines", "engine|memtables|block|tables|range"),
@@ -102,7 +103,9 @@ final class MetricTables {
           };
       if (description.find()) {
         meanings.put(
-            meter.group("name").replace('.', '_') + (unit.find() ? "_" + unit.group(1) : "") + suffix,
+            meter.group("name").replace('.', '_')
+                + (unit.find() ? "_" + unit.group(1) : "")
+                + suffix,
             description.group(1).replaceAll("\"\\s*\\+\\s*\"", ""));
       }
     }

@@ -28,7 +28,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("containers.md#A single node", "ComposeIT"),
               entry("containers.md#Compose", "ComposeIT"),
               entry("kubernetes.md#Helm", "KubernetesIT"),
-entry("kubernetes.md#Kustomize", "KubernetesIT"),
+              entry("kubernetes.md#Kustomize", "KubernetesIT"),
               entry("kubernetes.md#Nightly backups", "KubernetesIT"),
               entry("kubernetes.md#Recover in Kubernetes", "KubernetesIT"),
               entry("kubernetes.md#Remove a pod", "KubernetesIT"),

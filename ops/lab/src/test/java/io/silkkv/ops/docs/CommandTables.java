@@ -1,4 +1,5 @@
 package io.silkkv.ops.docs;
+import picocli.CommandLine.Range;
 
 import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.admin.ConnectionOptions;
@@ -60,9 +61,9 @@ final class CommandTables {
     List<List<String>> rows = rows(command);
     boolean connects = rows.containsAll(connection);
     page.block(level + command.qualifiedName());
-    if (!rows.isEmpty()) {
-      page.block(verbatim(synopsis(command)));
-    }
+    if (!rows.isEmpty() || !command.positionalParameters().isEmpty()) {
+ page.block(verbatim(synopsis(command)));
+ }
     page.block(prose(command.usageMessage().description()));
     page.table(
         COLUMNS, rows.stream().filter(row -> !connects || !connection.contains(row)).toList());
@@ -89,12 +90,13 @@ final class CommandTables {
   }
 
   private static String occurrences(PositionalParamSpec parameter) {
-    String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
+    String label = parameter.paramLabel().replace("...", "") + (parameter.isMultiValue() ? "..." : "");
     return parameter.arity().min() == 0 ? "[" + label + "]" : label;
   }
 
   private static List<List<String>> rows(CommandSpec command) {
     return Stream.<ArgSpec>concat(command.positionalParameters().stream(), options(command))
+        .filter(argument -> argument.isOption() || argument.description().length > 0)
         .map(argument -> List.of(Markdown.code(label(argument)), prose(argument.description())))
         .toList();
   }
@@ -105,14 +107,16 @@ final class CommandTables {
   }
 
   private static String label(ArgSpec argument) {
-    if (argument instanceof OptionSpec option) {
-      String names = String.join(", ", option.names());
-      int values = option.arity().min();
-      // A label of several words already names each value.
-      int labels = option.paramLabel().contains(" ") ? 1 : values;
-      return names + (" " + option.paramLabel()).repeat(labels);
+    if (!(argument instanceof OptionSpec option)) {
+      return argument.paramLabel();
     }
-    return argument.paramLabel();
+    String names = String.join(", ", option.names());
+    if (option.negatable()) {
+      return names + ", " + option.longestName().replaceFirst("--", "--no-");
+    }
+    Range values = option.arity();
+    String optional = values.max() > values.min() ? " [" + option.paramLabel() + "]" : "";
+    return names + (" " + option.paramLabel()).repeat(values.min()) + optional;
   }
 
   private static String prose(String[] lines) {

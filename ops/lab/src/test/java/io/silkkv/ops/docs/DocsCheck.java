@@ -26,8 +26,9 @@ import picocli.CommandLine.ParameterException;
 /** Finds broken links in a source tree, and what its pages name but the product does not have. */
 final class DocsCheck {
   private static final Pattern BINARY = Pattern.compile(".*\\.(png|gz|zst|jar|bin|sst)");
+  private static final long MAX_SOURCE_BYTES = 1 << 20;
   private static final Pattern PAGE_NAME =
-      Pattern.compile("(?<![\\w./-])[\\w./-]*\\w\\.md\\b(#[\\w-]+)?");
+      Pattern.compile("(?<![\\w./-])(?!//)[\\w./-]*\\w\\.md\\b(#[\\w-]+)?");
   private static final Pattern HEADING_IN_PAGE =
       Pattern.compile("\"([^\"\\n]+)\" in ([\\w./-]+\\.md)\\b");
   private static final Pattern COMMENT = Pattern.compile("(?m)^\\s*(/?\\*|//).*");
@@ -59,7 +60,7 @@ final class DocsCheck {
       String name = file.getFileName().toString();
       if (name.endsWith(".md")) {
         check.page(Page.read(file));
-      } else if (!BINARY.matcher(name).matches()) {
+      } else if (!BINARY.matcher(name).matches() && Files.size(file) < MAX_SOURCE_BYTES) {
         check.source(file);
       }
     }

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 final class MetricTables {
   private static final Pattern METER =
       Pattern.compile(
-          "(?<type>Gauge|Counter|Timer)\\.builder\\(\\s*\"silkkv\\.(?<name>[\\w.]+)\"[^;]*");
+          "(?s)(?<type>Gauge|Counter|Timer)\\.builder\\(\\s*\"silkkv\\.(?<name>[\\w.]+)\".*?\\.register\\(");
   private static final Pattern UNIT = Pattern.compile("\\.baseUnit\\(\"(\\w+)\"");
   private static final Pattern DESCRIPTION =
       Pattern.compile("(?s)\\.description\\(\\s*\"(.*?)\"\\)");

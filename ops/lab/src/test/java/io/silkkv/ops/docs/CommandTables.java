@@ -1,5 +1,4 @@
 package io.silkkv.ops.docs;
-import picocli.CommandLine.Range;
 
 import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.admin.ConnectionOptions;
@@ -16,6 +15,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Range;
 
 /** The reference of the commands that the release archive has, from picocli's model of them. */
 final class CommandTables {
@@ -62,8 +62,8 @@ final class CommandTables {
     boolean connects = rows.containsAll(connection);
     page.block(level + command.qualifiedName());
     if (!rows.isEmpty() || !command.positionalParameters().isEmpty()) {
- page.block(verbatim(synopsis(command)));
- }
+      page.block(verbatim(synopsis(command)));
+    }
     page.block(prose(command.usageMessage().description()));
     page.table(
         COLUMNS, rows.stream().filter(row -> !connects || !connection.contains(row)).toList());
@@ -90,7 +90,8 @@ final class CommandTables {
   }
 
   private static String occurrences(PositionalParamSpec parameter) {
-    String label = parameter.paramLabel().replace("...", "") + (parameter.isMultiValue() ? "..." : "");
+    String label =
+        parameter.paramLabel().replace("...", "") + (parameter.isMultiValue() ? "..." : "");
     return parameter.arity().min() == 0 ? "[" + label + "]" : label;
   }
 

@@ -1,6 +1,5 @@
 package io.silkkv.ops.docs;
 
-import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.node.config.Setting;
 import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.base.Console;
@@ -34,8 +33,7 @@ final class DocsCheck {
   private static final Pattern COMMENT = Pattern.compile("(?m)^\\s*(/?\\*|//).*");
   private static final Pattern TEST_NAME =
       Pattern.compile("\\b([A-Z]\\w*[a-z](?:Test|IT))\\b(?:[.#](\\w+))?");
-  private static final Pattern SETTING =
-      Pattern.compile("(?:--set[ =]['\"]?|--variant[ =]['\"]?\\w+:)(?!(?i:key)=)([\\w.-]+)=");
+  private static final Pattern SETTING = Pattern.compile("--set[ =]['\"]?(?!(?i:key)=)([\\w.-]+)=");
 
   private final Path root;
   private final List<Path> files;
@@ -153,12 +151,8 @@ final class DocsCheck {
 
   private void names(Path file, String code) throws IOException {
     for (MatchResult setting : find(SETTING, code)) {
-      // The variants of the engine's benchmark name engine options.
-      boolean option =
-          setting.group().startsWith("--variant")
-              && EngineOption.CATALOG.all().stream()
-                  .anyMatch(known -> known.key().equals(setting.group(1)));
-      if (!option && !settings.contains(setting.group(1))) {
+      // The --set of a benchmark names a key of its scenario.
+      if (!code.contains("bench ") && !settings.contains(setting.group(1))) {
         report(file, "no setting " + setting.group(1));
       }
     }

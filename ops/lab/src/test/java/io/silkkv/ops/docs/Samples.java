@@ -46,6 +46,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("runbooks.md#Move a node", "RunbooksIT"),
               entry("runbooks.md#Move all nodes", "RunbooksIT"),
               entry("spring-boot.md#A service connection", "ServiceConnectionTest"),
+              entry("spring-boot.md#A cluster as a service connection", "ClusterConnectionTest"),
               entry("spring-boot.md#Tests", "NamesTest"),
               entry("test-kit.md#Failover", "FailoverTest"),
               entry("test-kit.md#Test kit", "SilkKvExtensionIT"),

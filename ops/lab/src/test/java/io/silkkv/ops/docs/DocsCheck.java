@@ -28,6 +28,9 @@ final class DocsCheck {
   private static final long MAX_SOURCE_BYTES = 1 << 20;
   private static final Pattern PAGE_NAME =
       Pattern.compile("(?<![\\w./-])(?!//)[\\w./-]*\\w\\.md\\b(#[\\w-]+)?");
+  /** A string that is just a file name points to no page: the program reads or writes that file. */
+  private static final Pattern FILE_LITERAL = Pattern.compile("\"[\\w-]+\\.md\"");
+
   private static final Pattern HEADING_IN_PAGE =
       Pattern.compile("\"([^\"\\n]+)\" in ([\\w./-]+\\.md)\\b");
   private static final Pattern COMMENT = Pattern.compile("(?m)^\\s*(/?\\*|//).*");
@@ -105,7 +108,7 @@ final class DocsCheck {
     if (root.relativize(file).toString().contains("src/test/")) {
       text = find(COMMENT, text).stream().map(MatchResult::group).collect(Collectors.joining("\n"));
     }
-    for (MatchResult name : find(PAGE_NAME, text)) {
+    for (MatchResult name : find(PAGE_NAME, FILE_LITERAL.matcher(text).replaceAll(""))) {
       mention(file, name.group());
     }
     for (MatchResult heading : find(HEADING_IN_PAGE, text)) {
@@ -151,8 +154,9 @@ final class DocsCheck {
 
   private void names(Path file, String code) throws IOException {
     for (MatchResult setting : find(SETTING, code)) {
-      // The --set of a benchmark names a key of its scenario.
-      if (!code.contains("bench ") && !settings.contains(setting.group(1))) {
+      // The --set of a benchmark names a key of its scenario, which need not have a dot.
+      boolean ofNode = code.contains("silkkv ") ? !code.contains("bench ") : setting.group(1).contains(".");
+      if (ofNode && !settings.contains(setting.group(1))) {
         report(file, "no setting " + setting.group(1));
       }
     }

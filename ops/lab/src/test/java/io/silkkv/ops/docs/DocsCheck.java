@@ -28,7 +28,8 @@ final class DocsCheck {
   private static final long MAX_SOURCE_BYTES = 1 << 20;
   private static final Pattern PAGE_NAME =
       Pattern.compile("(?<![\\w./-])(?!//)[\\w./-]*\\w\\.md\\b(#[\\w-]+)?");
-  /** A string that is just a file name points to no page: the program reads or writes that file. */
+
+  /** A string that is just a file name is a file that the program handles, and no page. */
   private static final Pattern FILE_LITERAL = Pattern.compile("\"[\\w-]+\\.md\"");
 
   private static final Pattern HEADING_IN_PAGE =
@@ -155,7 +156,8 @@ final class DocsCheck {
   private void names(Path file, String code) throws IOException {
     for (MatchResult setting : find(SETTING, code)) {
       // The --set of a benchmark names a key of its scenario, which need not have a dot.
-      boolean ofNode = code.contains("silkkv ") ? !code.contains("bench ") : setting.group(1).contains(".");
+      boolean ofNode =
+          code.contains("silkkv ") ? !code.contains("bench ") : setting.group(1).contains(".");
       if (ofNode && !settings.contains(setting.group(1))) {
         report(file, "no setting " + setting.group(1));
       }

@@ -1,6 +1,5 @@
 package io.silkkv.ops.docs;
 
-import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.node.config.Setting;
 import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.base.Console;
@@ -23,16 +22,22 @@ import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 
-/** Finds what the pages of a source tree name, but the product does not have. */
+/** Finds broken links in a source tree, and what its pages name but the product does not have. */
 final class DocsCheck {
-  private static final Pattern SOURCE =
-      Pattern.compile(".*\\.(java|proto|xml|yaml|yml|json|html|service)|Dockerfile|silkkv|run");
+  private static final Pattern BINARY = Pattern.compile(".*\\.(png|gz|zst|jar|bin|sst)");
+  private static final long MAX_SOURCE_BYTES = 1 << 20;
   private static final Pattern PAGE_NAME =
-      Pattern.compile("(?<![\\w./-])[\\w./-]*\\w\\.md\\b(#[\\w-]+)?");
+      Pattern.compile("(?<![\\w./-])(?!//)[\\w./-]*\\w\\.md\\b(#[\\w-]+)?");
+
+  /** A string that is just a file name is a file that the program handles, and no page. */
+  private static final Pattern FILE_LITERAL = Pattern.compile("\"[\\w-]+\\.md\"");
+
+  private static final Pattern HEADING_IN_PAGE =
+      Pattern.compile("\"([^\"\\n]+)\" in ([\\w./-]+\\.md)\\b");
+  private static final Pattern COMMENT = Pattern.compile("(?m)^\\s*(/?\\*|//).*");
   private static final Pattern TEST_NAME =
       Pattern.compile("\\b([A-Z]\\w*[a-z](?:Test|IT))\\b(?:[.#](\\w+))?");
-  private static final Pattern SETTING =
-      Pattern.compile("(?:--set[ =]['\"]?|--variant[ =]['\"]?\\w+:)(?!key=)([\\w.-]+)=");
+  private static final Pattern SETTING = Pattern.compile("--set[ =]['\"]?(?!(?i:key)=)([\\w.-]+)=");
 
   private final Path root;
   private final List<Path> files;
@@ -57,14 +62,14 @@ final class DocsCheck {
       String name = file.getFileName().toString();
       if (name.endsWith(".md")) {
         check.page(Page.read(file));
-      } else if (SOURCE.matcher(name).matches()) {
+      } else if (!BINARY.matcher(name).matches() && Files.size(file) < MAX_SOURCE_BYTES) {
         check.source(file);
       }
     }
     return check.problems;
   }
 
-  /** All but those of builds and tools. */
+  /** All files below a directory, except those of builds and tools. */
   static List<Path> files(Path directory) throws IOException {
     List<Path> files = new ArrayList<>();
     try (Stream<Path> children = Files.list(directory)) {
@@ -98,14 +103,28 @@ final class DocsCheck {
     }
   }
 
-  /** Sources name pages from the root. A test that reads a missing page fails by itself. */
+  /** Of a test, only the comments count: one that reads a missing page fails by itself. */
   private void source(Path file) throws IOException {
-    if (!root.relativize(file).toString().contains("src/test/")) {
-      String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-      for (MatchResult name : find(PAGE_NAME, text)) {
-        link(file, root, name.group().replaceFirst("^.*/(?=docs/)|^\\.*/", ""));
-      }
+    String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+    if (root.relativize(file).toString().contains("src/test/")) {
+      text = find(COMMENT, text).stream().map(MatchResult::group).collect(Collectors.joining("\n"));
     }
+    for (MatchResult name : find(PAGE_NAME, FILE_LITERAL.matcher(text).replaceAll(""))) {
+      mention(file, name.group());
+    }
+    for (MatchResult heading : find(HEADING_IN_PAGE, text)) {
+      mention(file, heading.group(2) + "#" + Page.slug(heading.group(1)));
+    }
+  }
+
+  /** A source names a page from a directory above itself, or where an installation has it. */
+  private void mention(Path file, String name) throws IOException {
+    String link = name.replaceFirst("^/opt/silkkv/|^\\.?/", "");
+    Path base = file.getParent();
+    while (!base.equals(root) && !Files.exists(base.resolve(link.split("#", 2)[0]))) {
+      base = base.getParent();
+    }
+    link(file, base, link);
   }
 
   private void link(Path file, Path base, String link) throws IOException {
@@ -136,12 +155,10 @@ final class DocsCheck {
 
   private void names(Path file, String code) throws IOException {
     for (MatchResult setting : find(SETTING, code)) {
-      // The variants of the engine's benchmark name engine options.
-      boolean option =
-          setting.group().startsWith("--variant")
-              && EngineOption.CATALOG.all().stream()
-                  .anyMatch(known -> known.key().equals(setting.group(1)));
-      if (!option && !settings.contains(setting.group(1))) {
+      // The --set of a benchmark names a key of its scenario, which need not have a dot.
+      boolean ofNode =
+          code.contains("silkkv ") ? !code.contains("bench ") : setting.group(1).contains(".");
+      if (ofNode && !settings.contains(setting.group(1))) {
         report(file, "no setting " + setting.group(1));
       }
     }

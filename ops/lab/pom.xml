@@ -175,7 +175,7 @@
               <outputDirectory>${dist.dir}/containers</outputDirectory>
             </configuration>
           </execution>
-          <!-- jetcd and its tree lie apart: only etcd's load generator of bench cluster sees them. -->
+          <!-- jetcd and its tree lie apart: only etcd's load generator sees them. -->
           <execution>
             <id>dist-peer-etcd</id>
             <phase>package</phase>
